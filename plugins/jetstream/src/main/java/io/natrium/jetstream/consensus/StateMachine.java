@@ -1,0 +1,21 @@
+package io.natrium.jetstream.consensus;
+
+/** State on the heap that a group replicates. Thread: the shard of the store; must not block. */
+public interface StateMachine {
+
+  /**
+   * Applies a committed command. The same commands must give the same state on every server.
+   *
+   * @return what {@link ConsensusGroup#propose} completes with; may be null
+   */
+  Object apply(long index, byte[] command);
+
+  /** Writes the whole state, in at most 64 MiB. */
+  byte[] snapshot();
+
+  /** Replaces the whole state by one that {@link #snapshot} wrote. */
+  void restore(byte[] snapshot);
+
+  /** The leader or the members have changed, or this member has caught up. */
+  void changed(GroupStatus status);
+}

@@ -1,0 +1,67 @@
+package io.natrium.jetstream.stream;
+
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.consensus.ConsensusGroup;
+import io.natrium.jetstream.consensus.GroupSpec;
+import io.natrium.jetstream.consensus.GroupStatus;
+import io.natrium.jetstream.consensus.StateMachine;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The members of Raft groups on this server (JSC-*). Replicas of streams start by themselves from
+ * the store. {@link AccountStreams#delete} deletes only this server's replica. Thread: any; the
+ * stages complete on the thread of a shard.
+ */
+public interface Replicas {
+
+  /** Learns what happens in the groups of streams. Thread: a shard; must not block. */
+  @FunctionalInterface
+  interface Listener {
+
+    /** The leader or the members have changed, or this replica has caught up. */
+    void changed(String account, String stream, GroupStatus status);
+  }
+
+  /**
+   * A stream on this server.
+   *
+   * @param created ns since 1970
+   * @param group empty if the stream is not replicated
+   */
+  record Local(String account, String stream, long created, Optional<ConsensusGroup> group) {}
+
+  /** Whether the store has a member of the meta group. */
+  boolean hasMeta();
+
+  /** Starts the member of the meta group. The machine first gets what the store has. Idempotent. */
+  CompletionStage<ConsensusGroup> openMeta(GroupSpec spec, StateMachine machine);
+
+  /** Stops the member of the meta group and deletes its state. */
+  CompletionStage<Void> deleteMeta();
+
+  /**
+   * Creates a stream without a group, unless the account has a stream of that name here.
+   *
+   * @param created ns since 1970
+   */
+  CompletionStage<Void> create(String account, StreamConfig config, long created);
+
+  /**
+   * Creates a replica of a stream, or returns the one there is. A stream without a group keeps its
+   * messages and consumers; it must be the only founder.
+   *
+   * @param config the same on all founders
+   * @param created ns since 1970
+   * @return completes when the replica is stored; the group may have no leader yet
+   */
+  CompletionStage<ConsensusGroup> open(
+      String account, StreamConfig config, long created, GroupSpec spec);
+
+  /** A stream, if this server has it. */
+  Optional<Local> find(String account, String stream);
+
+  /** All streams of this server. */
+  List<Local> all();
+}
