@@ -258,7 +258,7 @@ public final class SectionRegistry {
       if (owned.isEmpty() || (!registered.isPluginBlock() && owned.get().isEmpty())) {
         return section.defaults();
       }
-      ConfigFields fields = ConfigFields.of(owned.get(), problems);
+      ConfigFields fields = ConfigFields.of(owned.get(), root, problems);
       T value = section.read(fields, problems);
       fields.finish();
       if (value == null) {

@@ -30,10 +30,12 @@ final class MatchCollector {
    * If {@code denied} is set, those that only may not see them stay.
    */
   void keepThoseThatTake(byte[] subject, LinkRole from, boolean denied) {
+    boolean isServed = from == LinkRole.ROUTE || from == LinkRole.GATEWAY;
     int kept = 0;
     for (int i = 0; i < count; i++) {
       LinkReceiver link = entries[i].link();
       if ((link == null || link.takes(from, subject))
+          && !(isServed && entries[i].isOnEachServer())
           && (denied ? entries[i].mapped(subject) != null : entries[i].takes(subject))) {
         entries[kept++] = entries[i];
       }

@@ -31,6 +31,7 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
   private volatile DeliveryFilter filter;
   private volatile ReplyTracker replies;
   private volatile MatchResult alone;
+  private boolean offered;
 
   /**
    * Makes a subscription, which owns the arrays.
@@ -172,7 +173,7 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
 
   /** The result for messages that it alone gets; null if their subject or its group matters. */
   MatchResult alone() {
-    if (queue != null || mapper != null || link != null || filter != null) {
+    if (queue != null || mapper != null || link != null || filter != null || isOnEachServer()) {
       return null;
     }
     MatchResult result = alone;
@@ -215,7 +216,17 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
 
   /** True if other servers learn of it. */
   boolean isAnnounced() {
-    return link == null && (importTarget == null || importTarget.isAnnounced());
+    return link == null && !isOnEachServer();
+  }
+
+  /** Marks the entry as a service that each server offers. Called before it enters an index. */
+  public void markOffered() {
+    offered = true;
+  }
+
+  /** True if the first server of a cluster or supercluster that gets a message serves it. */
+  boolean isOnEachServer() {
+    return offered || (importTarget != null && !importTarget.isAnnounced());
   }
 
   void home(SubscriptionIndex index) {

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -59,7 +60,9 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
     long id = environment.connections().nextId();
     this.peer = name == null ? null : new TracePeer(PeerKind.SYSTEM, id, name, account.name());
     this.gate = new OutboundBuffer(environment.blocks(), Long.MAX_VALUE);
-    this.inbox = "_INBOX.natrium." + Long.toString(id, 36) + '.';
+    // Random, because clients inside the other servers of a cluster have the same ids.
+    this.inbox =
+        "_INBOX.natrium." + Long.toUnsignedString(ThreadLocalRandom.current().nextLong(), 36) + '.';
   }
 
   @Override

@@ -70,6 +70,7 @@ public final class ServiceOffer implements Accounts.Listener {
               : new SubscriptionEntry(
                   SubscriptionOwner.NONE, gate, subject, null, null, new InlineSink(sink.get()));
       entry.filter(except);
+      entry.markOffered();
       entries.put(account, entry);
       account.index().add(entry);
     }

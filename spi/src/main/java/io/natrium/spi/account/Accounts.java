@@ -84,7 +84,8 @@ public interface Accounts {
   }
 
   /**
-   * Offers a service of the server in accounts, those to come included.
+   * Offers a service of the server in accounts, those to come included. In a cluster, a request
+   * reaches the service only at the server of its publisher.
    *
    * @param sinks gives the sink for the requests of an account, which is called on the threads of
    *     publishers and must not block; empty where the service is not offered

@@ -34,17 +34,32 @@ import java.util.function.UnaryOperator;
 public final class ConfigFields {
 
   private final ConfigMap map;
+  private final ConfigMap root;
   private final Problems problems;
   private final Set<String> asked = new HashSet<>();
 
-  private ConfigFields(ConfigMap map, Problems problems) {
+  private ConfigFields(ConfigMap map, ConfigMap root, Problems problems) {
+    this.root = Objects.requireNonNull(root, "root");
     this.map = Objects.requireNonNull(map, "map");
     this.problems = Objects.requireNonNull(problems, "problems");
   }
 
   /** Starts reading a map; problems are reported to the collector. */
   public static ConfigFields of(ConfigMap map, Problems problems) {
-    return new ConfigFields(map, problems);
+    return new ConfigFields(map, map, problems);
+  }
+
+  /** Starts reading the keys that a section owns in the configuration {@code root}. */
+  public static ConfigFields of(ConfigMap owned, ConfigMap root, Problems problems) {
+    return new ConfigFields(owned, root, problems);
+  }
+
+  /**
+   * The whole configuration, for a section whose value depends on keys of other sections. Their
+   * owners report what is wrong with them. A nested cursor returns its own map.
+   */
+  public ConfigMap root() {
+    return root;
   }
 
   /**
@@ -309,7 +324,7 @@ public final class ConfigFields {
 
   /** Reads a nested map with a cursor of its own, which the caller finishes. */
   public Optional<ConfigFields> fields(String... names) {
-    return block(names).map(inner -> new ConfigFields(inner, problems));
+    return block(names).map(inner -> of(inner, problems));
   }
 
   /**
