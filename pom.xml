@@ -27,6 +27,7 @@
     <module>plugins/mqtt</module>
     <module>plugins/store-chronicle</module>
     <module>plugins/shared/jwt-codec</module>
+    <module>plugins/shared/link</module>
     <module>plugins/shared/s2</module>
     <module>plugins/auth-basic</module>
     <module>plugins/auth-callout</module>
@@ -138,6 +139,11 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-jwt-codec</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-link</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

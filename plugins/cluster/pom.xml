@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
-      <artifactId>natrium-s2</artifactId>
+      <artifactId>natrium-link</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -23,6 +23,7 @@
       </unpackOptions>
       <includes>
         <include>io.natrium:natrium-plugin-cluster</include>
+        <include>io.natrium:natrium-link</include>
         <include>io.natrium:natrium-s2</include>
       </includes>
     </dependencySet>

@@ -2,16 +2,15 @@ package io.natrium.cluster;
 
 import io.natrium.cluster.config.ClusterOptions;
 import io.natrium.cluster.config.ClusterSection;
-import io.natrium.cluster.config.RouteUrl;
 import io.natrium.cluster.mesh.ClusterMesh;
 import io.natrium.cluster.mesh.OwnInfo;
-import io.natrium.cluster.mesh.RouteLogin;
 import io.natrium.cluster.monitor.ClusterDescription;
 import io.natrium.cluster.monitor.RoutezDocument;
 import io.natrium.cluster.route.ClusterName;
-import io.natrium.cluster.route.Mesh.PingRule;
 import io.natrium.cluster.route.RouteConnection;
 import io.natrium.cluster.route.RouteTarget;
+import io.natrium.shared.link.LinkLogin;
+import io.natrium.shared.link.config.PingRule;
 import io.natrium.spi.Registration;
 import io.natrium.spi.auth.PasswordCheck;
 import io.natrium.spi.config.HostPort;
@@ -22,7 +21,6 @@ import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
-import io.natrium.spi.transport.DialSpec;
 import io.natrium.spi.transport.ListenSpec;
 import io.natrium.spi.transport.Listener;
 import io.natrium.spi.transport.StreamChannel;
@@ -35,7 +33,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,8 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterPlugin implements ServerPlugin {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterPlugin.class);
-  private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
-  private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(1);
+  
 
   private ConfigHandle<ClusterOptions> options;
   private PluginContext context;
@@ -94,7 +90,7 @@ public final class ClusterPlugin implements ServerPlugin {
             this::pings,
             name,
             ownInfo,
-            new RouteLogin(options::get, () -> hashes, executor),
+            new LinkLogin(() -> hashes, executor),
             executor,
             this::dial);
     LOG.info("Cluster name is {}", name.current());
@@ -116,16 +112,7 @@ public final class ClusterPlugin implements ServerPlugin {
     mesh.keepOnly(name);
   }
 
-  private PingRule pings() {
-    ClusterOptions now = options.get();
-    return new PingRule(
-        now.timing()
-            .pingInterval()
-            .or(() -> profile.map(ServerProfile::pingInterval))
-            .orElse(Duration.ofSeconds(30)),
-        now.timing().pingMax() > 0
-            ? now.timing().pingMax()
-            : profile.map(ServerProfile::pingMax).orElse(2));
+  private PingRule pings() { return options.get().timing().pings(profile, ClusterSection.LONGEST_PING);
   }
 
   private TransportProvider tcp() {
@@ -153,23 +140,8 @@ public final class ClusterPlugin implements ServerPlugin {
   private CompletionStage<StreamChannel> dial(RouteTarget target) {
     return tcp()
         .dial(
-            new DialSpec(
-                target.url().host(), target.url().port(), DIAL_TIMEOUT, certificateName(target)),
+            target.url().dialSpec(options.get().routes()),
             new RouteConnection(mesh, target));
-  }
-
-  /**
-   * Servers that others name come with an address, while certificates show names: the first name
-   * among the configured routes stands for all.
-   */
-  private String certificateName(RouteTarget target) {
-    return ADDRESS.matcher(target.url().host()).matches()
-        ? options.get().routes().stream()
-            .map(RouteUrl::host)
-            .filter(host -> !ADDRESS.matcher(host).matches())
-            .findFirst()
-            .orElse("")
-        : "";
   }
 
   /** Thread: the conductor's. */

@@ -1,10 +1,13 @@
 package io.natrium.cluster.config;
 
+import io.natrium.shared.link.config.CompressionMode;
+import io.natrium.shared.link.config.CompressionOptions;
+import io.natrium.shared.link.config.LinkAccess;
+import io.natrium.shared.link.config.LinkTiming;
+import io.natrium.shared.link.config.LinkUrl;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.config.HostPort;
 import io.natrium.spi.config.TlsOptions;
-import io.natrium.spi.link.WriteRule;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,14 +29,14 @@ public record ClusterOptions(
     HostPort listen,
     Optional<HostPort> advertise,
     boolean noAdvertise,
-    List<RouteUrl> routes,
+    List<LinkUrl> routes,
     int poolSize,
     List<String> accounts,
     CompressionOptions compression,
-    RouteAccess access,
+    LinkAccess access,
     Optional<Permissions> permissions,
     Optional<TlsOptions> tls,
-    RouteTiming timing) {
+    LinkTiming timing) {
 
   /** A server without a cluster. */
   public static final ClusterOptions NONE =
@@ -46,10 +49,10 @@ public record ClusterOptions(
           ClusterSection.STANDARD_POOL,
           List.of(),
           CompressionOptions.of(CompressionMode.ACCEPT),
-          new RouteAccess("", "", Duration.ofSeconds(2)),
+          LinkAccess.open(Optional.empty()),
           Optional.empty(),
           Optional.empty(),
-          new RouteTiming(0, false, Optional.empty(), 0, WriteRule.SERVER));
+          LinkTiming.STANDARD);
 
   public ClusterOptions {
     routes = List.copyOf(routes);

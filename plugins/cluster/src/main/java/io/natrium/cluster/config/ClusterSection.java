@@ -1,5 +1,11 @@
 package io.natrium.cluster.config;
 
+import io.natrium.shared.link.config.CompressionMode;
+import io.natrium.shared.link.config.CompressionOptions;
+import io.natrium.shared.link.config.LinkAccess;
+import io.natrium.shared.link.config.LinkAddresses;
+import io.natrium.shared.link.config.LinkTiming;
+import io.natrium.shared.link.config.LinkUrl;
 import io.natrium.spi.account.PermissionsReader;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.config.ConfigFields;
@@ -7,12 +13,10 @@ import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.config.ConfigView;
-import io.natrium.spi.config.HostPort;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.config.TlsOptions;
-import io.natrium.spi.link.WriteRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -28,16 +32,16 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
   /** How many connections there are between two servers at most. */
   public static final int MOST_CONNECTIONS = 1024;
 
+/** The longest time between two pings on a route. */
+public static final Duration LONGEST_PING = Duration.ofSeconds(30);
+
   static final int STANDARD_POOL = 3;
 
   private static final String STREAMS =
       "jetstream cannot be used together with cluster yet: leave out jetstream, and clients use the"
           + " streams of the nats-servers in the cluster, or leave out cluster";
   private static final String KEY = "cluster";
-  private static final String DEFAULT_HOST = "0.0.0.0";
-  private static final int MAX_PORT = 65_535;
-  private static final Duration LONGEST_PING = Duration.ofSeconds(30);
-  private static final Duration LOGIN_TIME = Duration.ofSeconds(2);
+  
 
   private final BiConsumer<ClusterOptions, ClusterOptions> changes;
   private final Predicate<ConfigValue> switchedOn;
@@ -86,8 +90,8 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
     ClusterOptions options =
         new ClusterOptions(
             name(block),
-            listen(block),
-            advertise(block),
+            LinkAddresses.listen(block),
+            LinkAddresses.advertise(block, "advertise", "cluster_advertise"),
             block.bool("no_advertise").orElse(false),
             routes(block),
             poolSize(block),
@@ -96,7 +100,8 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
             access.rule(),
             permissions.or(access::permissions),
             tls,
-            timing(block));
+            LinkTiming.read(block));
+if (options.timing().pingsLessOftenThan(LONGEST_PING)) { block.problems().warning(block.positionOf("ping_interval"), "Cluster 'ping_interval' will reset to 30s which is the max for routes"); }
     block.finish();
     return options;
   }
@@ -109,41 +114,11 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
     return name;
   }
 
-  private static HostPort listen(ConfigFields block) {
-    Optional<HostPort> listen = block.listen("listen");
-    String host = block.text("host", "net").or(() -> listen.map(HostPort::host)).orElse("");
-    int port = block.smallInteger("port").orElse(listen.map(HostPort::port).orElse(0));
-    if (port < -1 || port > MAX_PORT) {
-      block.error(block.has("port") ? "port" : "listen", "port " + port + " is out of range");
-    }
-    return new HostPort(host.isEmpty() ? DEFAULT_HOST : host, port);
-  }
-
-  /** A host, whose port is then that of the listener, or both. */
-  private static Optional<HostPort> advertise(ConfigFields block) {
-    String[] names = {"advertise", "cluster_advertise"};
-    return block
-        .text(names)
-        .filter(text -> !text.isEmpty())
-        .flatMap(
-            text -> {
-              try {
-                return Optional.of(
-                    text.lastIndexOf(':') <= text.lastIndexOf(']')
-                        ? new HostPort(text, 0)
-                        : HostPort.parse(text));
-              } catch (IllegalArgumentException wrong) {
-                block.error(names[0], wrong.getMessage());
-                return Optional.empty();
-              }
-            });
-  }
-
-  private static List<RouteUrl> routes(ConfigFields block) {
-    List<RouteUrl> routes = new ArrayList<>();
+  private static List<LinkUrl> routes(ConfigFields block) {
+    List<LinkUrl> routes = new ArrayList<>();
     for (String url : new LinkedHashSet<>(block.texts("routes").orElse(List.of()))) {
       try {
-        routes.add(RouteUrl.parse(url));
+        routes.add(LinkUrl.parse(url));
       } catch (IllegalArgumentException wrong) {
         block.error("routes", "error parsing route url [\"" + url + "\"]");
       }
@@ -159,33 +134,16 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
     return size == 0 ? STANDARD_POOL : Math.max(0, size);
   }
 
-  private record Access(RouteAccess rule, Optional<Permissions> permissions) {}
+  private record Access(LinkAccess rule, Optional<Permissions> permissions) {}
 
   private static Access access(ConfigFields block, Optional<TlsOptions> tls) {
-    Duration standard = tls.map(options -> options.timeout().plusSeconds(1)).orElse(LOGIN_TIME);
+    
     Optional<ConfigFields> inner = block.fields("authorization", "authentication");
     if (inner.isEmpty()) {
-      return new Access(new RouteAccess("", "", standard), Optional.empty());
+      return new Access(LinkAccess.open(tls), Optional.empty());
     }
     ConfigFields fields = inner.get();
-    for (String[] refused :
-        new String[][] {
-          {"users", "Cluster authorization does not allow multiple users"},
-          {"token", "Cluster authorization does not support tokens"},
-          {"auth_callout", "Cluster authorization does not support callouts"}
-        }) {
-      if (fields.value(refused[0]).isPresent()) {
-        fields.error(refused[0], refused[1]);
-      }
-    }
-    RouteAccess rule =
-        new RouteAccess(
-            fields.text("user", "username").orElse(""),
-            fields.text("pass", "password").orElse(""),
-            fields
-                .durationOrSeconds("timeout")
-                .filter(time -> !time.isZero() && !time.isNegative())
-                .orElse(standard));
+    LinkAccess rule = LinkAccess.read(fields, "Cluster", tls);
     Optional<Permissions> permissions =
         fields
             .value("default_permissions", "permissions")
@@ -199,39 +157,6 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
     }
     fields.finish();
     return new Access(rule, permissions);
-  }
-
-  private static RouteTiming timing(ConfigFields block) {
-    Optional<Duration> interval =
-        block.durationOrSeconds("ping_interval").filter(time -> !time.isZero());
-    if (interval.filter(time -> time.compareTo(LONGEST_PING) > 0).isPresent()) {
-      block
-          .problems()
-          .warning(
-              block.positionOf("ping_interval"),
-              "Cluster 'ping_interval' will reset to 30s which is the max for routes");
-    }
-    return new RouteTiming(
-        Math.max(0, block.smallInteger("connect_retries").orElse(0)),
-        block.bool("connect_backoff").orElse(false),
-        interval,
-        Math.max(0, block.smallInteger("ping_max").orElse(0)),
-        writes(block));
-  }
-
-  private static WriteRule writes(ConfigFields block) {
-    Optional<Boolean> closes =
-        switch (block.text("write_timeout").orElse("default")) {
-          case "default" -> Optional.empty();
-          case "close" -> Optional.of(true);
-          case "retry" -> Optional.of(false);
-          default -> {
-            block.error("write_timeout", "write_timeout must be 'default', 'close' or 'retry'");
-            yield Optional.empty();
-          }
-        };
-    return new WriteRule(
-        block.durationOrSeconds("write_deadline").filter(time -> !time.isZero()), closes);
   }
 
   @Override

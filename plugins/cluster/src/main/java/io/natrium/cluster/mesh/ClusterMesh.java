@@ -6,6 +6,8 @@ import io.natrium.cluster.route.Mesh;
 import io.natrium.cluster.route.RouteConnection;
 import io.natrium.cluster.route.RouteInfo;
 import io.natrium.cluster.route.RouteTarget;
+import io.natrium.shared.link.LinkLogin;
+import io.natrium.shared.link.config.PingRule;
 import io.natrium.spi.link.Links;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.transport.TlsInfo;
@@ -31,7 +33,7 @@ public final class ClusterMesh implements Mesh {
   private final RouteTable table;
   private final RouteDialer dialer;
   private final ClientAddresses addresses;
-  private final RouteLogin login;
+  private final LinkLogin login;
   private final AccountConnections connections;
 
   /**
@@ -47,7 +49,7 @@ public final class ClusterMesh implements Mesh {
       Supplier<PingRule> pings,
       ClusterName clusterName,
       OwnInfo ownInfo,
-      RouteLogin login,
+      LinkLogin login,
       ScheduledExecutorService executor,
       Function<RouteTarget, CompletionStage<?>> dial) {
     this.context = context;
@@ -152,7 +154,7 @@ public final class ClusterMesh implements Mesh {
   @Override
   public void authenticate(
       String user, String password, Optional<TlsInfo> tls, Consumer<Boolean> then) {
-    login.judge(user, password, tls, then);
+    ClusterOptions now = options.get(); login.judge(new LinkLogin.Terms(now.access(), now.tls(), now.routes()), user, password, tls, then);
   }
 
   @Override

@@ -1,18 +1,18 @@
 package io.natrium.cluster.mesh;
 
 import io.natrium.cluster.config.ClusterOptions;
-import io.natrium.cluster.config.RouteAccess;
-import io.natrium.cluster.config.RouteUrl;
 import io.natrium.cluster.route.RouteConnection;
 import io.natrium.cluster.route.RouteInfo;
 import io.natrium.cluster.route.RouteTarget;
+import io.natrium.shared.link.Backoff;
+import io.natrium.shared.link.config.LinkUrl;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,30 +27,25 @@ import org.slf4j.LoggerFactory;
 final class RouteDialer {
 
   private static final Logger LOG = LoggerFactory.getLogger(RouteDialer.class);
-  private static final long PAUSE_MILLIS = 1_000;
-  private static final long LONGEST_PAUSE_MILLIS = 30_000;
-
-  /** Two servers that open connections to each other shall not do so in step. */
-  private static final int SPREAD_MILLIS = 100;
+  
 
   /** Connections that cross those of the other server are closed, and tried again at once. */
   private static final int QUICK_TRIES = 3;
 
   /** How long to look for a server that others have named, beyond what the options say. */
-  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   /** A server to be connected to. */
   private static final class Goal {
-    private final RouteUrl url;
+    private final LinkUrl url;
     private final boolean explicit;
     private final int gossipMode;
     private String serverId;
     private boolean busy;
-    private int failures;
-    private long failingSince;
+    private final Backoff backoff = new Backoff();
     private boolean over;
 
-    Goal(RouteUrl url, boolean explicit, int gossipMode, String serverId) {
+    Goal(LinkUrl url, boolean explicit, int gossipMode, String serverId) {
       this.url = url;
       this.explicit = explicit;
       this.gossipMode = gossipMode;
@@ -104,12 +99,12 @@ final class RouteDialer {
   }
 
   /** Connects to the servers of the configuration, and gives up those that it no longer names. */
-  void configured(List<RouteUrl> routes) {
+  void configured(List<LinkUrl> routes) {
     run(
         0,
         () -> {
           goals.removeIf(goal -> goal.explicit && !routes.contains(goal.url) && end(goal));
-          for (RouteUrl url : routes) {
+          for (LinkUrl url : routes) {
             if (goals.stream().noneMatch(goal -> goal.explicit && goal.url.equals(url))) {
               add(new Goal(url, true, RouteInfo.GOSSIP_DEFAULT, ""));
             }
@@ -129,7 +124,7 @@ final class RouteDialer {
 
   /** Connects to a server that another one has named. */
   void named(RouteInfo about) {
-    RouteUrl address = about.address();
+    LinkUrl address = about.address();
     run(
         0,
         () -> {
@@ -139,19 +134,9 @@ final class RouteDialer {
                       goal -> goal.serverId.equals(about.id()) || goal.url.isAddressOf(address))) {
             return;
           }
-          RouteUrl url = withCredentials(address);
+          LinkUrl url = options.get().access().credentialsFor(address, options.get().routes());
           add(new Goal(url, false, about.gossipMode(), about.id()));
         });
-  }
-
-  /** With a hashed password, only the configured routes know what to show. */
-  private RouteUrl withCredentials(RouteUrl address) {
-    RouteAccess access = options.get().access();
-    return options.get().routes().stream()
-        .filter(route -> access.password().startsWith("$2") && !route.user().isEmpty())
-        .findFirst()
-        .map(route -> address.withCredentials(route.user(), route.password()))
-        .orElseGet(() -> address.withCredentials(access.user(), access.password()));
   }
 
   private void next(Goal goal) {
@@ -175,18 +160,16 @@ final class RouteDialer {
 
   private void failed(Goal goal, String why) {
     goal.busy = false;
-    goal.failures++;
-    if (goal.failures == 1) {
-      goal.failingSince = System.nanoTime();
+    goal.backoff.failed();
+    if (goal.backoff.failures() == 1) {
       LOG.error("Error trying to connect to route (attempt 1): {}", why);
     } else {
-      LOG.debug("Error trying to connect to route (attempt {}): {}", goal.failures, why);
+      LOG.debug("Error trying to connect to route (attempt {}): {}", goal.backoff.failures(), why);
     }
-    boolean patient = System.nanoTime() - goal.failingSince < PATIENCE_NANOS;
-    if (goal.explicit || patient || goal.failures <= options.get().timing().connectRetries()) {
+    boolean patient = goal.backoff.failingFor().compareTo(PATIENCE) < 0;
+    if (goal.explicit || patient || goal.backoff.failures() <= options.get().timing().connectRetries()) {
       boolean grows = options.get().timing().connectBackoff() || !goal.explicit;
-      long pause = grows ? PAUSE_MILLIS << Math.min(5, goal.failures - 1) : PAUSE_MILLIS;
-      run(Math.min(pause, LONGEST_PAUSE_MILLIS), () -> next(goal));
+      run(goal.backoff.pauseMillis(grows), () -> next(goal));
     } else {
       LOG.info("The server at {} is not looked for any more", goal.url);
       goals.remove(goal);
@@ -202,7 +185,7 @@ final class RouteDialer {
           for (Goal goal : List.copyOf(goals)) {
             if (route.target().filter(target -> target.url() == goal.url).isPresent()) {
               goal.busy = false;
-              goal.failures = 0;
+              goal.backoff.succeeded();
               goal.serverId = route.info().id();
               next(goal);
             }
@@ -229,11 +212,10 @@ final class RouteDialer {
       if (opened) {
         goal.busy = false;
         goal.serverId = id;
-        goal.failures += refused ? 1 : 0;
+        } if (refused) { goal.backoff.failed();
       }
-      boolean soon = refused ? goal.failures <= QUICK_TRIES : !goal.explicit;
-      long spread = ThreadLocalRandom.current().nextInt(SPREAD_MILLIS);
-      run((soon ? 0 : PAUSE_MILLIS) + spread, () -> next(goal));
+      boolean soon = refused ? goal.backoff.failures() <= QUICK_TRIES : !goal.explicit;
+      run((soon ? 0 : goal.backoff.pauseMillis(false)) + Backoff.spreadMillis(), () -> next(goal));
     }
   }
 }

@@ -1,10 +1,10 @@
 package io.natrium.cluster.monitor;
 
 import io.natrium.cluster.config.ClusterOptions;
-import io.natrium.cluster.config.RouteAccess;
-import io.natrium.cluster.config.RouteUrl;
 import io.natrium.cluster.mesh.ClusterMesh;
 import io.natrium.cluster.route.RouteConnection;
+import io.natrium.shared.link.config.LinkAccess;
+import io.natrium.shared.link.config.LinkUrl;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.link.LinkTraffic;
 import io.natrium.spi.link.WriteRule;
@@ -37,11 +37,11 @@ public final class ClusterDescription {
   private static void write(JsonOut out, ClusterOptions options, String name, int port) {
     out.beginObject().optional("name", name);
     if (options.listens()) {
-      RouteAccess access = options.access();
+      LinkAccess access = options.access();
       out.name("addr").value(options.listen().host()).name("cluster_port").value(port);
       out.name("auth_timeout").value(seconds(access.timeout()));
     }
-    out.optional("urls", options.routes().stream().map(RouteUrl::toString).toList());
+    out.optional("urls", options.routes().stream().map(LinkUrl::toString).toList());
     if (options.listens()) {
       double timeout =
           options.tls().map(tls -> seconds(tls.timeout())).orElse(STANDARD_TLS_SECONDS);

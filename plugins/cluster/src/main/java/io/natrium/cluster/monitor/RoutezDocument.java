@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.cluster.mesh.ClusterMesh;
 import io.natrium.cluster.route.RouteConnection;
 import io.natrium.cluster.route.RouteTarget;
+import io.natrium.shared.link.InterestLine;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
@@ -14,23 +15,12 @@ import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.ServerIdentity;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes {@code ROUTEZ}: every connection to other servers of the cluster. */
 public record RoutezDocument(ServerIdentity server, ClusterMesh mesh) implements MonitorEndpoint {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RoutezDocument.class);
-  private static final long PATIENCE_SECONDS = 2;
-
-  private record Interest(String account, String subject, String queue, int weight) {}
+  
 
   @Override
   public String name() {
@@ -105,49 +95,23 @@ public record RoutezDocument(ServerIdentity server, ClusterMesh mesh) implements
 
   /** Lists what the other server is interested in. */
   private static void interests(RouteConnection route, boolean detail, JsonOut out) {
-    List<Interest> interests = ask(route);
+    List<InterestLine> interests = route.interests();
     if (interests.isEmpty()) {
       return;
     }
     out.name(detail ? "subscriptions_list_detail" : "subscriptions_list").beginArray();
-    for (Interest interest : interests) {
+    for (InterestLine interest : interests) { String subject = new String(interest.subject(), UTF_8); String group = interest.queue() == null ? "" : new String(interest.queue(), UTF_8);
       if (detail) {
         out.beginObject().name("account").value(interest.account());
-        out.name("subject").value(interest.subject()).optional("qgroup", interest.queue());
+        out.name("subject").value(subject).optional("qgroup", group);
         String account = route.account().isEmpty() ? interest.account() + ' ' : "";
-        String queue = interest.queue().isEmpty() ? "" : ' ' + interest.queue();
-        out.name("sid").value("R " + account + interest.subject() + queue);
+        String queue = group.isEmpty() ? "" : ' ' + group;
+        out.name("sid").value("R " + account + subject + queue);
         out.name("msgs").value(0).name("cid").value(route.id()).endObject();
       } else {
-        out.value(interest.subject());
+        out.value(subject);
       }
     }
     out.endArray();
-  }
-
-  private static List<Interest> ask(RouteConnection route) {
-    CompletableFuture<List<Interest>> asked = new CompletableFuture<>();
-    try {
-      route.channel().loop().execute(() -> asked.complete(collect(route)));
-      return asked.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-    } catch (RejectedExecutionException | ExecutionException | TimeoutException busy) {
-      LOG.debug("The subscriptions of route {} cannot be listed", route.id(), busy);
-    }
-    return List.of();
-  }
-
-  private static List<Interest> collect(RouteConnection route) {
-    List<Interest> interests = new ArrayList<>();
-    route.eachInterest(
-        (account, subject, queue, weight) ->
-            interests.add(
-                new Interest(
-                    account,
-                    new String(subject, UTF_8),
-                    queue == null ? "" : new String(queue, UTF_8),
-                    weight)));
-    return interests;
   }
 }

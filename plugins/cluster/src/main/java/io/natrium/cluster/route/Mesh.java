@@ -1,9 +1,9 @@
 package io.natrium.cluster.route;
 
 import io.natrium.cluster.config.ClusterOptions;
+import io.natrium.shared.link.config.PingRule;
 import io.natrium.spi.link.Links;
 import io.natrium.spi.transport.TlsInfo;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -34,12 +34,7 @@ public interface Mesh {
     record Refused(String reason, String error) implements Admission {}
   }
 
-  /**
-   * How often to ask whether the other server is there.
-   *
-   * @param most how often it may not answer
-   */
-  record PingRule(Duration interval, int most) {}
+  
 
   ClusterOptions options();
 

@@ -3,7 +3,8 @@ package io.natrium.cluster.route;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.cluster.config.ClusterSection;
-import io.natrium.cluster.config.RouteUrl;
+import io.natrium.shared.link.ProtocolException;
+import io.natrium.shared.link.config.LinkUrl;
 import io.natrium.spi.config.HostPort;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
@@ -98,10 +99,10 @@ public record RouteInfo(JsonObject fields) {
   }
 
   /** Where the server takes routes, if it says so itself. */
-  public RouteUrl address() {
+  public LinkUrl address() {
     return fields.has("ip")
-        ? RouteUrl.parse(fields.text("ip").replaceAll("/$", ""))
-        : new RouteUrl(fields.text("host"), (int) fields.number("port"), "", "");
+        ? LinkUrl.parse(fields.text("ip").replaceAll("/$", ""))
+        : new LinkUrl(fields.text("host"), (int) fields.number("port"), "", "");
   }
 
   /** The same with another value of a field, null to leave it out. */

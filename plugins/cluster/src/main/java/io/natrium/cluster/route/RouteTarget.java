@@ -1,6 +1,6 @@
 package io.natrium.cluster.route;
 
-import io.natrium.cluster.config.RouteUrl;
+import io.natrium.shared.link.config.LinkUrl;
 
 /**
  * Where a connection that this server opens leads. Immutable.
@@ -9,4 +9,4 @@ import io.natrium.cluster.config.RouteUrl;
  * @param gossipMode what the server is told about passing on this one
  * @param account the account that the connection is for, empty for one of the pool
  */
-public record RouteTarget(RouteUrl url, boolean explicit, int gossipMode, String account) {}
+public record RouteTarget(LinkUrl url, boolean explicit, int gossipMode, String account) {}

@@ -3,6 +3,7 @@ package io.natrium.cluster.route;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.natrium.shared.link.ProtocolException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

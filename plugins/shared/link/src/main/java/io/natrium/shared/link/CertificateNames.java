@@ -1,6 +1,7 @@
-package io.natrium.cluster.mesh;
+package io.natrium.shared.link;
 
 import io.natrium.spi.transport.TlsInfo;
+import java.net.URI;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
-package io.natrium.cluster.route;
+package io.natrium.shared.link;
 
 import io.natrium.shared.s2.FrameEncoder;
 import io.natrium.spi.transport.Outbound;
 import java.nio.ByteBuffer;
 
 /**
- * What a route sends: as it is at first, and compressed from the moment on that both servers have
+ * What a link sends: as it is at first, and compressed from the moment on that both servers have
  * agreed on. Owned by the loop of the connection; only {@link #pending} may be called by others.
  */
-final class RouteOutbound implements Outbound {
+final class LinkOutbound implements Outbound {
 
   /** Most bytes that are compressed at once. */
   private static final int PIECE = 1 << 16;
@@ -22,7 +22,7 @@ final class RouteOutbound implements Outbound {
   private int from;
   private volatile int to;
 
-  RouteOutbound(Outbound plain) {
+  LinkOutbound(Outbound plain) {
     this.plain = plain;
   }
 

@@ -1,4 +1,4 @@
-package io.natrium.cluster.config;
+package io.natrium.shared.link.config;
 
 import io.natrium.spi.config.ConfigBoolean;
 import io.natrium.spi.config.ConfigFields;
@@ -34,7 +34,7 @@ public record CompressionOptions(CompressionMode mode, List<Duration> thresholds
   }
 
   /** Reads {@code compression}: a mode, a boolean, or a block with both fields. */
-  static CompressionOptions read(ConfigFields block, CompressionMode on, CompressionMode absent) {
+  public static CompressionOptions read(ConfigFields block, CompressionMode on, CompressionMode absent) {
     ConfigValue value = block.value("compression").orElse(null);
     if (value == null) {
       return of(absent);

@@ -1,26 +1,32 @@
-package io.natrium.cluster.config;
+package io.natrium.shared.link.config;
 
 import io.natrium.spi.config.HostPort;
+import io.natrium.spi.transport.DialSpec;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
 
 /**
- * The address of another server of the cluster, {@code nats-route://[user:password@]host:port}.
+ * The address of another server, {@code nats://[user:password@]host:port}.
  * Immutable. Its text form hides the credentials.
  *
  * @param user empty for none
  */
-public record RouteUrl(String host, int port, String user, String password) {
+public record LinkUrl(String host, int port, String user, String password) {
 
   private static final int MAX_PORT = 65_535;
+private static final Pattern NUMERIC = Pattern.compile("[0-9.]+|.*:.*");
+private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * Reads a URL; the scheme may be missing.
    *
    * @throws IllegalArgumentException if it is none
    */
-  public static RouteUrl parse(String text) {
+  public static LinkUrl parse(String text) {
     URI uri = URI.create(text.contains("://") ? text.strip() : "nats-route://" + text.strip());
     if (uri.getHost() == null || uri.getPort() <= 0 || uri.getPort() > MAX_PORT) {
       throw new IllegalArgumentException("no host and port");
@@ -28,7 +34,7 @@ public record RouteUrl(String host, int port, String user, String password) {
     String host = uri.getHost();
     String credentials = uri.getRawUserInfo() == null ? "" : uri.getRawUserInfo();
     int colon = credentials.indexOf(':');
-    return new RouteUrl(
+    return new LinkUrl(
         host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
         uri.getPort(),
         decode(colon < 0 ? credentials : credentials.substring(0, colon)),
@@ -41,14 +47,22 @@ public record RouteUrl(String host, int port, String user, String password) {
   }
 
   /** The same address with other credentials. */
-  public RouteUrl withCredentials(String newUser, String newPassword) {
-    return new RouteUrl(host, port, newUser, newPassword);
+  public LinkUrl withCredentials(String newUser, String newPassword) {
+    return new LinkUrl(host, port, newUser, newPassword);
   }
 
   /** True if both lead to the same place. */
-  public boolean isAddressOf(RouteUrl other) {
+  public boolean isAddressOf(LinkUrl other) {
     return port == other.port && host.equalsIgnoreCase(other.host);
   }
+
+/** Says how to connect. Servers that others name come with a numeric address, while certificates show names: the first name among the configured URLs stands for all. */
+public DialSpec dialSpec(List<LinkUrl> configured) {
+  String name = configured.stream().filter(url -> isNumeric() && !url.isNumeric()).map(LinkUrl::host).findFirst().orElse("");
+  return new DialSpec(host, port, DIAL_TIMEOUT, name);
+}
+
+private boolean isNumeric() { return NUMERIC.matcher(host).matches(); }
 
   @Override
   public String toString() {

@@ -1,4 +1,4 @@
-package io.natrium.cluster.config;
+package io.natrium.shared.link.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,14 +1,14 @@
-package io.natrium.cluster.mesh;
+package io.natrium.shared.link;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.cluster.config.ClusterOptions;
-import io.natrium.cluster.config.RouteAccess;
-import io.natrium.cluster.config.RouteUrl;
+import io.natrium.shared.link.config.LinkAccess;
+import io.natrium.shared.link.config.LinkUrl;
 import io.natrium.spi.auth.PasswordCheck;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.transport.TlsInfo;
 import java.security.MessageDigest;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -18,14 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which servers may open routes: by what their certificate says, where the block {@code
+ * Decides which servers may open routes or gateways: by what their certificate says, where the block {@code
  * tls} asks for that, or by user and password. Thread: any.
  */
-public final class RouteLogin {
+public final class LinkLogin {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RouteLogin.class);
+/**
+ * What the configuration demands.
+ *
+ * @param known the configured URLs of other servers
+ */
+public record Terms(LinkAccess access, Optional<TlsOptions> tls, List<LinkUrl> known) {}
 
-  private final Supplier<ClusterOptions> options;
+  private static final Logger LOG = LoggerFactory.getLogger(LinkLogin.class);
+
   private final Supplier<Optional<PasswordCheck>> hashes;
   private final Executor executor;
 
@@ -35,18 +41,17 @@ public final class RouteLogin {
    * @param hashes compares hashed passwords, empty while nobody can
    * @param executor for comparisons that take long
    */
-  public RouteLogin(
-      Supplier<ClusterOptions> options,
+  public LinkLogin(
+      
       Supplier<Optional<PasswordCheck>> hashes,
       Executor executor) {
-    this.options = options;
     this.hashes = hashes;
     this.executor = executor;
   }
 
-  void judge(String user, String password, Optional<TlsInfo> tls, Consumer<Boolean> then) {
-    ClusterOptions now = options.get();
-    RouteAccess access = now.access();
+  /** Tells {@code then}, on any thread, whether a server may come in. */
+public void judge(Terms now, String user, String password, Optional<TlsInfo> tls, Consumer<Boolean> then) {
+    LinkAccess access = now.access();
     boolean byCertificate =
         now.tls().filter(rule -> rule.verifyAndMap() || rule.checkKnownUrls()).isPresent();
     if (byCertificate) {
@@ -55,24 +60,24 @@ public final class RouteLogin {
       then.accept(true);
     } else if (!equal(access.user(), user)) {
       then.accept(false);
-    } else if (!access.password().startsWith("$2")) {
+    } else if (!access.isHashed()) {
       then.accept(equal(access.password(), password));
     } else {
       compare(access.password(), password, then);
     }
   }
 
-  private static boolean isKnown(CertificateNames names, ClusterOptions now) {
+  private static boolean isKnown(CertificateNames names, Terms now) {
     TlsOptions rule = now.tls().orElseThrow();
     return (rule.checkKnownUrls()
-            && now.routes().stream().map(RouteUrl::host).anyMatch(names::includesHost))
+            && now.known().stream().map(LinkUrl::host).anyMatch(names::includesHost))
         || (rule.verifyAndMap() && names.includesUser(now.access().user()));
   }
 
   private void compare(String hash, String password, Consumer<Boolean> then) {
     Optional<PasswordCheck> check = hashes.get();
     if (check.isEmpty()) {
-      LOG.error("The password of the cluster is a hash, which needs the plugin auth-basic");
+      LOG.error("The password for other servers is a hash, which needs the plugin auth-basic");
       then.accept(false);
       return;
     }

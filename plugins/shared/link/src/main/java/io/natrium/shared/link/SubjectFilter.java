@@ -1,4 +1,4 @@
-package io.natrium.cluster.route;
+package io.natrium.shared.link;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -7,14 +7,17 @@ import io.natrium.spi.subject.Subjects;
 import java.util.List;
 import java.util.Optional;
 
-/** Which subjects may cross a route; what is denied wins. Immutable. */
-final class SubjectFilter {
+/** Which subjects may cross a link; what is denied wins. Immutable. */
+public final class SubjectFilter {
+
+/** Allows every subject. */
+public static final SubjectFilter ALL = new SubjectFilter(Optional.empty());
 
   private final List<byte[]> allow;
   private final List<byte[]> deny;
 
   /** Allows everything where there are no rules. */
-  SubjectFilter(Optional<SubjectRules> rules) {
+  public SubjectFilter(Optional<SubjectRules> rules) {
     allow = rules.flatMap(SubjectRules::allow).map(SubjectFilter::bytes).orElse(null);
     deny = rules.map(SubjectRules::deny).map(SubjectFilter::bytes).orElse(List.of());
   }
@@ -24,7 +27,7 @@ final class SubjectFilter {
   }
 
   /** True if a subject, which may have wildcards, is within what is allowed. */
-  boolean allows(byte[] subject) {
+  public boolean allows(byte[] subject) {
     return (allow == null || covers(allow, subject)) && !covers(deny, subject);
   }
 

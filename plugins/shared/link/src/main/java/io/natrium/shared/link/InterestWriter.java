@@ -1,4 +1,4 @@
-package io.natrium.cluster.route;
+package io.natrium.shared.link;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -9,18 +9,16 @@ import io.natrium.spi.wire.Wire;
 import java.util.Arrays;
 
 /**
- * Tells another server what the clients here are subscribed to, with {@code RS+} and {@code RS-}.
+ * Tells another server what the clients here are subscribed to, with {@code RS+} and {@code RS-}, or {@code LS+} and {@code LS-}.
  * Owned by the connection's loop.
  */
-final class RouteInterest implements InterestListener {
+public final class InterestWriter implements InterestListener {
 
-  private static final byte[] BEGINS = "RS+ ".getBytes(US_ASCII);
-  private static final byte[] ENDS = "RS- ".getBytes(US_ASCII);
-  private static final int LARGEST_NUMBER = 12;
+  private static final int LARGEST_NUMBER = 16;
 
   private final WireSink wire;
   private final SubjectFilter wanted;
-  private final boolean withAccount;
+private final boolean withAccount; private final byte[] begins; private final byte[] ends;
   private String lastAccount = "";
   private byte[] lastAccountBytes = {};
   private byte[] line = new byte[256];
@@ -30,12 +28,11 @@ final class RouteInterest implements InterestListener {
    * Makes a listener.
    *
    * @param wanted the subjects that may be asked for
-   * @param withAccount false where the connection is that of one account
    */
-  RouteInterest(WireSink wire, SubjectFilter wanted, boolean withAccount) {
+  public InterestWriter(WireSink wire, SubjectFilter wanted, Dialect dialect) {
     this.wire = wire;
     this.wanted = wanted;
-    this.withAccount = withAccount;
+    this.withAccount = dialect.namesAccount(); this.begins = (dialect == Dialect.LEAF ? "LS+ " : "RS+ ").getBytes(US_ASCII); this.ends = (dialect == Dialect.LEAF ? "LS- " : "RS- ").getBytes(US_ASCII);
   }
 
   @Override
@@ -44,7 +41,7 @@ final class RouteInterest implements InterestListener {
       return;
     }
     length = 0;
-    put(weight > 0 ? BEGINS : ENDS);
+    put(weight > 0 ? begins : ends);
     if (withAccount) {
       if (!account.equals(lastAccount)) {
         lastAccount = account;

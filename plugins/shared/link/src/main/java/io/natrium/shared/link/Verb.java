@@ -1,15 +1,17 @@
-package io.natrium.cluster.route;
+package io.natrium.shared.link;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.Arrays;
 
-/** The operations of the route protocol that are no messages. */
-enum Verb {
+/** The operations between servers that are no messages. */
+public enum Verb {
   RS_PLUS("RS+"),
   RS_MINUS("RS-"),
   LS_PLUS("LS+"),
   LS_MINUS("LS-"),
+  A_PLUS("A+"),
+  A_MINUS("A-"),
   PING("PING"),
   PONG("PONG"),
   INFO("INFO"),

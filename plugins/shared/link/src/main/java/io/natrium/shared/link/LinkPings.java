@@ -1,4 +1,4 @@
-package io.natrium.cluster.route;
+package io.natrium.shared.link;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -12,10 +12,9 @@ import java.util.concurrent.TimeUnit;
  * Asks the other server regularly whether it is there, also while it sends, because the answers
  * measure the round trip. Owned by the connection's loop; the round trip may be read by any thread.
  */
-final class RoutePings {
+final class LinkPings {
 
   private static final byte[] PING = "PING\r\n".getBytes(US_ASCII);
-  private static final Duration LONGEST = Duration.ofSeconds(30);
   private static final long FIRST_MILLIS = 1_000;
 
   private final IoLoop loop;
@@ -34,10 +33,10 @@ final class RoutePings {
    * @param most how many may be without an answer
    * @param stale called when there are more
    */
-  RoutePings(IoLoop loop, WireSink wire, Duration interval, int most, Runnable stale) {
+  LinkPings(IoLoop loop, WireSink wire, Duration interval, int most, Runnable stale) {
     this.loop = loop;
     this.wire = wire;
-    this.interval = interval.compareTo(LONGEST) < 0 ? interval : LONGEST;
+    this.interval = interval;
     this.most = most;
     this.stale = stale;
   }
@@ -47,15 +46,15 @@ final class RoutePings {
     send();
     timer =
         loop.schedule(
-            this::next, Math.min(FIRST_MILLIS, interval.toMillis()), TimeUnit.MILLISECONDS);
+            this::again, Math.min(FIRST_MILLIS, interval.toMillis()), TimeUnit.MILLISECONDS);
   }
 
   private void next() {
-    if (unanswered > most) {
+    if (unanswered >= most) {
       stale.run();
-      return;
-    }
-    send();
+      return; } again(); }
+
+private void again() { send();
     timer = loop.schedule(this::next, interval.toNanos(), TimeUnit.NANOSECONDS);
   }
 

@@ -1,4 +1,4 @@
-package io.natrium.cluster.config;
+package io.natrium.shared.link.config;
 
 import java.util.Locale;
 import java.util.Optional;

@@ -1,11 +1,11 @@
-package io.natrium.cluster.route;
+package io.natrium.shared.link;
 
 /** Another server broke the protocol: the connection has to be closed. */
-final class ProtocolException extends RuntimeException {
+public final class ProtocolException extends RuntimeException {
 
   private static final long serialVersionUID = 1;
 
-  ProtocolException(String message) {
+  public ProtocolException(String message) {
     super(message);
   }
 }

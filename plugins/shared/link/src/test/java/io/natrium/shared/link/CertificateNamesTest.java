@@ -1,4 +1,4 @@
-package io.natrium.cluster.mesh;
+package io.natrium.shared.link;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
