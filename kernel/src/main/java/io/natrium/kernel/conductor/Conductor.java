@@ -53,6 +53,7 @@ import io.natrium.spi.plugin.ServerControl;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.plugin.ServerKeys;
 import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.plugin.ServerReady;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.transport.PeerInfo;
@@ -265,6 +266,7 @@ public final class Conductor {
       protocol.open(true);
       state = ServerState.RUNNING;
       lifecycle.started();
+      plugins.offer(ServerReady.class, new ServerReady() {});
       LOG.info("Server is ready");
     } catch (RuntimeException | Error failure) {
       shutDown();

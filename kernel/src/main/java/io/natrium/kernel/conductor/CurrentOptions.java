@@ -75,7 +75,7 @@ final class CurrentOptions {
   /** Where clients are told to connect; empty for nowhere. */
   List<String> addresses() {
     HostPort current = address;
-    return leaving || current.port() <= 0 ? List.of() : ConnectUrls.of(current);
+    return leaving || current.port() <= 0 ? List.of() : current.reachable();
   }
 
   ServerOptions options() {

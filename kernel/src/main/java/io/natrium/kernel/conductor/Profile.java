@@ -1,5 +1,6 @@
 package io.natrium.kernel.conductor;
 
+import io.natrium.kernel.options.TimingOptions;
 import io.natrium.spi.auth.ConnectionType;
 import io.natrium.spi.config.ConfigBoolean;
 import io.natrium.spi.config.ConfigMap;
@@ -103,5 +104,12 @@ record Profile(CurrentOptions current, Configuration configuration) implements S
         .map(ConfigMap.Entry::value)
         .filter(ConfigMap.class::isInstance)
         .map(ConfigMap.class::cast);
+  }
+
+  @Override
+  public boolean reportsAttempt(int attempt, boolean reconnecting) {
+    TimingOptions timing = current.options().timing();
+    int each = reconnecting ? timing.reconnectErrorReports() : timing.connectErrorReports();
+    return attempt == 1 || attempt % Math.max(1, each) == 0;
   }
 }

@@ -10,17 +10,18 @@ import io.natrium.cluster.route.ClusterName;
 import io.natrium.cluster.route.RouteConnection;
 import io.natrium.cluster.route.RouteTarget;
 import io.natrium.shared.link.LinkLogin;
-import io.natrium.shared.link.config.PingRule;
 import io.natrium.spi.Registration;
 import io.natrium.spi.auth.PasswordCheck;
 import io.natrium.spi.config.HostPort;
 import io.natrium.spi.link.Advertisement;
+import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.plugin.ServerReady;
 import io.natrium.spi.transport.ListenSpec;
 import io.natrium.spi.transport.Listener;
 import io.natrium.spi.transport.StreamChannel;
@@ -44,7 +45,6 @@ import org.slf4j.LoggerFactory;
 public final class ClusterPlugin implements ServerPlugin {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterPlugin.class);
-  
 
   private ConfigHandle<ClusterOptions> options;
   private PluginContext context;
@@ -63,6 +63,8 @@ public final class ClusterPlugin implements ServerPlugin {
     options = declaration.section(new ClusterSection(this::changed, StreamsElsewhere::isOn));
     declaration.uses(ServerProfile.class, true);
     declaration.uses(PasswordCheck.class, false);
+    declaration.uses(ServerReady.class, false);
+    declaration.provides(ClusterGossip.class);
   }
 
   @Override
@@ -87,7 +89,7 @@ public final class ClusterPlugin implements ServerPlugin {
         new ClusterMesh(
             context,
             options::get,
-            this::pings,
+            () -> profile,
             name,
             ownInfo,
             new LinkLogin(() -> hashes, executor),
@@ -102,7 +104,8 @@ public final class ClusterPlugin implements ServerPlugin {
     if (!context.accounts().system().isEmpty()) {
       new StreamsElsewhere(context.accounts()).use();
     }
-    mesh.connect();
+    context.publish(ClusterGossip.class, mesh.gossip());
+    context.whenAvailable(ServerReady.class, ready -> ready.ifPresent(sign -> mesh.connect()));
   }
 
   private synchronized void renamed(String name) {
@@ -110,9 +113,6 @@ public final class ClusterPlugin implements ServerPlugin {
     place = context.links().advertise(Advertisement.cluster(name));
     former.close();
     mesh.keepOnly(name);
-  }
-
-  private PingRule pings() { return options.get().timing().pings(profile, ClusterSection.LONGEST_PING);
   }
 
   private TransportProvider tcp() {
@@ -139,9 +139,7 @@ public final class ClusterPlugin implements ServerPlugin {
 
   private CompletionStage<StreamChannel> dial(RouteTarget target) {
     return tcp()
-        .dial(
-            target.url().dialSpec(options.get().routes()),
-            new RouteConnection(mesh, target));
+        .dial(target.url().dialSpec(options.get().routes()), new RouteConnection(mesh, target));
   }
 
   /** Thread: the conductor's. */

@@ -101,7 +101,7 @@ final class WebsocketListener {
             options.host(),
             port,
             tls != null,
-            List.of(advertised(port).toString()),
+            advertised(port).reachable(),
             options.pingInterval(),
             Optional.of(options.access()));
     return new ListenerTerms(
@@ -111,6 +111,11 @@ final class WebsocketListener {
         endpoint,
         protocols,
         tcp.tlsContexts());
+  }
+
+  /** Where clients are told to connect. */
+  List<String> connectUrls() {
+    return terms.endpoint().connectUrls();
   }
 
   private HostPort advertised(int port) {

@@ -2,6 +2,7 @@ package io.natrium.websocket;
 
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.ReloadPlan;
+import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
@@ -13,6 +14,7 @@ import io.natrium.tcp.netty.TlsContext;
 import io.natrium.tcp.netty.TlsMaterialException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -39,12 +41,14 @@ public final class WebsocketPlugin implements ServerPlugin {
   private Executor later;
   private WebsocketListener listener;
   private Registration announcement = () -> {};
+  private Registration toldToCluster = () -> {};
 
   public WebsocketPlugin() {}
 
   @Override
   public void declare(Declaration declaration) {
     options = declaration.section(new WebsocketSection(this::plan));
+    declaration.uses(ClusterGossip.class, false);
   }
 
   @Override
@@ -80,9 +84,21 @@ public final class WebsocketPlugin implements ServerPlugin {
     }
     announcement = context.transports().announce("websocket", listener.localUrl());
     context.monitoring().describe("websocket", listener::describe);
+    context.whenAvailable(ClusterGossip.class, this::tellCluster);
     LOG.info("Listening for websocket clients on {}", listener.url());
     if (!listener.encrypted()) {
       LOG.warn("Websocket not configured with TLS. DO NOT USE IN PRODUCTION!");
+    }
+  }
+
+  /** The other servers of a cluster tell their WebSocket clients where this listener is. */
+  private void tellCluster(Optional<ClusterGossip> cluster) {
+    synchronized (lock) {
+      toldToCluster.close();
+      toldToCluster =
+          cluster.isEmpty() || listener == null
+              ? () -> {}
+              : cluster.get().say("ws_connect_urls", listener.connectUrls());
     }
   }
 
@@ -149,6 +165,7 @@ public final class WebsocketPlugin implements ServerPlugin {
   public void stop() {
     WebsocketListener stopping;
     synchronized (lock) {
+      toldToCluster.close();
       stopping = listener;
       listener = null;
       context = null;

@@ -1,6 +1,10 @@
 package io.natrium.spi.config;
 
 import io.natrium.spi.Stable;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -57,5 +61,31 @@ public record HostPort(String host, int port) {
 
   private static String quote(String text) {
     return '"' + text + '"';
+  }
+
+  /**
+   * The addresses that peers are told for a listener at this one, each {@code host:port}: that of
+   * each interface for a listener on all interfaces, or else this one. Never empty. Asks the
+   * operating system.
+   */
+  public List<String> reachable() {
+    List<String> own = List.of(toString());
+    if (!host.equals("0.0.0.0") && !host.equals("::")) {
+      return own;
+    }
+    try {
+      List<String> all =
+          NetworkInterface.networkInterfaces()
+              .flatMap(NetworkInterface::inetAddresses)
+              .filter(found -> !found.isLoopbackAddress() && !found.isLinkLocalAddress())
+              .map(
+                  found ->
+                      new HostPort(found.getHostAddress().replaceFirst("%.*", ""), port).toString())
+              .sorted(Comparator.comparing(url -> url.startsWith("[")))
+              .toList();
+      return all.isEmpty() ? own : all;
+    } catch (SocketException noInterfaces) {
+      return own;
+    }
   }
 }

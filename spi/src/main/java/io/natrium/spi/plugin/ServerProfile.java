@@ -53,4 +53,13 @@ public interface ServerProfile {
 
   /** {@code ping_max}. */
   int pingMax();
+
+  /**
+   * True if a failed attempt to reach another server belongs in the log, by {@code
+   * connect_error_reports} and {@code reconnect_error_reports} (CONF-28).
+   *
+   * @param attempt counted from 1
+   * @param reconnecting whether the server was reached before
+   */
+  boolean reportsAttempt(int attempt, boolean reconnecting);
 }

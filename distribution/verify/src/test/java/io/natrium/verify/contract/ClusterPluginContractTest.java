@@ -41,7 +41,8 @@ class ClusterPluginContractTest extends PluginContractTest {
   protected Path jar() throws IOException {
     return PluginJar.of("cluster", ClusterPlugin.class)
         .manifest("Plugin-Dependencies", "tcp")
-        .libraries("natrium-link", "natrium-s2").write(folder(), "cluster.jar");
+        .libraries("natrium-link", "natrium-s2")
+        .write(folder(), "cluster.jar");
   }
 
   @Override

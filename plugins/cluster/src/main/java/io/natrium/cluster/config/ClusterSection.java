@@ -32,8 +32,8 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
   /** How many connections there are between two servers at most. */
   public static final int MOST_CONNECTIONS = 1024;
 
-/** The longest time between two pings on a route. */
-public static final Duration LONGEST_PING = Duration.ofSeconds(30);
+  /** The longest time between two pings on a route. */
+  public static final Duration LONGEST_PING = Duration.ofSeconds(30);
 
   static final int STANDARD_POOL = 3;
 
@@ -41,7 +41,6 @@ public static final Duration LONGEST_PING = Duration.ofSeconds(30);
       "jetstream cannot be used together with cluster yet: leave out jetstream, and clients use the"
           + " streams of the nats-servers in the cluster, or leave out cluster";
   private static final String KEY = "cluster";
-  
 
   private final BiConsumer<ClusterOptions, ClusterOptions> changes;
   private final Predicate<ConfigValue> switchedOn;
@@ -101,7 +100,13 @@ public static final Duration LONGEST_PING = Duration.ofSeconds(30);
             permissions.or(access::permissions),
             tls,
             LinkTiming.read(block));
-if (options.timing().pingsLessOftenThan(LONGEST_PING)) { block.problems().warning(block.positionOf("ping_interval"), "Cluster 'ping_interval' will reset to 30s which is the max for routes"); }
+    if (options.timing().pingsLessOftenThan(LONGEST_PING)) {
+      block
+          .problems()
+          .warning(
+              block.positionOf("ping_interval"),
+              "Cluster 'ping_interval' will reset to 30s which is the max for routes");
+    }
     block.finish();
     return options;
   }
@@ -137,7 +142,7 @@ if (options.timing().pingsLessOftenThan(LONGEST_PING)) { block.problems().warnin
   private record Access(LinkAccess rule, Optional<Permissions> permissions) {}
 
   private static Access access(ConfigFields block, Optional<TlsOptions> tls) {
-    
+
     Optional<ConfigFields> inner = block.fields("authorization", "authentication");
     if (inner.isEmpty()) {
       return new Access(LinkAccess.open(tls), Optional.empty());

@@ -1,6 +1,7 @@
 package io.natrium.cluster.mesh;
 
 import io.natrium.cluster.config.ClusterOptions;
+import io.natrium.cluster.config.ClusterSection;
 import io.natrium.cluster.route.ClusterName;
 import io.natrium.cluster.route.Mesh;
 import io.natrium.cluster.route.RouteConnection;
@@ -8,11 +9,14 @@ import io.natrium.cluster.route.RouteInfo;
 import io.natrium.cluster.route.RouteTarget;
 import io.natrium.shared.link.LinkLogin;
 import io.natrium.shared.link.config.PingRule;
+import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.link.Links;
 import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.transport.TlsInfo;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
@@ -27,10 +31,12 @@ public final class ClusterMesh implements Mesh {
 
   private final PluginContext context;
   private final Supplier<ClusterOptions> options;
-  private final Supplier<PingRule> pings;
+  private final Supplier<Optional<ServerProfile>> profile;
   private final ClusterName clusterName;
   private final OwnInfo ownInfo;
   private final RouteTable table;
+  private final Gossip gossip;
+  private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final RouteDialer dialer;
   private final ClientAddresses addresses;
   private final LinkLogin login;
@@ -46,7 +52,7 @@ public final class ClusterMesh implements Mesh {
   public ClusterMesh(
       PluginContext context,
       Supplier<ClusterOptions> options,
-      Supplier<PingRule> pings,
+      Supplier<Optional<ServerProfile>> profile,
       ClusterName clusterName,
       OwnInfo ownInfo,
       LinkLogin login,
@@ -54,13 +60,19 @@ public final class ClusterMesh implements Mesh {
       Function<RouteTarget, CompletionStage<?>> dial) {
     this.context = context;
     this.options = options;
-    this.pings = pings;
+    this.profile = profile;
     this.clusterName = clusterName;
     this.ownInfo = ownInfo;
     this.table = new RouteTable(context.server().id(), context.server().name());
+    this.gossip = new Gossip(ownInfo, table);
     this.dialer =
         new RouteDialer(
-            executor, options, id -> table.missing(id, rule()), dial, context.server().id());
+            executor,
+            options,
+            profile,
+            id -> table.missing(id, rule()),
+            dial,
+            context.server().id());
     this.addresses = new ClientAddresses(context.links());
     this.login = login;
     this.connections =
@@ -71,8 +83,19 @@ public final class ClusterMesh implements Mesh {
     return PoolRule.of(options.get(), context.accounts().system());
   }
 
-  /** Connects to the servers that the configuration names. */
+  /** What other plugins use of INFO. */
+  public ClusterGossip gossip() {
+    return gossip;
+  }
+
+  @Override
+  public void whenReady(Runnable then) {
+    ready.thenRun(then);
+  }
+
+  /** Greets the servers that have connected, and connects to those that the configuration names. */
   public void connect() {
+    ready.complete(null);
     dialer.configured(options.get().routes());
   }
 
@@ -115,8 +138,7 @@ public final class ClusterMesh implements Mesh {
 
   /** Tells every other server what this one says of itself now. */
   public void tellAll() {
-    byte[] frame = ownInfo.get().frame();
-    table.oneOfEach().forEach(route -> route.send(frame));
+    gossip.tell(ownInfo.get().fields());
   }
 
   /** Closes the connections to servers that are not in the cluster of that name. */
@@ -143,7 +165,7 @@ public final class ClusterMesh implements Mesh {
 
   @Override
   public PingRule pings() {
-    return pings.get();
+    return options.get().timing().pings(profile.get(), ClusterSection.LONGEST_PING);
   }
 
   @Override
@@ -154,7 +176,9 @@ public final class ClusterMesh implements Mesh {
   @Override
   public void authenticate(
       String user, String password, Optional<TlsInfo> tls, Consumer<Boolean> then) {
-    ClusterOptions now = options.get(); login.judge(new LinkLogin.Terms(now.access(), now.tls(), now.routes()), user, password, tls, then);
+    ClusterOptions now = options.get();
+    login.judge(
+        new LinkLogin.Terms(now.access(), now.tls(), now.routes()), user, password, tls, then);
   }
 
   @Override
@@ -165,6 +189,9 @@ public final class ClusterMesh implements Mesh {
     if (admission instanceof Admission.Admitted) {
       if (isNew || !route.account().isEmpty()) {
         passOn(route);
+      }
+      if (isNew) {
+        gossip.joined(info);
       }
       if (isNew && !options.get().noAdvertise()) {
         addresses.put(info);
@@ -213,18 +240,24 @@ public final class ClusterMesh implements Mesh {
 
   @Override
   public void heard(RouteConnection route, RouteInfo info) {
-    if (!info.id().equals(route.info().id())) {
+    if (!info.fields().text("gateway").isEmpty()) {
+      gossip.heard(info);
+    } else if (!info.id().equals(route.info().id())) {
       if (!info.id().equals(context.server().id())) {
         dialer.named(info);
       }
-    } else if (!options.get().noAdvertise()) {
-      addresses.put(info);
+    } else {
+      gossip.joined(info);
+      if (!options.get().noAdvertise()) {
+        addresses.put(info);
+      }
     }
   }
 
   @Override
   public void left(RouteConnection route) {
     if (table.leave(route)) {
+      gossip.left(route.info().id());
       addresses.remove(route.info().id());
       if (connections != null) {
         connections.forget(route.info().id());

@@ -3,6 +3,7 @@ package io.natrium.cluster.mesh;
 import io.natrium.cluster.config.ClusterOptions;
 import io.natrium.cluster.route.ClusterName;
 import io.natrium.cluster.route.RouteInfo;
+import io.natrium.spi.Registration;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.auth.SubjectRules;
 import io.natrium.spi.config.HostPort;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** What this server says of itself to the others of the cluster. Thread: any. */
@@ -22,6 +24,7 @@ public final class OwnInfo implements Supplier<RouteInfo> {
   private final Supplier<ClusterOptions> options;
   private final Supplier<Optional<ServerProfile>> profile;
   private final ClusterName clusterName;
+  private final Map<String, Object> added = new ConcurrentHashMap<>();
   private volatile int port;
   private volatile boolean leaving;
 
@@ -39,6 +42,12 @@ public final class OwnInfo implements Supplier<RouteInfo> {
   /** Sets the port that is really bound. */
   public void port(int bound) {
     port = bound;
+  }
+
+  /** Adds a field of another plugin. */
+  Registration add(String field, Object value) {
+    added.put(field, value);
+    return () -> added.remove(field, value);
   }
 
   /** From now on clients are kept away. */
@@ -75,8 +84,11 @@ public final class OwnInfo implements Supplier<RouteInfo> {
     if (clusterName.isDynamic()) {
       fields.put("cluster_dynamic", true);
     }
+    fields.putAll(added);
     if (!now.noAdvertise() && !leaving) {
       putUnlessEmpty(fields, "connect_urls", profile.get().map(ServerProfile::connectUrls));
+    } else {
+      fields.remove("ws_connect_urls");
     }
     if (leaving) {
       fields.put("ldm", true);

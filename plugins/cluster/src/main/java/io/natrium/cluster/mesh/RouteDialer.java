@@ -6,6 +6,7 @@ import io.natrium.cluster.route.RouteInfo;
 import io.natrium.cluster.route.RouteTarget;
 import io.natrium.shared.link.Backoff;
 import io.natrium.shared.link.config.LinkUrl;
+import io.natrium.spi.plugin.ServerProfile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,6 @@ import org.slf4j.LoggerFactory;
 final class RouteDialer {
 
   private static final Logger LOG = LoggerFactory.getLogger(RouteDialer.class);
-  
 
   /** Connections that cross those of the other server are closed, and tried again at once. */
   private static final int QUICK_TRIES = 3;
@@ -55,6 +55,7 @@ final class RouteDialer {
 
   private final ScheduledExecutorService executor;
   private final Supplier<ClusterOptions> options;
+  private final Supplier<Optional<ServerProfile>> profile;
   private final Function<String, Optional<String>> missing;
   private final Function<RouteTarget, CompletionStage<?>> dial;
   private final String ownId;
@@ -70,11 +71,13 @@ final class RouteDialer {
   RouteDialer(
       ScheduledExecutorService executor,
       Supplier<ClusterOptions> options,
+      Supplier<Optional<ServerProfile>> profile,
       Function<String, Optional<String>> missing,
       Function<RouteTarget, CompletionStage<?>> dial,
       String ownId) {
     this.executor = executor;
     this.options = options;
+    this.profile = profile;
     this.missing = missing;
     this.dial = dial;
     this.ownId = ownId;
@@ -161,13 +164,15 @@ final class RouteDialer {
   private void failed(Goal goal, String why) {
     goal.busy = false;
     goal.backoff.failed();
-    if (goal.backoff.failures() == 1) {
-      LOG.error("Error trying to connect to route (attempt 1): {}", why);
+    if (goal.backoff.isReported(profile.get())) {
+      LOG.error("Error trying to connect to route (attempt {}): {}", goal.backoff.failures(), why);
     } else {
       LOG.debug("Error trying to connect to route (attempt {}): {}", goal.backoff.failures(), why);
     }
     boolean patient = goal.backoff.failingFor().compareTo(PATIENCE) < 0;
-    if (goal.explicit || patient || goal.backoff.failures() <= options.get().timing().connectRetries()) {
+    if (goal.explicit
+        || patient
+        || goal.backoff.failures() <= options.get().timing().connectRetries()) {
       boolean grows = options.get().timing().connectBackoff() || !goal.explicit;
       run(goal.backoff.pauseMillis(grows), () -> next(goal));
     } else {
@@ -212,7 +217,9 @@ final class RouteDialer {
       if (opened) {
         goal.busy = false;
         goal.serverId = id;
-        } if (refused) { goal.backoff.failed();
+      }
+      if (refused) {
+        goal.backoff.failed();
       }
       boolean soon = refused ? goal.backoff.failures() <= QUICK_TRIES : !goal.explicit;
       run((soon ? 0 : goal.backoff.pauseMillis(false)) + Backoff.spreadMillis(), () -> next(goal));

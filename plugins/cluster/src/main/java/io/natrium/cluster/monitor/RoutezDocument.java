@@ -20,8 +20,6 @@ import java.util.List;
 /** Writes {@code ROUTEZ}: every connection to other servers of the cluster. */
 public record RoutezDocument(ServerIdentity server, ClusterMesh mesh) implements MonitorEndpoint {
 
-  
-
   @Override
   public String name() {
     return "ROUTEZ";
@@ -100,7 +98,9 @@ public record RoutezDocument(ServerIdentity server, ClusterMesh mesh) implements
       return;
     }
     out.name(detail ? "subscriptions_list_detail" : "subscriptions_list").beginArray();
-    for (InterestLine interest : interests) { String subject = new String(interest.subject(), UTF_8); String group = interest.queue() == null ? "" : new String(interest.queue(), UTF_8);
+    for (InterestLine interest : interests) {
+      String subject = new String(interest.subject(), UTF_8);
+      String group = interest.queue() == null ? "" : new String(interest.queue(), UTF_8);
       if (detail) {
         out.beginObject().name("account").value(interest.account());
         out.name("subject").value(subject).optional("qgroup", group);

@@ -34,8 +34,6 @@ public interface Mesh {
     record Refused(String reason, String error) implements Admission {}
   }
 
-  
-
   ClusterOptions options();
 
   Links links();
@@ -43,6 +41,9 @@ public interface Mesh {
   ClusterName clusterName();
 
   PingRule pings();
+
+  /** Runs a task, on any thread, once {@link #ownInfo} is complete: when the server is ready. */
+  void whenReady(Runnable then);
 
   /** What this server says of itself to every other. */
   RouteInfo ownInfo();

@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
 public final class RouteConnection extends LinkConnection {
 
   private static final Logger LOG = LoggerFactory.getLogger(RouteConnection.class);
-  
 
   private enum State {
     /** The other server has to show credentials if it has connected, or else its INFO. */
@@ -42,11 +41,11 @@ public final class RouteConnection extends LinkConnection {
   private final Mesh mesh;
   private final RouteTarget target;
   private boolean negotiated;
-private Registration interest = () -> {};
-private State state = State.GREETING;
-private SubjectFilter accepted;
-private volatile String account = "";
-private volatile RouteInfo info;
+  private Registration interest = () -> {};
+  private State state = State.GREETING;
+  private SubjectFilter accepted;
+  private volatile String account = "";
+  private volatile RouteInfo info;
 
   /**
    * Makes the handler of a connection.
@@ -54,7 +53,8 @@ private volatile RouteInfo info;
    * @param target where it leads, null if the other server has opened it
    */
   public RouteConnection(Mesh mesh, RouteTarget target) {
-    super("Route"); this.mesh = mesh;
+    super("Route");
+    this.mesh = mesh;
     this.target = target;
   }
 
@@ -82,8 +82,14 @@ private volatile RouteInfo info;
     ClusterOptions options = mesh.options();
     accepted = new SubjectFilter(options.permissions().flatMap(Permissions::subscribe));
     LinkSpec spec = new LinkSpec(LinkRole.ROUTE, this::head, options.timing().writes());
-attach(opened, mesh.links().open(spec, opened), options.access().timeout());
-secure(options.tls(), target != null, () -> greet(options));
+    attach(opened, mesh.links().open(spec, opened), options.access().timeout());
+    secure(
+        options.tls(),
+        target != null,
+        () -> {
+          hold();
+          mesh.whenReady(() -> resume(() -> greet(options)));
+        });
   }
 
   private void greet(ClusterOptions options) {
@@ -114,7 +120,8 @@ secure(options.tls(), target != null, () -> greet(options));
         require(target != null || state != State.GREETING, verb);
         pinged();
       }
-      case PONG -> { if (ponged()) {
+      case PONG -> {
+        if (ponged()) {
           mesh.confirmed(this);
         }
       }
@@ -142,7 +149,7 @@ secure(options.tls(), target != null, () -> greet(options));
   }
 
   private void judged(RouteConnect shown, boolean allowed) {
-    
+
     if (!allowed) {
       refuse("Authorization Violation", "Authentication Failure");
       return;
@@ -158,7 +165,6 @@ secure(options.tls(), target != null, () -> greet(options));
       return;
     }
     state = State.IDENTIFYING;
-    
   }
 
   private void info(RouteInfo told) {
@@ -240,7 +246,8 @@ secure(options.tls(), target != null, () -> greet(options));
     LOG.info("{} - rid:{} - Route connection created", label(), id());
   }
 
-  @Override public void interest(InterestLine told) {
+  @Override
+  public void interest(InterestLine told) {
     if (!accepted.allows(told.subject())) {
       LOG.debug("{} - Can not export {}, ignoring remote subscription", label(), told);
       return;
@@ -250,19 +257,25 @@ secure(options.tls(), target != null, () -> greet(options));
 
   @Override
   public void message(String origin, String named, Message message, List<byte[]> queues) {
-  linked(named).publish(message, queues);
-}
+    linked(named).publish(message, queues);
+  }
 
-private LinkAccount linked(String named) { return link().account(named.isEmpty() ? account : named); }
+  private LinkAccount linked(String named) {
+    return link().account(named.isEmpty() ? account : named);
+  }
 
-private Dialect dialect() { return account.isEmpty() ? Dialect.ALL_ACCOUNTS : Dialect.ONE_ACCOUNT; }
+  private Dialect dialect() {
+    return account.isEmpty() ? Dialect.ALL_ACCOUNTS : Dialect.ONE_ACCOUNT;
+  }
 
-private byte[] head(String name, byte[] subject, boolean headers) { return dialect().head(name, subject, headers); }
+  private byte[] head(String name, byte[] subject, boolean headers) {
+    return dialect().head(name, subject, headers);
+  }
 
-@Override
-protected void closed(String why) {
-  interest.close();
-  LOG.info("{} - rid:{} - Router connection closed: {}", label(), id(), why);
-  mesh.left(this);
+  @Override
+  protected void closed(String why) {
+    interest.close();
+    LOG.info("{} - rid:{} - Router connection closed: {}", label(), id(), why);
+    mesh.left(this);
   }
 }

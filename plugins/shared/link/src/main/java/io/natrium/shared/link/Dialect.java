@@ -13,7 +13,9 @@ public enum Dialect {
   /** {@code LMSG subject}: leaf nodes. */
   LEAF;
 
-  boolean namesAccount() { return this == ALL_ACCOUNTS; }
+  boolean namesAccount() {
+    return this == ALL_ACCOUNTS;
+  }
 
   /** The beginning of a message frame, see {@link io.natrium.spi.link.LinkHeads}. */
   public byte[] head(String account, byte[] subject, boolean headers) {

@@ -8,7 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Finds the frames of another server in what a read brought, and keeps an unfinished one. Until {@link #accept} it takes short lines only, so that a peer that has not shown who it is costs little memory. Owned by the connection's loop.
+ * Finds the frames of another server in what a read brought, and keeps an unfinished one. Until
+ * {@link #accept} it takes short lines only, so that a peer that has not shown who it is costs
+ * little memory. Owned by the connection's loop.
  */
 public final class FrameParser {
 
@@ -50,15 +52,22 @@ public final class FrameParser {
 
   /** Null until the peer has shown who it is. */
   private Dialect dialect;
+
   private boolean paused;
 
-  FrameParser(Frames frames) { this.frames = frames; }
+  FrameParser(Frames frames) {
+    this.frames = frames;
+  }
 
   /** Takes messages and interest from now on. */
-  void accept(Dialect spoken) { dialect = spoken; }
+  void accept(Dialect spoken) {
+    dialect = spoken;
+  }
 
   /** Ends the current call of {@link #parse} behind the frame that is being handled. */
-  void pause() { paused = true; }
+  void pause() {
+    paused = true;
+  }
 
   /**
    * Handles every whole frame and keeps the rest.
@@ -83,7 +92,9 @@ public final class FrameParser {
   /** Adds to the unfinished frame no more than belongs to it. */
   private int complete(byte[] buffer, int at, int end) {
     int next = frameLength > 0 ? at + frameLength - keptLength : find(buffer, at, end, '\n') + 1;
-    if (next > end) { return INCOMPLETE; }
+    if (next > end) {
+      return INCOMPLETE;
+    }
     keep(buffer, at, next);
     if (frame(kept, 0, keptLength) != INCOMPLETE) {
       keptLength = 0;
@@ -95,7 +106,9 @@ public final class FrameParser {
 
   private void keep(byte[] buffer, int from, int to) {
     int total = keptLength + to - from;
-    if (frameLength == 0) { checkLine(total - 1); }
+    if (frameLength == 0) {
+      checkLine(total - 1);
+    }
     if (total > kept.length) {
       kept = Arrays.copyOf(kept, frameLength > 0 ? Math.min(frameLength, total * 4) : total * 2);
     }
@@ -112,7 +125,9 @@ public final class FrameParser {
 
   private int frame(byte[] buffer, int at, int end) {
     int lineEnd = find(buffer, at, end, '\n');
-    if (lineEnd == end) { return INCOMPLETE; }
+    if (lineEnd == end) {
+      return INCOMPLETE;
+    }
     checkLine(lineEnd - at);
     int stop = lineEnd > at && buffer[lineEnd - 1] == '\r' ? lineEnd - 1 : lineEnd;
     int verbEnd = find(buffer, at, stop, ' ');
@@ -122,7 +137,9 @@ public final class FrameParser {
       return message(buffer, at, lineEnd + 1, end);
     }
     Verb verb = Verb.of(buffer, at, verbEnd);
-    if (verb == null) { throw new ProtocolException("unknown protocol operation"); }
+    if (verb == null) {
+      throw new ProtocolException("unknown protocol operation");
+    }
     switch (verb) {
       case RS_PLUS, RS_MINUS, LS_PLUS, LS_MINUS -> {
         split(buffer, start, stop);
@@ -134,34 +151,46 @@ public final class FrameParser {
   }
 
   private void split(byte[] buffer, int start, int stop) {
-    if (dialect == null) { throw new ProtocolException("traffic came before the handshake was over"); }
+    if (dialect == null) {
+      throw new ProtocolException("traffic came before the handshake was over");
+    }
     words.split(buffer, start, stop);
   }
 
   private static boolean isMessage(byte[] buffer, int at, int end) {
     return end - at == 4
         && (buffer[at] == 'R' || buffer[at] == 'H' || buffer[at] == 'L')
-        && buffer[at + 1] == 'M' && buffer[at + 2] == 'S' && buffer[at + 3] == 'G';
+        && buffer[at + 1] == 'M'
+        && buffer[at + 2] == 'S'
+        && buffer[at + 3] == 'G';
   }
 
   /**
-   * {@code account subject [reply] [headers] size}, with queue groups {@code account subject + reply group... [headers] size} or {@code account subject | group... [headers] size}. On a route, {@code LMSG} begins with the cluster of a leaf node and always has a size of headers.
+   * {@code account subject [reply] [headers] size}, with queue groups {@code account subject +
+   * reply group... [headers] size} or {@code account subject | group... [headers] size}. On a
+   * route, {@code LMSG} begins with the cluster of a leaf node and always has a size of headers.
    */
   private int message(byte[] buffer, int at, int body, int end) {
     boolean withOrigin = buffer[at] == 'L' && dialect != Dialect.LEAF;
     boolean withHeaders = withOrigin || buffer[at] == 'H';
     int subject = (withOrigin ? 1 : 0) + (dialect.namesAccount() ? 1 : 0);
     int sizes = words.count() - (withHeaders ? 2 : 1);
-    if (sizes <= subject) { throw badMessage(buffer, at, body); }
+    if (sizes <= subject) {
+      throw badMessage(buffer, at, body);
+    }
     int total = words.number(words.count() - 1);
     int headers = withHeaders ? words.number(sizes) : 0;
-    if (total < 0 || headers < 0 || headers > total || total > LARGEST_BODY) { throw badMessage(buffer, at, body); }
+    if (total < 0 || headers < 0 || headers > total || total > LARGEST_BODY) {
+      throw badMessage(buffer, at, body);
+    }
     int next = body + total + 2;
     if (next > end) {
       frameLength = next - at;
       return INCOMPLETE;
     }
-    if (buffer[next - 2] != '\r' || buffer[next - 1] != '\n') { throw badMessage(buffer, at, body); }
+    if (buffer[next - 2] != '\r' || buffer[next - 1] != '\n') {
+      throw badMessage(buffer, at, body);
+    }
     message.wrap(buffer).subject(words.start(subject), words.length(subject));
     message.headers(body, headers).payload(body + headers, total - headers);
     readReply(subject + 1, sizes);
@@ -184,19 +213,24 @@ public final class FrameParser {
       } else if (!words.is(first, '|')) {
         throw new ProtocolException("a message has no + or | before its queue groups");
       }
-      for (; group < sizes; group++) { queues.add(words.name(group).bytes()); }
+      for (; group < sizes; group++) {
+        queues.add(words.name(group).bytes());
+      }
     }
   }
 
   private static ProtocolException badMessage(byte[] buffer, int at, int stop) {
     int shown = Math.min(stop - at, 128);
-    return new ProtocolException("bad message line: " + new String(buffer, at, shown, UTF_8).strip());
+    return new ProtocolException(
+        "bad message line: " + new String(buffer, at, shown, UTF_8).strip());
   }
 
   /** The offset of a character, {@code end} if there is none. */
   private static int find(byte[] buffer, int from, int end, char character) {
     int at = from;
-    while (at < end && buffer[at] != character) { at++; }
+    while (at < end && buffer[at] != character) {
+      at++;
+    }
     return at;
   }
 }

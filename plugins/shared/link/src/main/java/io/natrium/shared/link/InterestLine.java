@@ -10,7 +10,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * @param queue queue group, null for none
  * @param weight members of the group, 1 without a group, 0 if the interest ends
  */
-public record InterestLine(String origin, String account, byte[] subject, byte[] queue, int weight) {
+public record InterestLine(
+    String origin, String account, byte[] subject, byte[] queue, int weight) {
 
   /** Reads {@code [origin] [account] subject [group weight]}. */
   static InterestLine read(Verb verb, Words words, Dialect dialect) {

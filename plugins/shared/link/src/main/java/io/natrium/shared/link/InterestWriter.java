@@ -9,8 +9,8 @@ import io.natrium.spi.wire.Wire;
 import java.util.Arrays;
 
 /**
- * Tells another server what the clients here are subscribed to, with {@code RS+} and {@code RS-}, or {@code LS+} and {@code LS-}.
- * Owned by the connection's loop.
+ * Tells another server what the clients here are subscribed to, with {@code RS+} and {@code RS-},
+ * or {@code LS+} and {@code LS-}. Owned by the connection's loop.
  */
 public final class InterestWriter implements InterestListener {
 
@@ -18,7 +18,9 @@ public final class InterestWriter implements InterestListener {
 
   private final WireSink wire;
   private final SubjectFilter wanted;
-private final boolean withAccount; private final byte[] begins; private final byte[] ends;
+  private final boolean withAccount;
+  private final byte[] begins;
+  private final byte[] ends;
   private String lastAccount = "";
   private byte[] lastAccountBytes = {};
   private byte[] line = new byte[256];
@@ -32,7 +34,9 @@ private final boolean withAccount; private final byte[] begins; private final by
   public InterestWriter(WireSink wire, SubjectFilter wanted, Dialect dialect) {
     this.wire = wire;
     this.wanted = wanted;
-    this.withAccount = dialect.namesAccount(); this.begins = (dialect == Dialect.LEAF ? "LS+ " : "RS+ ").getBytes(US_ASCII); this.ends = (dialect == Dialect.LEAF ? "LS- " : "RS- ").getBytes(US_ASCII);
+    this.withAccount = dialect.namesAccount();
+    this.begins = (dialect == Dialect.LEAF ? "LS+ " : "RS+ ").getBytes(US_ASCII);
+    this.ends = (dialect == Dialect.LEAF ? "LS- " : "RS- ").getBytes(US_ASCII);
   }
 
   @Override

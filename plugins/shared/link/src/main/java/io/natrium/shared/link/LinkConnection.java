@@ -32,9 +32,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection to another server: frames, compression, TLS, pings and the end. A subclass adds the handshake of its kind and says where messages and interest go. An exception while input is handled closes the connection.
+ * A connection to another server: frames, compression, TLS, pings and the end. A subclass adds the
+ * handshake of its kind and says where messages and interest go. An exception while input is
+ * handled closes the connection.
  *
- * <p>Owned by the loop of its channel. Any thread may read the facts, {@link #send} and {@link #close}.
+ * <p>Owned by the loop of its channel. Any thread may read the facts, {@link #send} and {@link
+ * #close}.
  */
 public abstract class LinkConnection implements StreamHandler, FrameParser.Frames {
 
@@ -69,28 +72,46 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
    *
    * @param kind its name in the log, such as {@code Route}
    */
-  protected LinkConnection(String kind) { this.kind = kind; }
+  protected LinkConnection(String kind) {
+    this.kind = kind;
+  }
 
   // ---- facts
 
-  public final long id() { return link.id(); }
+  public final long id() {
+    return link.id();
+  }
 
-  public final LinkTraffic traffic() { return link.traffic(); }
+  public final LinkTraffic traffic() {
+    return link.traffic();
+  }
 
-  public final StreamChannel channel() { return channel; }
+  public final StreamChannel channel() {
+    return channel;
+  }
 
-  public final Instant started() { return started; }
+  public final Instant started() {
+    return started;
+  }
 
-  public final Instant lastActivity() { return Instant.ofEpochMilli(lastActivity); }
+  public final Instant lastActivity() {
+    return Instant.ofEpochMilli(lastActivity);
+  }
 
   /** How the bytes of the connection are compressed. */
-  public final CompressionMode compression() { return compression; }
+  public final CompressionMode compression() {
+    return compression;
+  }
 
   /** Nanoseconds, 0 while unknown. */
-  public final long roundTrip() { return pings == null ? 0 : pings.roundTrip(); }
+  public final long roundTrip() {
+    return pings == null ? 0 : pings.roundTrip();
+  }
 
   /** Why the connection was closed, empty where the other side closed it. */
-  public final String reason() { return reason; }
+  public final String reason() {
+    return reason;
+  }
 
   /** Lists what the other server is interested in. Blocks for 2 s at most; not for a loop. */
   public final List<InterestLine> interests() {
@@ -106,14 +127,20 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
 
   private List<InterestLine> collect() {
     List<InterestLine> all = new ArrayList<>();
-    link.eachInterest((account, subject, queue, weight) -> all.add(new InterestLine("", account, subject, queue, weight)));
+    link.eachInterest(
+        (account, subject, queue, weight) ->
+            all.add(new InterestLine("", account, subject, queue, weight)));
     return all;
   }
 
-  protected final LinkPort link() { return link; }
+  protected final LinkPort link() {
+    return link;
+  }
 
   /** The address of the other server, for the log. */
-  protected final String label() { return channel.peer().host() + ':' + channel.peer().port(); }
+  protected final String label() {
+    return channel.peer().host() + ':' + channel.peer().port();
+  }
 
   // ---- the beginning
 
@@ -126,7 +153,11 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
     channel = opened;
     link = port;
     outbound = new LinkOutbound(port.outbound());
-    handshake = channel.loop().schedule(() -> fail("Authentication Timeout"), timeout.toNanos(), TimeUnit.NANOSECONDS);
+    handshake =
+        channel
+            .loop()
+            .schedule(
+                () -> fail("Authentication Timeout"), timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Makes the TLS handshake, if there are options for one, and goes on with {@code then}. */
@@ -135,14 +166,21 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
       then.run();
       return;
     }
-    channel.startTls(tls.get(), asClient, NOTHING).whenComplete((agreed, failure) -> {
-      if (failure == null) {
-        guard(then);
-      } else {
-        reason = "TLS Handshake Failure";
-        LOG.error("{} - TLS {} handshake error: {}", label(), kind.toLowerCase(Locale.ROOT), failure.getMessage());
-      }
-    });
+    channel
+        .startTls(tls.get(), asClient, NOTHING)
+        .whenComplete(
+            (agreed, failure) -> {
+              if (failure == null) {
+                guard(then);
+              } else {
+                reason = "TLS Handshake Failure";
+                LOG.error(
+                    "{} - TLS {} handshake error: {}",
+                    label(),
+                    kind.toLowerCase(Locale.ROOT),
+                    failure.getMessage());
+              }
+            });
   }
 
   /**
@@ -174,7 +212,13 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   protected final void establish(Dialect dialect, PingRule rule) {
     handshake.close();
     parser.accept(dialect);
-    pings = new LinkPings(channel.loop(), link.wire(), rule.interval(), rule.most(), () -> fail("Stale Connection"));
+    pings =
+        new LinkPings(
+            channel.loop(),
+            link.wire(),
+            rule.interval(),
+            rule.most(),
+            () -> fail("Stale Connection"));
     pings.begin();
   }
 
@@ -187,7 +231,9 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
     channel.pauseReads();
   }
 
-  /** Runs a step on the loop, unless the connection has ended, and ends {@link #hold}. Thread: any. */
+  /**
+   * Runs a step on the loop, unless the connection has ended, and ends {@link #hold}. Thread: any.
+   */
   protected final void resume(Runnable step) {
     channel.loop().execute(() -> guard(() -> release(step)));
   }
@@ -199,11 +245,17 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
     holding = false;
     channel.resumeReads();
     step.run();
-    if (decompressed) { parseDecoded(rest, 0, rest.length); } else { take(rest, 0, rest.length); }
+    if (decompressed) {
+      parseDecoded(rest, 0, rest.length);
+    } else {
+      take(rest, 0, rest.length);
+    }
   }
 
   private void guard(Runnable step) {
-    if (ended) { return; }
+    if (ended) {
+      return;
+    }
     try {
       step.run();
     } catch (RuntimeException wrong) {
@@ -231,7 +283,9 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
 
   private void take(byte[] buffer, int from, int to) {
     int at = from;
-    while (at < to && decoder == null) { at = parse(buffer, at, to); }
+    while (at < to && decoder == null) {
+      at = parse(buffer, at, to);
+    }
     if (at < to && !ended) {
       try {
         decoder.decode(buffer, at, to, decoded);
@@ -243,13 +297,21 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
 
   private void parseDecoded(byte[] buffer, int from, int to) {
     int at = from;
-    while (at < to) { at = parse(buffer, at, to); }
+    while (at < to) {
+      at = parse(buffer, at, to);
+    }
   }
 
   private int parse(byte[] buffer, int from, int to) {
-    if (ended) { return to; } else if (!holding) { return parser.parse(buffer, from, to); }
+    if (ended) {
+      return to;
+    } else if (!holding) {
+      return parser.parse(buffer, from, to);
+    }
     int length = held.length;
-    if (length + to - from > MOST_HELD) { throw new ProtocolException("too much came before the handshake was over"); }
+    if (length + to - from > MOST_HELD) {
+      throw new ProtocolException("too much came before the handshake was over");
+    }
     held = Arrays.copyOf(held, length + to - from);
     System.arraycopy(buffer, from, held, length, to - from);
     return to;
@@ -257,11 +319,15 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
 
   /** Closes the connection unless an operation may come now. */
   protected static void require(boolean inOrder, Verb verb) {
-    if (!inOrder) { throw new ProtocolException(verb + " came out of order"); }
+    if (!inOrder) {
+      throw new ProtocolException(verb + " came out of order");
+    }
   }
 
   /** Answers a PING. */
-  protected final void pinged() { send(PONG); }
+  protected final void pinged() {
+    send(PONG);
+  }
 
   /** Takes a PONG; true if it is the first. */
   protected final boolean ponged() {
@@ -292,13 +358,17 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   }
 
   @Override
-  public final Outbound outbound() { return outbound; }
+  public final Outbound outbound() {
+    return outbound;
+  }
 
   // ---- the end
 
   /** Closes the connection once what is pending was sent. */
   public final void close(String why) {
-    if (reason.isEmpty()) { reason = why; }
+    if (reason.isEmpty()) {
+      reason = why;
+    }
     channel.close(true);
   }
 
@@ -320,7 +390,9 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   public final void onClosed(CloseCause cause) {
     ended = true;
     handshake.close();
-    if (pings != null) { pings.stop(); }
+    if (pings != null) {
+      pings.stop();
+    }
     link.ended();
     closed(reason.isEmpty() ? cause.toString() : reason);
   }

@@ -18,17 +18,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which servers may open routes or gateways: by what their certificate says, where the block {@code
- * tls} asks for that, or by user and password. Thread: any.
+ * Decides which servers may open routes or gateways: by what their certificate says, where the
+ * block {@code tls} asks for that, or by user and password. Thread: any.
  */
 public final class LinkLogin {
 
-/**
- * What the configuration demands.
- *
- * @param known the configured URLs of other servers
- */
-public record Terms(LinkAccess access, Optional<TlsOptions> tls, List<LinkUrl> known) {}
+  /**
+   * What the configuration demands.
+   *
+   * @param known the configured URLs of other servers
+   */
+  public record Terms(LinkAccess access, Optional<TlsOptions> tls, List<LinkUrl> known) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(LinkLogin.class);
 
@@ -41,16 +41,14 @@ public record Terms(LinkAccess access, Optional<TlsOptions> tls, List<LinkUrl> k
    * @param hashes compares hashed passwords, empty while nobody can
    * @param executor for comparisons that take long
    */
-  public LinkLogin(
-      
-      Supplier<Optional<PasswordCheck>> hashes,
-      Executor executor) {
+  public LinkLogin(Supplier<Optional<PasswordCheck>> hashes, Executor executor) {
     this.hashes = hashes;
     this.executor = executor;
   }
 
   /** Tells {@code then}, on any thread, whether a server may come in. */
-public void judge(Terms now, String user, String password, Optional<TlsInfo> tls, Consumer<Boolean> then) {
+  public void judge(
+      Terms now, String user, String password, Optional<TlsInfo> tls, Consumer<Boolean> then) {
     LinkAccess access = now.access();
     boolean byCertificate =
         now.tls().filter(rule -> rule.verifyAndMap() || rule.checkKnownUrls()).isPresent();

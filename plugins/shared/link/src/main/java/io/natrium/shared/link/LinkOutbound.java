@@ -17,7 +17,7 @@ final class LinkOutbound implements Outbound {
   private final ByteBuffer[] views = new ByteBuffer[MAX_BUFFERS];
   private FrameEncoder encoder;
   private long clear;
-  private byte[] piece;
+  private byte[] piece = {};
   private byte[] encoded;
   private int from;
   private volatile int to;
@@ -34,8 +34,7 @@ final class LinkOutbound implements Outbound {
   void compress(boolean compresses) {
     if (encoder == null) {
       clear = plain.pending();
-      piece = new byte[PIECE];
-      encoded = new byte[FrameEncoder.maxEncodedLength(PIECE)];
+
       encoder = new FrameEncoder();
     }
     encoder.compresses(compresses);
@@ -78,9 +77,14 @@ final class LinkOutbound implements Outbound {
 
   private boolean encodeNext() {
     int count = plain.gather(views);
+    long pending = Math.min(PIECE, plain.pending());
+    if (pending > piece.length) { // a link with little traffic needs little memory
+      piece = new byte[(int) Math.min(PIECE, 2 * pending)];
+      encoded = new byte[FrameEncoder.maxEncodedLength(piece.length)];
+    }
     int length = 0;
     for (int i = 0; i < count; i++) {
-      int taken = Math.min(views[i].remaining(), PIECE - length);
+      int taken = Math.min(views[i].remaining(), piece.length - length);
       views[i].get(piece, length, taken);
       length += taken;
       views[i] = null;

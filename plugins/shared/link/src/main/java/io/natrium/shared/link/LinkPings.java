@@ -52,9 +52,13 @@ final class LinkPings {
   private void next() {
     if (unanswered >= most) {
       stale.run();
-      return; } again(); }
+      return;
+    }
+    again();
+  }
 
-private void again() { send();
+  private void again() {
+    send();
     timer = loop.schedule(this::next, interval.toNanos(), TimeUnit.NANOSECONDS);
   }
 

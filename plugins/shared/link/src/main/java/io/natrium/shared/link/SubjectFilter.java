@@ -10,8 +10,8 @@ import java.util.Optional;
 /** Which subjects may cross a link; what is denied wins. Immutable. */
 public final class SubjectFilter {
 
-/** Allows every subject. */
-public static final SubjectFilter ALL = new SubjectFilter(Optional.empty());
+  /** Allows every subject. */
+  public static final SubjectFilter ALL = new SubjectFilter(Optional.empty());
 
   private final List<byte[]> allow;
   private final List<byte[]> deny;

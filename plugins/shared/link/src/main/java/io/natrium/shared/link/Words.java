@@ -35,7 +35,9 @@ final class Words {
   }
 
   private void add(int start, int end) {
-    if (end <= start) { return; }
+    if (end <= start) {
+      return;
+    }
     if (count == starts.length) {
       starts = Arrays.copyOf(starts, count * 2);
       ends = Arrays.copyOf(ends, count * 2);
@@ -44,18 +46,30 @@ final class Words {
     ends[count++] = end;
   }
 
-  int count() { return count; }
+  int count() {
+    return count;
+  }
 
-  int start(int word) { return starts[word]; }
+  int start(int word) {
+    return starts[word];
+  }
 
-  int length(int word) { return ends[word] - starts[word]; }
+  int length(int word) {
+    return ends[word] - starts[word];
+  }
 
-  boolean is(int word, char character) { return length(word) == 1 && buffer[starts[word]] == character; }
+  boolean is(int word, char character) {
+    return length(word) == 1 && buffer[starts[word]] == character;
+  }
 
   /** The value of a word of digits, -1 for another word. */
-  int number(int word) { return Wire.decimal(buffer, starts[word], length(word)); }
+  int number(int word) {
+    return Wire.decimal(buffer, starts[word], length(word));
+  }
 
-  byte[] copy(int word) { return Arrays.copyOfRange(buffer, starts[word], ends[word]); }
+  byte[] copy(int word) {
+    return Arrays.copyOfRange(buffer, starts[word], ends[word]);
+  }
 
   /** A word that comes again and again. Allocates only for one that did not come lately. */
   Name name(int word) {
@@ -65,7 +79,8 @@ final class Words {
     }
     int slot = hash & (REMEMBERED - 1);
     Name name = names[slot];
-    if (name == null || !Arrays.equals(name.bytes(), 0, name.bytes().length, buffer, starts[word], ends[word])) {
+    if (name == null
+        || !Arrays.equals(name.bytes(), 0, name.bytes().length, buffer, starts[word], ends[word])) {
       byte[] bytes = copy(word);
       name = new Name(bytes, new String(bytes, UTF_8));
       names[slot] = bytes.length > LONGEST_REMEMBERED ? null : name;

@@ -34,7 +34,8 @@ public record CompressionOptions(CompressionMode mode, List<Duration> thresholds
   }
 
   /** Reads {@code compression}: a mode, a boolean, or a block with both fields. */
-  public static CompressionOptions read(ConfigFields block, CompressionMode on, CompressionMode absent) {
+  public static CompressionOptions read(
+      ConfigFields block, CompressionMode on, CompressionMode absent) {
     ConfigValue value = block.value("compression").orElse(null);
     if (value == null) {
       return of(absent);

@@ -15,37 +15,50 @@ import java.util.Optional;
  */
 public record LinkAccess(String user, String password, Duration timeout) {
 
-/** Lets every server in. */
-public static LinkAccess open(Optional<TlsOptions> tls) {
-  return new LinkAccess("", "", tls.map(options -> options.timeout().plusSeconds(1)).orElse(Duration.ofSeconds(2)));
-}
+  /** Lets every server in. */
+  public static LinkAccess open(Optional<TlsOptions> tls) {
+    return new LinkAccess(
+        "", "", tls.map(options -> options.timeout().plusSeconds(1)).orElse(Duration.ofSeconds(2)));
+  }
 
-/**
- * Reads the fields of a block {@code authorization}.
- *
- * @param kind {@code Cluster} or {@code Gateway}, for errors
- */
-public static LinkAccess read(ConfigFields fields, String kind, Optional<TlsOptions> tls) {
-  refuse(fields, "users", kind + " authorization does not allow multiple users");
-  refuse(fields, "token", kind + " authorization does not support tokens");
-  refuse(fields, "auth_callout", kind + " authorization does not support callouts");
-  return new LinkAccess(fields.text("user", "username").orElse(""), fields.text("pass", "password").orElse(""),
-     fields.durationOrSeconds("timeout").filter(time -> !time.isZero() && !time.isNegative()).orElse(open(tls).timeout()));
-}
+  /**
+   * Reads the fields of a block {@code authorization}.
+   *
+   * @param kind {@code Cluster} or {@code Gateway}, for errors
+   */
+  public static LinkAccess read(ConfigFields fields, String kind, Optional<TlsOptions> tls) {
+    refuse(fields, "users", kind + " authorization does not allow multiple users");
+    refuse(fields, "token", kind + " authorization does not support tokens");
+    refuse(fields, "auth_callout", kind + " authorization does not support callouts");
+    return new LinkAccess(
+        fields.text("user", "username").orElse(""),
+        fields.text("pass", "password").orElse(""),
+        fields
+            .durationOrSeconds("timeout")
+            .filter(time -> !time.isZero() && !time.isNegative())
+            .orElse(open(tls).timeout()));
+  }
 
-private static void refuse(ConfigFields fields, String name, String error) {
-  fields.value(name).ifPresent(value -> fields.error(name, error));
-}
+  private static void refuse(ConfigFields fields, String name, String error) {
+    fields.value(name).ifPresent(value -> fields.error(name, error));
+  }
 
-/** True if the password is a bcrypt hash. */
-public boolean isHashed() { return password.startsWith("$2"); }
+  /** True if the password is a bcrypt hash. */
+  public boolean isHashed() {
+    return password.startsWith("$2");
+  }
 
-/** Adds the credentials to an address that another server has named. With a hashed password, only the configured URLs know what to show. */
-public LinkUrl credentialsFor(LinkUrl address, List<LinkUrl> configured) {
-  return configured.stream().filter(url -> isHashed() && !url.user().isEmpty()).findFirst()
-     .map(url -> address.withCredentials(url.user(), url.password()))
-     .orElseGet(() -> address.withCredentials(user, password));
-}
+  /**
+   * Adds the credentials to an address that another server has named. With a hashed password, only
+   * the configured URLs know what to show.
+   */
+  public LinkUrl credentialsFor(LinkUrl address, List<LinkUrl> configured) {
+    return configured.stream()
+        .filter(url -> isHashed() && !url.user().isEmpty())
+        .findFirst()
+        .map(url -> address.withCredentials(url.user(), url.password()))
+        .orElseGet(() -> address.withCredentials(user, password));
+  }
 
   @Override
   public String toString() {

@@ -7,13 +7,13 @@ import java.util.Optional;
 /** Reads the addresses of a listener for other servers. Thread: the reader of the configuration. */
 public final class LinkAddresses {
 
-private static final String DEFAULT_HOST = "0.0.0.0";
-private static final int MAX_PORT = 65_535;
+  private static final String DEFAULT_HOST = "0.0.0.0";
+  private static final int MAX_PORT = 65_535;
 
-private LinkAddresses() {}
+  private LinkAddresses() {}
 
-/** Reads {@code listen}, {@code host} and {@code port}; the port is 0 if none is named. */
-public static HostPort listen(ConfigFields block) {
+  /** Reads {@code listen}, {@code host} and {@code port}; the port is 0 if none is named. */
+  public static HostPort listen(ConfigFields block) {
     Optional<HostPort> listen = block.listen("listen");
     String host = block.text("host", "net").or(() -> listen.map(HostPort::host)).orElse("");
     int port = block.smallInteger("port").orElse(listen.map(HostPort::port).orElse(0));

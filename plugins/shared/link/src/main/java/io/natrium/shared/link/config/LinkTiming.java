@@ -21,21 +21,24 @@ public record LinkTiming(
     int pingMax,
     WriteRule writes) {
 
-/** The times of a block that names none. */
-public static final LinkTiming STANDARD = new LinkTiming(0, false, Optional.empty(), 0, WriteRule.SERVER);
+  /** The times of a block that names none. */
+  public static final LinkTiming STANDARD =
+      new LinkTiming(0, false, Optional.empty(), 0, WriteRule.SERVER);
 
-/** Reads the fields about retries, pings and writes. */
-public static LinkTiming read(ConfigFields block) {
+  /** Reads the fields about retries, pings and writes. */
+  public static LinkTiming read(ConfigFields block) {
     return new LinkTiming(
         Math.max(0, block.smallInteger("connect_retries").orElse(0)),
         block.bool("connect_backoff").orElse(false),
-        block.durationOrSeconds("ping_interval").filter(time -> !time.isZero() && !time.isNegative()),
+        block
+            .durationOrSeconds("ping_interval")
+            .filter(time -> !time.isZero() && !time.isNegative()),
         Math.max(0, block.smallInteger("ping_max").orElse(0)),
         writes(block));
-}
+  }
 
-/** Reads {@code write_deadline} and {@code write_timeout}. */
-public static WriteRule writes(ConfigFields block) {
+  /** Reads {@code write_deadline} and {@code write_timeout}. */
+  public static WriteRule writes(ConfigFields block) {
     Optional<Boolean> closes =
         switch (block.text("write_timeout").orElse("default")) {
           case "default" -> Optional.empty();
@@ -50,14 +53,17 @@ public static WriteRule writes(ConfigFields block) {
         block.durationOrSeconds("write_deadline").filter(time -> !time.isZero()), closes);
   }
 
-/** True if the block names a longer interval between pings. */
-public boolean pingsLessOftenThan(Duration longest) {
-  return pingInterval.filter(time -> time.compareTo(longest) > 0).isPresent();
-}
+  /** True if the block names a longer interval between pings. */
+  public boolean pingsLessOftenThan(Duration longest) {
+    return pingInterval.filter(time -> time.compareTo(longest) > 0).isPresent();
+  }
 
-/** The pings of the block, or else those of the server, at most {@code longest} apart. */
-public PingRule pings(Optional<ServerProfile> server, Duration longest) {
-  Duration interval = pingInterval.or(() -> server.map(ServerProfile::pingInterval)).orElse(longest);
-  return new PingRule(interval.compareTo(longest) < 0 ? interval : longest, pingMax > 0 ? pingMax : server.map(ServerProfile::pingMax).orElse(2));
-}
+  /** The pings of the block, or else those of the server, at most {@code longest} apart. */
+  public PingRule pings(Optional<ServerProfile> server, Duration longest) {
+    Duration interval =
+        pingInterval.or(() -> server.map(ServerProfile::pingInterval)).orElse(longest);
+    return new PingRule(
+        interval.compareTo(longest) < 0 ? interval : longest,
+        pingMax > 0 ? pingMax : server.map(ServerProfile::pingMax).orElse(2));
+  }
 }

@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The address of another server, {@code nats://[user:password@]host:port}.
- * Immutable. Its text form hides the credentials.
+ * The address of another server, {@code nats://[user:password@]host:port}. Immutable. Its text form
+ * hides the credentials.
  *
  * @param user empty for none
  */
 public record LinkUrl(String host, int port, String user, String password) {
 
   private static final int MAX_PORT = 65_535;
-private static final Pattern NUMERIC = Pattern.compile("[0-9.]+|.*:.*");
-private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(1);
+  private static final Pattern NUMERIC = Pattern.compile("[0-9.]+|.*:.*");
+  private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * Reads a URL; the scheme may be missing.
@@ -56,13 +56,23 @@ private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(1);
     return port == other.port && host.equalsIgnoreCase(other.host);
   }
 
-/** Says how to connect. Servers that others name come with a numeric address, while certificates show names: the first name among the configured URLs stands for all. */
-public DialSpec dialSpec(List<LinkUrl> configured) {
-  String name = configured.stream().filter(url -> isNumeric() && !url.isNumeric()).map(LinkUrl::host).findFirst().orElse("");
-  return new DialSpec(host, port, DIAL_TIMEOUT, name);
-}
+  /**
+   * Says how to connect. Servers that others name come with a numeric address, while certificates
+   * show names: the first name among the configured URLs stands for all.
+   */
+  public DialSpec dialSpec(List<LinkUrl> configured) {
+    String name =
+        configured.stream()
+            .filter(url -> isNumeric() && !url.isNumeric())
+            .map(LinkUrl::host)
+            .findFirst()
+            .orElse("");
+    return new DialSpec(host, port, DIAL_TIMEOUT, name);
+  }
 
-private boolean isNumeric() { return NUMERIC.matcher(host).matches(); }
+  private boolean isNumeric() {
+    return NUMERIC.matcher(host).matches();
+  }
 
   @Override
   public String toString() {

@@ -1,0 +1,63 @@
+package io.natrium.cluster.mesh;
+
+import io.natrium.cluster.route.RouteInfo;
+import io.natrium.spi.Registration;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.link.ClusterGossip;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Lets other plugins add to INFO and hear that of the other servers. Thread: any. */
+final class Gossip implements ClusterGossip {
+
+  private final OwnInfo ownInfo;
+  private final RouteTable table;
+  private final Map<String, RouteInfo> servers = new HashMap<>();
+  private final List<ClusterGossip.Listener> listeners = new CopyOnWriteArrayList<>();
+
+  Gossip(OwnInfo ownInfo, RouteTable table) {
+    this.ownInfo = ownInfo;
+    this.table = table;
+  }
+
+  @Override
+  public Registration say(String field, Object value) {
+    Registration added = ownInfo.add(field, value);
+    tell(ownInfo.get().fields());
+    return () -> {
+      added.close();
+      tell(ownInfo.get().fields());
+    };
+  }
+
+  @Override
+  public void tell(JsonObject info) {
+    byte[] frame = new RouteInfo(info).frame();
+    table.oneOfEach().forEach(route -> route.send(frame));
+  }
+
+  @Override
+  public synchronized Registration listen(ClusterGossip.Listener listener) {
+    listeners.add(listener);
+    servers.forEach((id, info) -> listener.joined(id, info.fields()));
+    return () -> listeners.remove(listener);
+  }
+
+  synchronized void joined(RouteInfo info) {
+    servers.put(info.id(), info);
+    listeners.forEach(listener -> listener.joined(info.id(), info.fields()));
+  }
+
+  /** A server stays if a new route has come meanwhile, on another loop. */
+  synchronized void left(String id) {
+    if (!table.knows(id) && servers.remove(id) != null) {
+      listeners.forEach(listener -> listener.left(id));
+    }
+  }
+
+  synchronized void heard(RouteInfo info) {
+    listeners.forEach(listener -> listener.heard(info.fields()));
+  }
+}

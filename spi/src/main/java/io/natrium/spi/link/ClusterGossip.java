@@ -1,0 +1,40 @@
+package io.natrium.spi.link;
+
+import io.natrium.spi.Preview;
+import io.natrium.spi.Registration;
+import io.natrium.spi.json.JsonObject;
+
+/**
+ * What the servers of a cluster tell each other in INFO (RTE-16). The plugin {@code cluster} offers
+ * it as a service. The caller closes its registrations when it stops. Thread: any; never blocks.
+ */
+@Preview
+public interface ClusterGossip {
+
+  /** Hears the other servers. Thread: any, one call at a time; must not block. */
+  interface Listener {
+
+    /** A server has joined, or says something new of itself. */
+    void joined(String serverId, JsonObject info);
+
+    /** The last route to a server is gone. */
+    void left(String serverId);
+
+    /** A server has sent an INFO about something else, see {@link ClusterGossip#tell}. */
+    default void heard(JsonObject info) {}
+  }
+
+  /**
+   * Adds a field to what this server says of itself, such as {@code gateway_url}. A nats-server
+   * reads most fields only when a route begins, so call this in {@code start}.
+   *
+   * @param value a text, number or boolean, or a list or map of them
+   */
+  Registration say(String field, Object value);
+
+  /** Sends an INFO to each other server once. */
+  void tell(JsonObject info);
+
+  /** Tells a listener the servers that there are, then each change. */
+  Registration listen(Listener listener);
+}

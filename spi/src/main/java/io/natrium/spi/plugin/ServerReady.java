@@ -1,0 +1,12 @@
+package io.natrium.spi.plugin;
+
+import io.natrium.spi.DoNotImplement;
+import io.natrium.spi.Preview;
+
+/**
+ * A sign that all plugins have started and that the server takes clients. The kernel offers it as a
+ * service from that moment on; declare it as not required.
+ */
+@Preview
+@DoNotImplement
+public interface ServerReady {}
