@@ -17,6 +17,7 @@ public final class Account {
   private final String name;
   private final SubscriptionIndex index = new SubscriptionIndex();
   private final AtomicInteger connections = new AtomicInteger();
+  private final AtomicInteger leafNodes = new AtomicInteger();
   private final Map<String, Integer> elsewhere;
   private final PendingReplies replies = new PendingReplies(index);
   private final Traffic past = new Traffic();
@@ -51,6 +52,21 @@ public final class Account {
     return connections;
   }
 
+  /** The number of leaf node connections, accepted and solicited. */
+  public AtomicInteger leafNodes() {
+    return leafNodes;
+  }
+
+  /** Whether a client or a leaf node is connected. */
+  public boolean isInUse() {
+    return connections.get() > 0 || leafNodes.get() > 0;
+  }
+
+  /** The number of other servers at which the account has clients. */
+  public long serversElsewhere() {
+    return elsewhere.values().stream().filter(clients -> clients > 0).count();
+  }
+
   /** Clients of the account that are connected to other servers of the cluster. */
   public int connectionsElsewhere() {
     return elsewhere.values().stream().mapToInt(Integer::intValue).sum();
@@ -61,7 +77,7 @@ public final class Account {
     return replies;
   }
 
-  /** The traffic of connections that have left the account. */
+  /** The traffic of connections that have left the account, and all traffic of its links. */
   public Traffic past() {
     return past;
   }

@@ -7,6 +7,8 @@ import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionIndex;
 import io.natrium.spi.account.AccountExport.ResponseType;
 import java.util.Iterator;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -98,6 +100,15 @@ public final class PendingReplies {
   /** The route of a reply subject, or null. */
   public Route find(byte[] bytes, int offset, int length) {
     return byReply.get(ByteKey.of(bytes, offset, length));
+  }
+
+  /** Some of the awaited replies, by the subject that the service was given. */
+  public Map<String, Route> some(int most) {
+    Map<String, Route> some = new TreeMap<>();
+    byReply.entrySet().stream()
+        .limit(most)
+        .forEach(each -> some.put(each.getKey().toString(), each.getValue()));
+    return some;
   }
 
   public Route forget(byte[] reply) {

@@ -6,7 +6,6 @@ import io.natrium.kernel.ReloadException;
 import io.natrium.kernel.ServerStartException;
 import io.natrium.kernel.ServerState;
 import io.natrium.kernel.ServerStatistics;
-import io.natrium.kernel.Version;
 import io.natrium.kernel.account.Accounts;
 import io.natrium.kernel.account.Traffic;
 import io.natrium.kernel.auth.AuthCoordinator;
@@ -290,12 +289,7 @@ public final class Conductor {
   }
 
   private void logBeginning() {
-    LOG.info("Starting nats-server");
-    LOG.info("  Version:  {}", Version.LEVEL);
-    LOG.info("  Natrium:  {}", current.identity().build());
-    LOG.info("  Java:     {}", Runtime.version());
-    LOG.info("  Name:     {}", current.identity().name());
-    LOG.info("  ID:       {}", current.identity().id());
+    Banner.log(current.identity(), blocks.budget());
     LoadedConfig config = configuration.current();
     if (config.origin() instanceof ConfigOrigin.File file) {
       LOG.info("Using configuration file: {} ({})", file.path(), config.digest());
@@ -574,10 +568,10 @@ public final class Conductor {
         connections.slowConsumers(),
         connections.staleConnections(),
         accounts.subscriptions(),
-        traffic.messagesIn(),
-        traffic.bytesIn(),
-        traffic.messagesOut(),
-        traffic.bytesOut(),
+        traffic.total(Traffic::messagesIn),
+        traffic.total(Traffic::bytesIn),
+        traffic.total(Traffic::messagesOut),
+        traffic.total(Traffic::bytesOut),
         traffic.stalls(),
         blocks.lent());
   }

@@ -6,6 +6,7 @@ import io.natrium.kernel.monitor.AbsentParts;
 import io.natrium.kernel.monitor.AccountsDocument;
 import io.natrium.kernel.monitor.ConnectionsDocument;
 import io.natrium.kernel.monitor.MonitorRegistry;
+import io.natrium.kernel.monitor.QueuesDocument;
 import io.natrium.kernel.monitor.ServerFacts;
 import io.natrium.kernel.monitor.ServerHeader;
 import io.natrium.kernel.monitor.ServerStatsDocument;
@@ -64,6 +65,8 @@ final class SystemAccess {
     documents.provide("SUBSZ", new SubscriptionsDocument(accounts, id)::write);
     documents.provide("ACCOUNTZ", ofAccounts::list);
     documents.provide("ACCSTATZ", ofAccounts::statistics);
+    documents.provide("IPQUEUESZ", new QueuesDocument(documents)::write);
+    documents.describe(MonitorRegistry.QUEUES + "System sendQ", thread::describe);
     AbsentParts.provide(documents, header.identity());
     AccountEvents told =
         new AccountEvents(
@@ -71,7 +74,7 @@ final class SystemAccess {
     services = new SystemServices(sessions.system(), header, documents, connections, thread);
     services.serveServer(stats, reload);
     services.serveAccounts(ofAccounts, told);
-    services.serveCounts(accounts);
+    services.serveCounts(accounts, conductor.executor());
     repeating = conductor.repeat(told::repeat, REPEAT_SECONDS, REPEAT_SECONDS, TimeUnit.SECONDS);
     broadcasting =
         conductor.repeat(

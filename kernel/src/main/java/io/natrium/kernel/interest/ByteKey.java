@@ -1,5 +1,7 @@
 package io.natrium.kernel.interest;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Arrays;
 
 /**
@@ -40,6 +42,11 @@ public final class ByteKey {
     length = count;
     hash = knownHash;
     return this;
+  }
+
+  @Override
+  public String toString() {
+    return new String(bytes, offset, length, UTF_8);
   }
 
   @Override

@@ -15,6 +15,12 @@ public final class LinkReceiver {
   private final LinkRole role;
   private final String account;
   private volatile LinkHeads heads;
+  private volatile Meter meter = (messages, bytes) -> {};
+
+  /** Counts what an account sends over links of one kind. Thread: any. */
+  public interface Meter {
+    void sent(long messages, long bytes);
+  }
 
   /**
    * Makes a receiver.
@@ -35,6 +41,18 @@ public final class LinkReceiver {
    */
   boolean takes(LinkRole from, byte[] subject) {
     return !ended() && Audience.reaches(from, role, subject);
+  }
+
+  public LinkRole role() {
+    return role;
+  }
+
+  public Meter meter() {
+    return meter;
+  }
+
+  public void meter(Meter ofAccount) {
+    meter = ofAccount;
   }
 
   byte[] head(byte[] subject, boolean headers) {

@@ -116,6 +116,7 @@ public final class MatchResult {
     int literalEpoch = index.literalEpoch(hash);
     int wildcardEpoch = index.wildcardEpoch(bucket);
     index.match(bytes, offset, length, hash, collector);
+    index.matchCounts().matched(collector.count());
     byte[] subject = Arrays.copyOfRange(bytes, offset, offset + length);
     collector.keepThoseThatTake(subject, from, denied);
     List<SubscriptionEntry> entries = plainEntries(collector);

@@ -41,6 +41,7 @@ public final class SubscriptionIndex {
   private final int[] literalEpochs = new int[LITERAL_EPOCHS];
   private final int[] wildcardEpochs = new int[WILDCARD_EPOCHS];
   private volatile int size;
+  private final MatchCounts matchCounts = new MatchCounts();
   private volatile long inserts;
   private volatile long removes;
   private volatile boolean wildcards;
@@ -108,6 +109,10 @@ public final class SubscriptionIndex {
   /** How many were added so far. Thread: any. */
   public long inserts() {
     return inserts;
+  }
+
+  public MatchCounts matchCounts() {
+    return matchCounts;
   }
 
   /** Thread: any. */

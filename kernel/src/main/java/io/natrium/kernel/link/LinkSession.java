@@ -9,6 +9,7 @@ import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.route.LoopContext;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.route.Publisher;
+import io.natrium.kernel.session.FlightEvents;
 import io.natrium.kernel.session.SessionEnvironment;
 import io.natrium.kernel.session.SessionLimits;
 import io.natrium.kernel.session.WriteDeadline;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +53,9 @@ final class LinkSession implements LinkPort, SubscriptionOwner, Publisher, Write
   private final LoopContext context;
   private final Publication publication = new Publication();
   private final Map<String, LinkedAccount> accounts = new HashMap<>();
+  private final AtomicBoolean slow = new AtomicBoolean();
   private volatile TracePeer peer;
+  private Account counted; // whose messages and bytes the next two are
   private long messages;
   private long bytes;
   private volatile long messagesBefore;
@@ -182,7 +186,11 @@ final class LinkSession implements LinkPort, SubscriptionOwner, Publisher, Write
     return context;
   }
 
-  void count(int size) {
+  void count(Account account, int size) {
+    if (account != counted) {
+      flushCounts();
+      counted = account;
+    }
     messages++;
     bytes += size;
   }
@@ -215,16 +223,34 @@ final class LinkSession implements LinkPort, SubscriptionOwner, Publisher, Write
   }
 
   @Override
-  @SuppressWarnings("NonAtomicVolatileUpdate") // the loop alone writes the counts
   public void endBatch() {
     context.fanOut().endBatch();
     publication.rewind();
+    flushCounts();
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // the loop alone writes the counts
+  private void flushCounts() {
     if (messages > 0) {
-      environment.traffic().received(messages, bytes);
+      environment.traffic().over(role()).received(messages, bytes);
+      counted.past().over(role()).received(messages, bytes);
       messagesBefore += messages;
       bytesBefore += bytes;
       messages = 0;
       bytes = 0;
+    }
+  }
+
+  @Override
+  public void countStale() {
+    environment.traffic().over(role()).stale();
+  }
+
+  /** A link counts once, however often it is too slow. Thread: any. */
+  private void countSlow() {
+    if (slow.compareAndSet(false, true)) {
+      environment.traffic().over(role()).slow();
+      FlightEvents.slowConsumer(id, outbound.pending());
     }
   }
 
@@ -245,6 +271,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, Publisher, Write
 
   @Override
   public void onOverflow(OutboundBuffer ignored) {
+    countSlow();
     LOG.warn("{} - Slow Consumer Detected: the link is closed", label());
     channel.close(false);
   }
@@ -268,6 +295,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, Publisher, Write
   public boolean onLate(boolean tookSome, String what) {
     boolean closes = spec.writes().closes().orElse(limits().writeTimeout() == WriteTimeout.CLOSE);
     boolean stays = tookSome && !closes;
+    countSlow();
     LOG.info("{} - {}", label(), what);
     if (!stays) {
       outbound.close();

@@ -53,6 +53,7 @@ final class LinkedAccount implements LinkAccount {
       interests.values().forEach(account.index()::remove);
     }
     account = current;
+    receiver.meter(current.past().over(link.role()));
     interests.values().forEach(account.index()::add);
   }
 
@@ -101,7 +102,7 @@ final class LinkedAccount implements LinkAccount {
     } else {
       publication.add(null, message);
     }
-    link.count(message.headerLength() + message.payloadLength());
+    link.count(account, message.headerLength() + message.payloadLength());
     Message copy = publication.message();
     MessageTrace trace =
         copy.headerLength() == 0 ? null : LinkTraces.begin(copy, account, link.peer(name));

@@ -1,6 +1,8 @@
 package io.natrium.kernel.monitor;
 
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.BadMonitorRequest;
+import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.ServerIdentity;
 import java.time.Instant;
 
@@ -13,9 +15,8 @@ public final class AbsentParts {
     documents.provide("ROUTEZ", (request, out) -> routes(out, server));
     documents.provide("GATEWAYZ", (request, out) -> gateways(out, server));
     documents.provide("LEAFZ", (request, out) -> leafNodes(out, server));
-    documents.provide("JSZ", (request, out) -> jetStream(out, server));
+    documents.provide("JSZ", (request, out) -> jetStream(request, out, server));
     documents.provide("RAFTZ", (request, out) -> out.beginObject().endObject());
-    documents.provide("IPQUEUESZ", (request, out) -> out.beginObject().endObject());
   }
 
   private static void routes(JsonOut out, ServerIdentity server) {
@@ -40,7 +41,10 @@ public final class AbsentParts {
     out.name("leafs").beginArray().endArray().endObject();
   }
 
-  private static void jetStream(JsonOut out, ServerIdentity server) {
+  private static void jetStream(MonitorRequest request, JsonOut out, ServerIdentity server) {
+    if (request.flag(MonitorRequest.ACCOUNT_ALONE)) {
+      throw new BadMonitorRequest("jetstream not enabled");
+    }
     out.beginObject();
     zeros(out, "memory", "storage", "reserved_memory", "reserved_storage", "accounts", "ha_assets");
     out.name("api").beginObject();

@@ -1,7 +1,10 @@
 package io.natrium.kernel.monitor;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Accounts;
+import io.natrium.kernel.account.PendingReplies;
 import io.natrium.kernel.account.Traffic;
 import io.natrium.kernel.service.ServiceBinder;
 import io.natrium.kernel.session.Connections;
@@ -10,22 +13,26 @@ import io.natrium.spi.account.AccountExport;
 import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.SubjectMapping;
 import io.natrium.spi.auth.TokenInfo;
-import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorRequest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.IdentityHashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /** What there is to say of accounts. Thread: any but a loop. */
 public record AccountsDocument(
     Accounts accounts, Connections connections, MonitorRegistry parts, String serverId) {
 
   private static final String NONE = "Account %s does not exist";
+  private static final int MOST_RESPONSES = 1024;
 
   /** Writes {@code ACCSTATZ}; false if the request chooses no account. */
   public boolean statistics(MonitorRequest request, JsonOut out) {
@@ -35,16 +42,15 @@ public record AccountsDocument(
         names.isEmpty()
             ? accounts.all()
             : names.stream().flatMap(name -> accounts.byName(name).stream()).toList();
-    List<Account> shown =
-        chosen.stream().filter(one -> unused || one.connections().get() > 0).toList();
+    List<Account> shown = chosen.stream().filter(one -> unused || one.isInUse()).toList();
     out.beginObject();
     out.name("server_id").value(serverId);
     out.name("now").value(ServerHeader.time(Instant.now()));
     out.name("account_statz").beginArray();
-    Map<Account, long[]> open = open();
+
     for (Account account : shown) {
       out.beginObject();
-      statistics(out, account, open.getOrDefault(account, new long[4]));
+      statistics(out, account);
       out.endObject();
     }
     out.endArray().endObject();
@@ -53,52 +59,39 @@ public record AccountsDocument(
 
   /** Writes the statistics of one account into the open object. */
   public void statistics(JsonOut out, Account account) {
-    statistics(out, account, open().getOrDefault(account, new long[4]));
-  }
-
-  /** Messages and bytes in, messages and bytes out of open connections, by account. */
-  private Map<Account, long[]> open() {
-    Map<Account, long[]> sums = new IdentityHashMap<>();
-    for (Session session : connections.all()) {
-      if (session.account() != null) {
-        long[] sum = sums.computeIfAbsent(session.account(), first -> new long[4]);
-        sum[0] += session.messagesIn();
-        sum[1] += session.bytesIn();
-        sum[2] += session.outbound().messages();
-        sum[3] += session.outbound().bytes();
-      }
-    }
-    return sums;
-  }
-
-  private static void statistics(JsonOut out, Account account, long[] open) {
     int connected = account.connections().get();
+    int leafNodes = account.leafNodes().get();
     out.name("acc").value(account.name());
-    out.name("name").value(account.name());
+    out.name("name").value(account.spec().label());
     out.name("conns").value(connected);
-    out.name("leafnodes").value(0);
-    out.name("total_conns").value(connected);
+    out.name("leafnodes").value(leafNodes);
+    out.name("total_conns").value(connected + leafNodes);
     out.name("num_subscriptions").value(account.index().size());
     Traffic past = account.past();
-    traffic(out, "sent", past.messagesOut() + open[2], past.bytesOut() + open[3]);
-    traffic(out, "received", past.messagesIn() + open[0], past.bytesIn() + open[1]);
-    out.name("slow_consumers").value(account.past().slowConsumers());
-  }
-
-  private static void traffic(JsonOut out, String name, long messages, long bytes) {
-    out.name(name).beginObject();
-    amounts(out, messages, bytes);
-    for (String link : List.of("gateways", "routes", "leafs")) {
-      out.name(link).beginObject();
-      amounts(out, 0, 0);
-      out.endObject();
+    long messagesIn = past.total(Traffic::messagesIn);
+    long bytesIn = past.total(Traffic::bytesIn);
+    long messagesOut = past.total(Traffic::messagesOut);
+    long bytesOut = past.total(Traffic::bytesOut);
+    for (Session session : connections.of(account)) {
+      messagesIn += session.messagesIn();
+      bytesIn += session.bytesIn();
+      messagesOut += session.outbound().messages();
+      bytesOut += session.outbound().bytes();
     }
-    out.endObject();
+    out.name("sent").beginObject().name("msgs").value(messagesOut).name("bytes").value(bytesOut);
+    links(out, past, Traffic::messagesOut, Traffic::bytesOut).endObject();
+    out.name("received").beginObject().name("msgs").value(messagesIn).name("bytes").value(bytesIn);
+    links(out, past, Traffic::messagesIn, Traffic::bytesIn).endObject();
+    out.name("slow_consumers").value(past.slowConsumers());
   }
 
-  private static void amounts(JsonOut out, long messages, long bytes) {
-    out.name("msgs").value(messages);
-    out.name("bytes").value(bytes);
+  private static JsonOut links(
+      JsonOut out, Traffic all, ToLongFunction<Traffic> messages, ToLongFunction<Traffic> bytes) {
+    for (LinkRole role : List.of(LinkRole.GATEWAY, LinkRole.ROUTE, LinkRole.LEAF)) {
+      String name = role.name().toLowerCase(Locale.ROOT) + 's';
+      ServerStatsDocument.amounts(out, name, all.over(role, messages), all.over(role, bytes));
+    }
+    return out;
   }
 
   /**
@@ -143,11 +136,11 @@ public record AccountsDocument(
     out.name("account_name").value(name);
     out.name("update_time").value(ServerHeader.time(account.updated()));
     out.optional("is_system", accounts.hasSystem() && account == accounts.system());
-    out.name("expired").value(false);
-    out.name("complete").value(true);
     Map<String, String> described = parts.descriptionsOf(name);
-    out.name("jetstream_enabled").raw(described.getOrDefault("jetstream_enabled", "false"));
-    out.name("leafnode_connections").value(0);
+    VarzDocument.part(out, "expired", described, "false");
+    VarzDocument.part(out, "complete", described, "true");
+    VarzDocument.part(out, "jetstream_enabled", described, "false");
+    out.name("leafnode_connections").value(account.leafNodes().get());
     out.name("client_connections").value(account.connections().get());
     out.name("subscriptions").value(account.index().size());
     mappings(out, account.spec().mappings());
@@ -156,17 +149,32 @@ public record AccountsDocument(
     if (accounts.hasSystem()) {
       imports.addAll(ServiceBinder.systemImports(account, accounts.system()));
     }
-    imports(out, imports);
+    imports(out, account, imports);
     TokenInfo token = account.spec().token();
     out.optional("jwt", token.token());
     out.optional("issuer_key", token.issuer());
     out.name("name_tag").value(account.spec().label());
     out.optional("tags", token.tags());
-    out.name("sublist_stats").beginObject();
-    out.name("num_subscriptions").value(account.index().size());
-    out.name("num_inserts").value(account.index().inserts());
-    out.name("num_removes").value(account.index().removes());
+    described.forEach((field, value) -> out.name(field).raw(value));
+    SubscriptionsDocument.statistics(out.name("sublist_stats").beginObject(), List.of(account));
     out.endObject();
+    responses(out, account.replies().some(MOST_RESPONSES));
+    out.endObject();
+  }
+
+  /** Writes the replies that the account owes, each as an import of the requester's subject. */
+  private static void responses(JsonOut out, Map<String, PendingReplies.Route> owed) {
+    if (owed.isEmpty()) {
+      return;
+    }
+    out.name("responses").beginObject();
+    owed.forEach(
+        (reply, route) -> {
+          String subject = new String(route.subject(), UTF_8);
+          AccountImport back =
+              new AccountImport.Service(route.requester().name(), subject, reply, false);
+          imported(out.name(reply), back, false, route.timing() != null);
+        });
     out.endObject();
   }
 
@@ -197,14 +205,11 @@ public record AccountsDocument(
     for (AccountExport export : exports) {
       out.beginObject();
       out.name("subject").value(export.subject());
+      out.name("type").value(export instanceof AccountExport.Service ? "service" : "stream");
+      out.optional("token_req", export.access().activation());
       if (export instanceof AccountExport.Service service) {
-        out.name("type").value("service");
         out.name("response_type").value(response(service));
-        if (!service.threshold().equals(AccountExport.Service.DEFAULT_THRESHOLD)) {
-          out.name("response_threshold").value(GoDuration.format(service.threshold()));
-        }
-      } else {
-        out.name("type").value("stream");
+        service.latency().ifPresent(latency -> latency(out.name("service_latency"), latency));
       }
       if (export.access().accounts().isPresent()) {
         out.name("approved_accounts")
@@ -223,26 +228,35 @@ public record AccountsDocument(
     };
   }
 
-  private static void imports(JsonOut out, List<AccountImport> imports) {
+  private static void latency(JsonOut out, AccountExport.Latency latency) {
+    out.beginObject()
+        .name("sampling")
+        .tree(latency.sampling() == 0 ? "headers" : latency.sampling());
+    out.name("results").value(latency.subject()).endObject();
+  }
+
+  private static void imports(JsonOut out, Account account, List<AccountImport> imports) {
     if (imports.isEmpty()) {
       return;
     }
+    Set<AccountImport> invalid = new HashSet<>(account.spec().imports());
+    account.imports().forEach(invalid::remove);
     out.name("imports").beginArray();
-    for (AccountImport one : imports) {
-      boolean service = one instanceof AccountImport.Service;
-      out.beginObject();
-      out.name("subject").value(one.subject());
-      out.name("account").value(one.account());
-      if (service) {
-        out.name("to").value(one.to());
-      }
-      out.name("local_subject").value(one.to());
-      out.name("type").value(service ? "service" : "stream");
-      out.name("invalid").value(false);
-      out.name("share").value(one instanceof AccountImport.Service asked && asked.share());
-      out.name("tracking").value(false);
-      out.endObject();
-    }
+    imports.forEach(one -> imported(out, one, invalid.contains(one), false));
     out.endArray();
+  }
+
+  private static void imported(JsonOut out, AccountImport one, boolean invalid, boolean tracking) {
+    boolean service = one instanceof AccountImport.Service;
+    out.beginObject();
+    out.name("subject").value(one.subject());
+    out.name("account").value(one.account());
+    out.optional("to", service ? one.to() : "");
+    out.name("local_subject").value(one.to());
+    out.name("type").value(service ? "service" : "stream");
+    out.name("invalid").value(invalid);
+    out.name("share").value(one instanceof AccountImport.Service asked && asked.share());
+    out.name("tracking").value(tracking);
+    out.endObject();
   }
 }

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.kernel.account.Accounts;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.session.ConnectionSnapshot;
-import io.natrium.kernel.session.ConnectionSnapshot.End;
 import io.natrium.kernel.session.ConnectionSnapshot.Subscribed;
 import io.natrium.kernel.session.Connections;
 import io.natrium.kernel.session.Session;
@@ -16,15 +15,26 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.subject.Subjects;
+import io.natrium.spi.transport.TlsInfo;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /** The list of connections ({@code CONNZ}). Thread: any but a loop. */
 public record ConnectionsDocument(Accounts accounts, Connections connections, String serverId) {
@@ -34,30 +44,31 @@ public record ConnectionsDocument(Accounts accounts, Connections connections, St
   private static final long CLOSED = 1;
   private static final long ALL = 2;
 
-  /** A connection, with its session while it is open. */
-  private record Shown(ConnectionSnapshot connection, Session session) {
+  private static final Comparator<Ranked> ORDER =
+      Comparator.comparingLong(Ranked::rank).thenComparingLong(Ranked::id);
 
-    Instant until(Instant now) {
-      return connection.end().map(End::at).orElse(now);
-    }
-
-    Duration uptime(Instant now) {
-      return Duration.between(connection.started(), until(now));
-    }
-
-    Duration idle(Instant now) {
-      return Duration.between(connection.lastActivity(), until(now));
+  /**
+   * A connection at its place in the list. An open one has a snapshot only once it is on the page,
+   * so a long list takes some 40 bytes for each.
+   *
+   * @param session null for a closed connection
+   */
+  private record Ranked(long rank, long id, Session session, ConnectionSnapshot connection) {
+    Ranked onPage(ToLongFunction<ConnectionSnapshot> order) {
+      ConnectionSnapshot now = session == null ? connection : ConnectionSnapshot.of(session);
+      return new Ranked(order.applyAsLong(now), id, session, now);
     }
   }
 
   public void write(MonitorRequest request, JsonOut out) {
-    if (request.flag("totals")) {
+    String account = request.text("acc");
+    if (request.flag("totals") && account.isEmpty()) { // an account learns nothing of others
       totals(out);
       return;
     }
     Instant now = Instant.now();
-    Comparator<Shown> order = order(request, now);
-    String account = request.text("acc");
+    ToLongFunction<ConnectionSnapshot> order =
+        ConnectionOrder.named(request.text("sort"), request.number("state") == CLOSED, now);
     String subject = request.text("filter_subject");
     if (!subject.isEmpty() && !subject.equals(">") && account.isEmpty()) {
       throw new BadMonitorRequest("filter by subject only valid with account filtering");
@@ -72,15 +83,19 @@ public record ConnectionsDocument(Accounts accounts, Connections connections, St
       out.name("connections").value((String) null).endObject();
       return;
     }
-    List<Shown> all = of(account, request.number("state"));
-    List<Shown> chosen = choose(all, request);
-    Map<Object, List<SubscriptionEntry>> subscriptions = subscriptions(chosen, request);
+    List<Ranked> chosen = choose(request, order);
     if (!subject.isEmpty() && !subject.equals(">")) {
-      byte[] pattern = subject.getBytes(UTF_8);
-      chosen = new ArrayList<>(chosen);
-      chosen.removeIf(one -> !overlaps(one, subscriptions, pattern));
+      keepSubscribers(chosen, subject.getBytes(UTF_8));
     }
-    List<Shown> shown = chosen.stream().sorted(order).skip(request.offset()).limit(limit).toList();
+    chosen.sort(ORDER);
+    List<Ranked> shown =
+        chosen.stream()
+            .skip(request.offset())
+            .limit(limit)
+            .map(one -> one.onPage(order))
+            .sorted(ORDER)
+            .toList();
+    Map<Object, List<SubscriptionEntry>> subscriptions = subscriptions(shown, request);
     head(out, serverId, now, shown.size(), chosen.size(), request.offset(), limit);
     out.name("connections").beginArray();
     shown.forEach(one -> connection(out, one, subscriptions, request, now));
@@ -117,117 +132,97 @@ public record ConnectionsDocument(Accounts accounts, Connections connections, St
     out.name("limit").value(limit);
   }
 
-  /** The open or closed connections of an account, or of all. */
-  private List<Shown> of(String account, long state) {
-    List<Shown> all = new ArrayList<>();
+  private List<Ranked> choose(MonitorRequest request, ToLongFunction<ConnectionSnapshot> order) {
+    Predicate<ConnectionSnapshot> wanted = filter(request);
+    long state = request.number("state");
+    List<Ranked> chosen = new ArrayList<>();
     if (state == OPEN || state == ALL) {
-      for (Session session : connections.all()) {
-        all.add(new Shown(ConnectionSnapshot.of(session), session));
+      for (Session session :
+          accounts.byName(request.text("acc")).map(connections::of).orElse(connections.all())) {
+        ConnectionSnapshot open = ConnectionSnapshot.of(session);
+        if (wanted.test(open)) {
+          chosen.add(new Ranked(order.applyAsLong(open), open.id(), session, null));
+        }
       }
     }
     if (state == CLOSED || state == ALL) {
-      for (ConnectionSnapshot closed : connections.closed().all()) {
-        all.add(new Shown(closed, null));
-      }
+      connections.closed().all().stream()
+          .filter(wanted)
+          .forEach(one -> chosen.add(new Ranked(order.applyAsLong(one), one.id(), null, one)));
     }
-    if (!account.isEmpty()) {
-      all.removeIf(one -> !one.connection().account().equals(account));
-    }
-    return all;
+    return chosen;
   }
 
-  private static List<Shown> choose(List<Shown> all, MonitorRequest request) {
+  private static Predicate<ConnectionSnapshot> filter(MonitorRequest request) {
     long id = request.number("cid");
+    String account = request.text("acc");
     String user = request.text("user");
     String mqttClient = request.text("mqtt_client");
-    return all.stream()
-        .filter(one -> id <= 0 || one.connection().id() == id)
-        .filter(one -> user.isEmpty() || one.connection().user().equals(user))
-        .filter(one -> mqttClient.isEmpty() || one.connection().mqttClient().equals(mqttClient))
-        .toList();
+    return one ->
+        (id == 0 || one.id() == id)
+            && (account.isEmpty() || one.account().equals(account))
+            && (user.isEmpty() || one.user().equals(user))
+            && (mqttClient.isEmpty() || one.mqttClient().equals(mqttClient));
   }
 
-  private static boolean overlaps(
-      Shown one, Map<Object, List<SubscriptionEntry>> subscriptions, byte[] pattern) {
-    if (one.session() == null) {
-      return one.connection().end().orElseThrow().subscriptions().stream()
-          .anyMatch(had -> Subjects.overlap(had.subject().getBytes(UTF_8), pattern));
-    }
-    return subscriptions.getOrDefault(one.session(), List.of()).stream()
-        .anyMatch(entry -> Subjects.overlap(entry.subjectBytes(), pattern));
+  private static void keepSubscribers(List<Ranked> chosen, byte[] pattern) {
+    Set<Object> owners = new HashSet<>();
+    eachSubscription(
+        chosen,
+        entry -> {
+          if (Subjects.overlap(entry.subjectBytes(), pattern)) {
+            owners.add(entry.owner());
+          }
+        });
+    chosen.removeIf(
+        one ->
+            one.session() != null
+                ? !owners.contains(one.session())
+                : one.connection().end().orElseThrow().subscriptions().stream()
+                    .noneMatch(had -> Subjects.overlap(had.subject().getBytes(UTF_8), pattern)));
   }
 
-  /** The subscriptions by owner, if the request asks for them. */
+  /** The subscriptions of a page by session, if the request asks for them. */
   private static Map<Object, List<SubscriptionEntry>> subscriptions(
-      List<Shown> chosen, MonitorRequest request) {
+      List<Ranked> page, MonitorRequest request) {
     Map<Object, List<SubscriptionEntry>> byOwner = new IdentityHashMap<>();
-    boolean wanted =
-        request.flag("subscriptions")
-            || request.flag("subscriptions_detail")
-            || !request.text("filter_subject").isEmpty();
-    if (wanted) {
-      chosen.stream()
-          .filter(one -> one.session() != null)
-          .map(one -> one.session().account())
-          .filter(account -> account != null)
-          .distinct()
-          .forEach(
-              account ->
-                  account
-                      .index()
-                      .forEach(
-                          entry ->
-                              byOwner
-                                  .computeIfAbsent(entry.owner(), key -> new ArrayList<>())
-                                  .add(entry)));
+    if (request.flag("subscriptions") || request.flag("subscriptions_detail")) {
+      Set<Object> shown = page.stream().map(Ranked::session).collect(Collectors.toSet());
+      eachSubscription(
+          page,
+          entry -> {
+            if (shown.contains(entry.owner())) {
+              byOwner.computeIfAbsent(entry.owner(), key -> new ArrayList<>()).add(entry);
+            }
+          });
     }
     return byOwner;
   }
 
-  private static Comparator<Shown> order(MonitorRequest request, Instant now) {
-    String sort = request.text("sort");
-    boolean ends = sort.equals("stop") || sort.equals("reason");
-    if (ends && request.number("state") != CLOSED) {
-      throw new BadMonitorRequest("sort by " + sort + " only valid on closed connections");
-    }
-    Comparator<Shown> byId = Comparator.comparingLong(one -> one.connection().id());
-    Comparator<Shown> order =
-        switch (sort) {
-          case "", "cid", "start" -> byId;
-          case "uptime" -> Comparator.comparing(one -> one.uptime(now));
-          case "reason" -> Comparator.comparing(one -> end(one).reason().text());
-          case "stop" -> Comparator.<Shown, Instant>comparing(one -> end(one).at()).reversed();
-          case "idle" -> Comparator.<Shown, Duration>comparing(one -> one.idle(now)).reversed();
-          case "last" ->
-              Comparator.<Shown, Instant>comparing(one -> one.connection().lastActivity())
-                  .reversed();
-          default -> Comparator.comparingLong(amount(sort)).reversed();
-        };
-    return order.thenComparing(byId);
-  }
-
-  private static ToLongFunction<Shown> amount(String sort) {
-    ToLongFunction<ConnectionSnapshot> amount =
-        switch (sort) {
-          case "subs" -> ConnectionSnapshot::subscriptions;
-          case "pending" -> ConnectionSnapshot::pending;
-          case "msgs_to" -> one -> one.counts().messagesOut();
-          case "msgs_from" -> one -> one.counts().messagesIn();
-          case "bytes_to" -> one -> one.counts().bytesOut();
-          case "bytes_from" -> one -> one.counts().bytesIn();
-          case "rtt" -> ConnectionSnapshot::roundTrip;
-          default -> throw new BadMonitorRequest("invalid sorting option: " + sort);
-        };
-    return one -> amount.applyAsLong(one.connection());
-  }
-
-  private static End end(Shown one) {
-    return one.connection().end().orElseThrow();
+  /** Visits the subscriptions in the accounts of some connections. */
+  private static void eachSubscription(List<Ranked> some, Consumer<SubscriptionEntry> visitor) {
+    some.stream()
+        .map(one -> one.session() == null ? null : one.session().account())
+        .filter(Objects::nonNull)
+        .distinct()
+        .forEach(
+            account ->
+                account
+                    .index()
+                    .forEach(
+                        entry -> {
+                          // The shadows of clients in other accounts are no subscriptions of their
+                          // own.
+                          if (entry.owner() instanceof Session owner
+                              && owner.account() == account) {
+                            visitor.accept(entry);
+                          }
+                        }));
   }
 
   private static void connection(
       JsonOut out,
-      Shown shown,
+      Ranked shown,
       Map<Object, List<SubscriptionEntry>> subscriptions,
       MonitorRequest request,
       Instant now) {
@@ -245,10 +240,10 @@ public record ConnectionsDocument(Accounts accounts, Connections connections, St
       out.name("reason").value(one.end().get().reason().text());
     }
     out.name("rtt").value(GoDuration.format(Duration.ofNanos(one.roundTrip())));
-    out.name("uptime").value(GoDuration.formatSeconds(shown.uptime(now)));
-    out.name("idle").value(GoDuration.formatSeconds(shown.idle(now)));
+    out.name("uptime").value(GoDuration.formatSeconds(one.uptime(now)));
+    out.name("idle").value(GoDuration.formatSeconds(one.idle(now)));
     amounts(out, one);
-    details(out, one);
+    details(out, one, request.flag("auth") ? certificates(shown.session()) : List.of());
     if (request.flag("auth")) {
       authorization(out, one);
     }
@@ -262,6 +257,10 @@ public record ConnectionsDocument(Accounts accounts, Connections connections, St
       out.optional("issuer_key", one.token().issuer());
       out.optional("name_tag", one.accountLabel());
       out.optional("tags", one.token().tags());
+    }
+    out.optional("mqtt_client", one.mqttClient());
+    if (!one.proxy().isEmpty()) {
+      out.name("proxy").beginObject().name("key").value(one.proxy()).endObject();
     }
     out.endObject();
   }
@@ -303,15 +302,39 @@ public record ConnectionsDocument(Accounts accounts, Connections connections, St
     }
   }
 
-  private static void details(JsonOut out, ConnectionSnapshot one) {
+  private static void details(JsonOut out, ConnectionSnapshot one, List<X509Certificate> shown) {
     out.optional("name", one.mqttClient().isEmpty() ? one.client().name() : "");
     out.optional("lang", one.client().language());
     out.optional("version", one.client().version());
     if (one.tls().isPresent()) {
       out.optional("tls_version", one.tls().get().version().replace("TLSv", ""));
       out.optional("tls_cipher_suite", one.tls().get().cipherSuite());
+      if (!shown.isEmpty()) {
+        out.name("tls_peer_certs").beginArray();
+        shown.forEach(certificate -> certificate(out, certificate));
+        out.endArray();
+      }
+      out.optional("tls_first", one.tls().get().first());
     }
-    out.optional("mqtt_client", one.mqttClient());
+  }
+
+  private static List<X509Certificate> certificates(Session open) {
+    return open == null
+        ? List.of()
+        : open.authorization().tls().map(TlsInfo::peerCertificates).orElse(List.of());
+  }
+
+  private static void certificate(JsonOut out, X509Certificate certificate) {
+    try {
+      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+      byte[] key = sha256.digest(certificate.getPublicKey().getEncoded());
+      byte[] whole = sha256.digest(certificate.getEncoded());
+      out.beginObject().optional("subject", certificate.getSubjectX500Principal().getName());
+      out.name("spki_sha256").value(HexFormat.of().formatHex(key));
+      out.name("cert_sha256").value(HexFormat.of().formatHex(whole)).endObject();
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("a verified certificate has no digest", impossible);
+    }
   }
 
   private static void authorization(JsonOut out, ConnectionSnapshot one) {

@@ -26,7 +26,8 @@ public record HealthDocument(BooleanSupplier ready, MonitorRegistry parts) {
       missing(out, details, "stream", "consumer");
     } else if (!ready.getAsBoolean()) {
       String text = "server is not ready for connections";
-      failed(out, details, FAILED, "error", Map.of("connection", new Problem(text)), text);
+      Problem problem = new Problem(text).remedy("it starts or is in lame duck mode; see the log");
+      failed(out, details, FAILED, "error", Map.of("connection", problem), text);
     } else {
       Map<String, Problem> problems = parts.problems(request);
       if (problems.isEmpty()) {
@@ -65,14 +66,25 @@ public record HealthDocument(BooleanSupplier ready, MonitorRegistry parts) {
     problems.forEach(
         (part, problem) -> {
           String type = problem.absent().keySet().stream().reduce(part, (place, of) -> of);
-          out.beginObject().name("type").value(type.toUpperCase(Locale.ROOT));
+          out.beginObject().name("type").value(type(type));
           problem.absent().forEach((kind, name) -> out.name(kind).value(name));
           out.name("error").value(problem.text());
           if (code == UNAVAILABLE) {
+            out.name("part").value(part);
             out.name("since").value(parts.troubledSince(part).toString());
           }
           out.optional("remedy", problem.remedy()).endObject();
         });
     out.endArray();
+  }
+
+  /** Clients refuse a document with another type than those of nats-server. */
+  private static String type(String part) {
+    return switch (part) {
+      case "bad_request", "jetstream", "account", "stream", "consumer" ->
+          part.toUpperCase(Locale.ROOT);
+      case "disk", "journal", "meta", "raft" -> "JETSTREAM";
+      default -> part.startsWith("jetstream") ? "JETSTREAM" : "CONNECTION";
+    };
   }
 }

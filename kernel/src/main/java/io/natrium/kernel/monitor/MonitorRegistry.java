@@ -31,6 +31,9 @@ public final class MonitorRegistry implements Monitoring {
   /** Begins the names of fields that belong to {@code STATSZ}. */
   static final String STATISTICS = "statsz.";
 
+  /** Begins the names of the queues in {@code IPQUEUESZ}. */
+  public static final String QUEUES = "ipqueuesz.";
+
   private static final Pattern NAME = Pattern.compile("[A-Z][A-Z0-9_]*");
 
   private final Map<String, MonitorEndpoint> endpoints = new ConcurrentSkipListMap<>();
@@ -99,17 +102,15 @@ public final class MonitorRegistry implements Monitoring {
   /**
    * The descriptions of plugins as JSON by field; one that fails is left out.
    *
-   * @param document {@link #STATISTICS}, or empty for {@code VARZ}
+   * @param document {@link #STATISTICS}, {@link #QUEUES}, or empty for {@code VARZ}
    */
   Map<String, String> descriptions(String document) {
     Map<String, String> all = new TreeMap<>();
     described.forEach(
         (field, value) -> {
-          if (!field.startsWith(document)
-              || field.startsWith(STATISTICS) != document.equals(STATISTICS)) {
-            return;
+          if (field.substring(0, field.indexOf('.') + 1).equals(document)) {
+            put(all, field.substring(document.length()), value);
           }
-          put(all, field.substring(document.length()), value);
         });
     return all;
   }
@@ -157,6 +158,7 @@ public final class MonitorRegistry implements Monitoring {
         });
     if (isAboutAll(request)) {
       troubled.keySet().retainAll(problems.keySet());
+      problems.keySet().forEach(this::troubledSince);
     }
     return problems;
   }

@@ -5,14 +5,15 @@ import io.natrium.kernel.account.Accounts;
 import io.natrium.kernel.account.Traffic;
 import io.natrium.kernel.session.Connections;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.link.LinkRole;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 
 /**
  * Writes {@code STATSZ}. The load is measured from one document to the next, over a second at
@@ -56,19 +57,17 @@ public final class ServerStatsDocument {
     out.name("total_connections").value(connections.total());
     out.name("active_accounts").value(active());
     out.name("subscriptions").value(accounts.subscriptions());
-    for (String suffix : List.of("", "_to_clients")) {
-      amounts(out, "sent" + suffix, traffic.messagesOut(), traffic.bytesOut());
+    amounts(out, "sent", traffic.total(Traffic::messagesOut), traffic.total(Traffic::bytesOut));
+    amounts(out, "sent_to_clients", traffic.messagesOut(), traffic.bytesOut());
+    amounts(out, "received", traffic.total(Traffic::messagesIn), traffic.total(Traffic::bytesIn));
+    amounts(out, "received_from_clients", traffic.messagesIn(), traffic.bytesIn());
+    out.name("slow_consumers").value(slowConsumers());
+    if (slowConsumers() > 0) {
+      writeSlowConsumers(out);
     }
-    for (String suffix : List.of("", "_from_clients")) {
-      amounts(out, "received" + suffix, traffic.messagesIn(), traffic.bytesIn());
-    }
-    out.name("slow_consumers").value(connections.slowConsumers());
-    if (connections.slowConsumers() > 0) {
-      byKind(out, "slow_consumer_stats", connections.slowConsumers());
-    }
-    if (connections.staleConnections() > 0) {
-      out.name("stale_connections").value(connections.staleConnections());
-      byKind(out, "stale_connection_stats", connections.staleConnections());
+    if (staleConnections() > 0) {
+      out.name("stale_connections").value(staleConnections());
+      writeStaleConnections(out);
     }
     out.optional("stalled_clients", traffic.stalls());
     Map<String, String> described = parts.descriptions(MonitorRegistry.STATISTICS);
@@ -80,10 +79,7 @@ public final class ServerStatsDocument {
   }
 
   private long active() {
-    return accounts.all().stream()
-        .map(Account::connections)
-        .filter(connected -> connected.get() > 0)
-        .count();
+    return accounts.all().stream().filter(Account::isInUse).count();
   }
 
   /** Writes an object with numbers of messages and bytes. */
@@ -94,13 +90,30 @@ public final class ServerStatsDocument {
     out.endObject();
   }
 
-  static void byKind(JsonOut out, String name, long clients) {
-    out.name(name).beginObject();
-    out.name("clients").value(clients);
-    for (String kind : List.of("routes", "gateways", "leafs")) {
-      out.name(kind).value(0);
-    }
-    out.endObject();
+  long slowConsumers() {
+    return connections.slowConsumers() + traffic.ofLinks(Traffic::slowConsumers);
+  }
+
+  long staleConnections() {
+    return connections.staleConnections() + traffic.ofLinks(Traffic::staleConnections);
+  }
+
+  void writeSlowConsumers(JsonOut out) {
+    byKind(out.name("slow_consumer_stats"), connections.slowConsumers(), Traffic::slowConsumers);
+  }
+
+  void writeStaleConnections(JsonOut out) {
+    byKind(
+        out.name("stale_connection_stats"),
+        connections.staleConnections(),
+        Traffic::staleConnections);
+  }
+
+  private void byKind(JsonOut out, long clients, ToLongFunction<Traffic> count) {
+    out.beginObject().name("clients").value(clients);
+    out.name("routes").value(traffic.over(LinkRole.ROUTE, count));
+    out.name("gateways").value(traffic.over(LinkRole.GATEWAY, count));
+    out.name("leafs").value(traffic.over(LinkRole.LEAF, count)).endObject();
   }
 
   /** Bytes of the process in memory; those of the heap where the system does not tell. */

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Accounts;
+import io.natrium.kernel.interest.MatchCounts;
 import io.natrium.kernel.interest.SubscriptionEntry;
+import io.natrium.kernel.interest.SubscriptionIndex;
 import io.natrium.kernel.session.ConnectionSnapshot;
 import io.natrium.kernel.session.ConnectionSnapshot.Subscribed;
 import io.natrium.kernel.session.Session;
@@ -14,6 +16,7 @@ import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.subject.Subjects;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -25,8 +28,8 @@ public record SubscriptionsDocument(Accounts accounts, String serverId) {
 
   private static final Comparator<Found> ORDER =
       Comparator.comparingLong(Found::connection)
-          .thenComparing(Found::sid)
-          .thenComparing(found -> found.entry().subject());
+          .thenComparing(found -> found.entry().sid(), Arrays::compareUnsigned)
+          .thenComparing(found -> found.entry().subjectBytes(), Arrays::compareUnsigned);
 
   private record Found(Account account, SubscriptionEntry entry) {
 
@@ -52,12 +55,7 @@ public record SubscriptionsDocument(Accounts accounts, String serverId) {
     out.beginObject();
     out.name("server_id").value(serverId);
     out.name("now").value(ServerHeader.time(Instant.now()));
-    out.name("num_subscriptions")
-        .value(chosen.stream().mapToLong(account -> account.index().size()).sum());
-    out.name("num_inserts")
-        .value(chosen.stream().mapToLong(account -> account.index().inserts()).sum());
-    out.name("num_removes")
-        .value(chosen.stream().mapToLong(account -> account.index().removes()).sum());
+    statistics(out, chosen);
     List<Found> found = new ArrayList<>();
     if (request.flag("subscriptions")) {
       for (Account account : chosen) {
@@ -65,8 +63,9 @@ public record SubscriptionsDocument(Accounts accounts, String serverId) {
             .index()
             .forEach(
                 entry -> {
-                  if (test.length == 0
-                      || Subjects.matches(entry.subjectBytes(), test, 0, test.length)) {
+                  if (entry.link() == null
+                      && (test.length == 0
+                          || Subjects.matches(entry.subjectBytes(), test, 0, test.length))) {
                     found.add(new Found(account, entry));
                   }
                 });
@@ -87,13 +86,29 @@ public record SubscriptionsDocument(Accounts accounts, String serverId) {
     out.endObject();
   }
 
+  /** Writes the numbers of some accounts' indexes. An index has no cache: the loops have them. */
+  static void statistics(JsonOut out, Collection<Account> accounts) {
+    List<SubscriptionIndex> indexes = accounts.stream().map(Account::index).toList();
+    List<MatchCounts> counts = indexes.stream().map(SubscriptionIndex::matchCounts).toList();
+    long matches = counts.stream().mapToLong(MatchCounts::matches).sum();
+    long receivers = counts.stream().mapToLong(MatchCounts::receivers).sum();
+    out.name("num_subscriptions").value(indexes.stream().mapToLong(SubscriptionIndex::size).sum());
+    out.name("num_cache").value(0);
+    out.name("num_inserts").value(indexes.stream().mapToLong(SubscriptionIndex::inserts).sum());
+    out.name("num_removes").value(indexes.stream().mapToLong(SubscriptionIndex::removes).sum());
+    out.name("num_matches").value(matches);
+    out.name("cache_hit_rate").value(0);
+    out.name("max_fanout").value(counts.stream().mapToLong(MatchCounts::maxFanOut).max().orElse(0));
+    out.name("avg_fanout").value((double) receivers / Math.max(1, matches));
+  }
+
   /** Writes one subscription; without its account if that is null. */
   static void subscription(JsonOut out, Account account, SubscriptionEntry entry) {
     Found found = new Found(account, entry);
     out.beginObject();
     if (account != null) {
       out.name("account").value(account.name());
-      out.name("account_tag").value(account.name());
+      out.name("account_tag").value(account.spec().label());
     }
     out.name("subject").value(entry.subject());
     out.optional("qgroup", entry.queue());
@@ -107,7 +122,7 @@ public record SubscriptionsDocument(Accounts accounts, String serverId) {
   static void former(JsonOut out, ConnectionSnapshot connection, Subscribed had) {
     out.beginObject();
     out.optional("account", connection.account());
-    out.optional("account_tag", connection.account());
+    out.optional("account_tag", connection.accountLabel());
     out.name("subject").value(had.subject());
     out.optional("qgroup", had.queue());
     out.name("sid").value(had.sid());

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /** Writes {@code VARZ}; parts without a plugin are empty or zero. Thread: any but a loop. */
 public record VarzDocument(
@@ -57,8 +58,8 @@ public record VarzDocument(
     traffic(out, described);
     part(out, "http_req_stats", described, "{}");
     configuration(out, options, facts);
-    ServerStatsDocument.byKind(out, "slow_consumer_stats", connections.slowConsumers());
-    ServerStatsDocument.byKind(out, "stale_connection_stats", connections.staleConnections());
+    stats.writeSlowConsumers(out);
+    stats.writeStaleConnections(out);
     out.name("disk_io_wait_stats").beginObject();
     for (String nothing : List.of("waiters", "waits", "wait_time", "max_wait_time")) {
       out.name(nothing).value(0);
@@ -69,8 +70,7 @@ public record VarzDocument(
   }
 
   /** Writes and removes the description of a field. */
-  private static void part(
-      JsonOut out, String field, Map<String, String> described, String absent) {
+  static void part(JsonOut out, String field, Map<String, String> described, String absent) {
     String value = described.remove(field);
     out.name(field).raw(value == null ? absent : value);
   }
@@ -116,18 +116,20 @@ public record VarzDocument(
     for (String link : List.of("routes", "remotes", "leafnodes")) {
       part(out, link, described, "0");
     }
-    for (String clients : List.of("", "client_")) {
-      out.name("in_" + clients + "msgs").value(traffic.messagesIn());
-      out.name("in_" + clients + "bytes").value(traffic.bytesIn());
-    }
-    for (String clients : List.of("", "client_")) {
-      out.name("out_" + clients + "msgs").value(traffic.messagesOut());
-      out.name("out_" + clients + "bytes").value(traffic.bytesOut());
-    }
-    out.name("slow_consumers").value(connections.slowConsumers());
-    out.name("stale_connections").value(connections.staleConnections());
+    amounts(out, "in", Traffic::messagesIn, Traffic::bytesIn);
+    amounts(out, "out", Traffic::messagesOut, Traffic::bytesOut);
+    out.name("slow_consumers").value(stats.slowConsumers());
+    out.name("stale_connections").value(stats.staleConnections());
     out.name("stalled_clients").value(traffic.stalls());
     out.name("subscriptions").value(accounts.subscriptions());
+  }
+
+  private void amounts(
+      JsonOut out, String way, ToLongFunction<Traffic> messages, ToLongFunction<Traffic> bytes) {
+    out.name(way + "_msgs").value(traffic.total(messages));
+    out.name(way + "_bytes").value(traffic.total(bytes));
+    out.name(way + "_client_msgs").value(messages.applyAsLong(traffic));
+    out.name(way + "_client_bytes").value(bytes.applyAsLong(traffic));
   }
 
   private void configuration(JsonOut out, ServerOptions options, ServerFacts facts) {

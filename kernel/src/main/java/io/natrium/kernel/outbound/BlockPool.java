@@ -65,6 +65,11 @@ public final class BlockPool {
     }
   }
 
+  /** Bytes that may be lent out before connections are closed. */
+  public long budget() {
+    return budget;
+  }
+
   /** Nearly twice the budget; others need direct memory too. */
   private long mostHeld() {
     return budget / 8 * 15;

@@ -39,6 +39,7 @@ final class Encryption {
   private final Runnable settled;
   private State state = State.HANDSHAKE;
   private boolean greeted;
+  private boolean beforeInfo;
   private Registration timer = () -> {};
 
   /** Makes it; {@code settled} runs when whatever comes next is the protocol. */
@@ -107,6 +108,7 @@ final class Encryption {
 
   private void settle() {
     state = State.SETTLED;
+    session.authorization().tls(session.channel().tls(), beforeInfo);
     session.binding().pendingLogin().encrypting(false);
     settled.run();
   }
@@ -165,6 +167,7 @@ final class Encryption {
       return;
     }
     if (!greeted) {
+      beforeInfo = true;
       greet();
     }
     settle();

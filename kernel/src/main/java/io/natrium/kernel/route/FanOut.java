@@ -49,6 +49,7 @@ public final class FanOut {
   private static final int LARGEST_ENCODED = 1 << 10;
 
   private final Traffic traffic;
+  private final SentCounts sent;
   private final LoopContext context;
   private final ImportRoute[] imports = new ImportRoute[MOST_IMPORTS];
   private final Publication[] rooms = new Publication[MOST_IMPORTS];
@@ -69,14 +70,13 @@ public final class FanOut {
   private int importDepth;
   private Backlog behind;
   private boolean stalled;
-  private long sentMessages;
-  private long sentBytes;
 
   /** Whether deliveries are shown in the log; looked up once a batch. */
   private boolean logged = LOG.isTraceEnabled();
 
   FanOut(Traffic traffic, LoopContext context) {
     this.traffic = traffic;
+    this.sent = new SentCounts(traffic);
     this.context = context;
     this.traced = new TracedDelivery(this, context);
   }
@@ -185,10 +185,10 @@ public final class FanOut {
   /** Appends the noted messages to their receivers. */
   public void endRun() {
     if (!row.isEmpty()) {
-      sentBytes += row.bodyBytes();
+      long bytes = row.bodyBytes();
       SubscriptionEntry entry = row.entry();
       int bits = row.append();
-      sentMessages += bits >>> COUNT_SHIFT;
+      sent.add(entry, bits >>> COUNT_SHIFT, bytes);
       settle(bits, entry, runPublisher);
     }
     MatchResult match = runMatch;
@@ -243,8 +243,7 @@ public final class FanOut {
       bits = outbound.append(entry, target.head(headers), target.headOffset(headers), run);
     }
     int count = bits >>> COUNT_SHIFT;
-    sentMessages += count;
-    sentBytes += run.bodyBytes(count);
+    sent.add(entry, count, run.bodyBytes(count));
     settle(bits, entry, publisher);
   }
 
@@ -363,8 +362,7 @@ public final class FanOut {
     if (bits == 0) {
       return false;
     }
-    sentMessages++;
-    sentBytes += publication.bodyLength();
+    sent.add(entry, 1, publication.bodyLength());
     ReplyTracker replies = entry.replies();
     if (replies != null && message.replyLength() > 0) {
       replies.delivered(message.buffer(), message.replyOffset(), message.replyLength());
@@ -574,11 +572,7 @@ public final class FanOut {
       touched[i] = null;
     }
     touchedCount = 0;
-    if (sentMessages != 0) {
-      traffic.sent(sentMessages, sentBytes);
-      sentMessages = 0;
-      sentBytes = 0;
-    }
+    sent.flush();
     logged = LOG.isTraceEnabled();
     Backlog waitFor = behind == null ? slowSink : behind;
     behind = null;

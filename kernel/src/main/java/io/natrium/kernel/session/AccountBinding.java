@@ -62,6 +62,7 @@ public final class AccountBinding {
       leave();
       account = granted;
       granted.connections().incrementAndGet();
+      environment.connections().joined(session, granted);
       joined = Counts.of(session);
       environment.events().moved(granted);
       cache = context.cache(granted);
@@ -200,6 +201,7 @@ public final class AccountBinding {
     if (former != null) {
       subscriptions.clear();
       former.connections().decrementAndGet();
+      environment.connections().left(session, former);
       Counts now = Counts.of(session);
       former
           .past()

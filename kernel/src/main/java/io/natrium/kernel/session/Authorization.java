@@ -9,9 +9,11 @@ import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.transport.TlsInfo;
 import io.natrium.spi.wire.Quoted;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Who a client is and what it may do. Written by its loop; volatile fields are read by any thread.
@@ -25,6 +27,8 @@ public final class Authorization {
   private volatile ClientDescription client = ClientDescription.UNKNOWN;
   private volatile AuthRequest request;
   private volatile Rights rights = Rights.ALL;
+  private volatile Optional<TlsInfo> tls = Optional.empty();
+  private volatile boolean tlsFirst;
   private PublishGuard guard;
   private AccountLimits accountLimits = AccountLimits.NONE;
 
@@ -38,6 +42,21 @@ public final class Authorization {
   /** The grant that authentication returned. Thread: any. */
   public Grant grant() {
     return grant;
+  }
+
+  /** Whether the TLS handshake came before INFO. Thread: any. */
+  boolean tlsFirst() {
+    return tlsFirst;
+  }
+
+  /** What the TLS handshake agreed on. Thread: any. */
+  public Optional<TlsInfo> tls() {
+    return tls.or(() -> Optional.ofNullable(request).flatMap(AuthRequest::tls));
+  }
+
+  public void tls(Optional<TlsInfo> agreed, boolean first) {
+    tls = agreed;
+    tlsFirst = first;
   }
 
   public ClientDescription client() {

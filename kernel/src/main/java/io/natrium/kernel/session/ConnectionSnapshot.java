@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.SubscriptionEntry;
-import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.TokenInfo;
 import io.natrium.spi.session.CloseReason;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param account empty until the client has authenticated
  * @param accountLabel name of the account for people
  * @param token the user's token
+ * @param proxy key of the trusted proxy that it came through, empty for none
  * @param end empty while the connection is open
  */
 public record ConnectionSnapshot(
@@ -39,6 +40,7 @@ public record ConnectionSnapshot(
     String account,
     String accountLabel,
     TokenInfo token,
+    String proxy,
     Optional<End> end) {
 
   /** Closed connections are remembered in numbers, so that none may bring too much. */
@@ -58,7 +60,8 @@ public record ConnectionSnapshot(
     }
   }
 
-  public record Encrypted(String version, String cipherSuite) {}
+  /** The TLS of a connection; {@code first} if the handshake came before INFO. */
+  public record Encrypted(String version, String cipherSuite, boolean first) {}
 
   /** When and why the connection closed, and its subscriptions until then. */
   public record End(Instant at, CloseReason reason, List<Subscribed> subscriptions) {}
@@ -86,7 +89,7 @@ public record ConnectionSnapshot(
 
   private static ConnectionSnapshot of(Session session, Optional<End> end) {
     Account account = session.account();
-    AuthRequest shown = session.authorization().request();
+
     return new ConnectionSnapshot(
         session.id(),
         typeOf(session),
@@ -99,14 +102,27 @@ public record ConnectionSnapshot(
         Counts.of(session),
         session.subscriptionCount(),
         session.authorization().client(),
-        Optional.ofNullable(shown)
-            .flatMap(AuthRequest::tls)
-            .map(tls -> new Encrypted(tls.version(), tls.cipherSuite())),
+        session
+            .authorization()
+            .tls()
+            .map(
+                tls ->
+                    new Encrypted(
+                        tls.version(), tls.cipherSuite(), session.authorization().tlsFirst())),
         session.authorization().user(),
         account == null ? "" : account.name(),
         account == null ? "" : account.spec().label(),
         session.authorization().grant().token(),
+        session.authorization().grant().proxy(),
         end);
+  }
+
+  public Duration uptime(Instant now) {
+    return Duration.between(started, end.map(End::at).orElse(now));
+  }
+
+  public Duration idle(Instant now) {
+    return Duration.between(lastActivity, end.map(End::at).orElse(now));
   }
 
   /** The identifier of an MQTT client, empty for other clients. */

@@ -1,9 +1,11 @@
 package io.natrium.kernel.session;
 
+import io.natrium.kernel.account.Account;
 import io.natrium.spi.session.CloseReason;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -19,6 +21,7 @@ public final class Connections {
   private static final long WORTH_SHEDDING = 1 << 16;
 
   private final ConcurrentMap<Long, Session> byId = new ConcurrentHashMap<>();
+  private final ConcurrentMap<Account, Set<Session>> byAccount = new ConcurrentHashMap<>();
   private final AtomicLong ids = new AtomicLong();
   private final AtomicInteger open = new AtomicInteger();
   private final LongAdder total = new LongAdder();
@@ -84,6 +87,26 @@ public final class Connections {
 
   public Collection<Session> all() {
     return byId.values();
+  }
+
+  /** The clients that have authenticated into an account. */
+  public Collection<Session> of(Account account) {
+    return byAccount.getOrDefault(account, Set.of());
+  }
+
+  void joined(Session session, Account account) {
+    byAccount.compute(
+        account,
+        (key, known) -> {
+          Set<Session> members = known == null ? ConcurrentHashMap.newKeySet() : known;
+          members.add(session);
+          return members;
+        });
+  }
+
+  void left(Session session, Account account) {
+    byAccount.computeIfPresent(
+        account, (key, members) -> members.remove(session) && members.isEmpty() ? null : members);
   }
 
   public Optional<Session> byId(long id) {

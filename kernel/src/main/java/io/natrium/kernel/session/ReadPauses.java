@@ -49,6 +49,7 @@ final class ReadPauses {
     waiting = wait;
     if (receiver.stalled()) {
       stalls++;
+      FlightEvents.stall(session.id());
     }
     pause();
     session.schedule(

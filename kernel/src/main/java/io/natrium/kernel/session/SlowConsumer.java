@@ -22,6 +22,7 @@ final class SlowConsumer implements WriteDeadline.Peer {
     if (!session.close(CloseReason.SLOW_CONSUMER_PENDING_BYTES, false)) {
       return;
     }
+    FlightEvents.slowConsumer(session.id(), pending);
     long most = session.limits().maxPending();
     if (pending > most) {
       LOG.info("{} - Slow Consumer Detected: MaxPending of {} Exceeded", session.label(), most);
@@ -41,6 +42,7 @@ final class SlowConsumer implements WriteDeadline.Peer {
 
   @Override
   public boolean onLate(boolean tookSome, String what) {
+    long pending = session.outbound().pending();
     boolean stays =
         tookSome && session.limits().writeTimeout() == WriteTimeout.RETRY && !session.isClosing();
     if (stays) {
@@ -48,6 +50,7 @@ final class SlowConsumer implements WriteDeadline.Peer {
     } else if (!session.close(CloseReason.SLOW_CONSUMER_WRITE_DEADLINE, false)) {
       return false; // it is closed for another reason
     }
+    FlightEvents.slowConsumer(session.id(), pending);
     LOG.info("{} - {}", session.label(), what);
     return stays;
   }

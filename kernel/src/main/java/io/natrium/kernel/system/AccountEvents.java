@@ -198,7 +198,7 @@ public final class AccountEvents implements SessionEvents, SystemEvents {
   /** Publishes the number of connections of each account again. */
   public void repeat() {
     for (Account account : accounts.all()) {
-      if (account != accounts.global() && account.connections().get() > 0) {
+      if (account != accounts.global() && account.isInUse()) {
         moved(account);
       }
     }

@@ -7,10 +7,17 @@ import io.natrium.kernel.account.Accounts;
 import io.natrium.kernel.session.Session;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.HeaderBlock;
+import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
+import java.util.Base64;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,26 +25,99 @@ import org.slf4j.LoggerFactory;
 /**
  * Counts the clients' subscriptions to a subject, for {@code $SYS.DEBUG.SUBSCRIBERS}. A request
  * names a subject and, behind a blank, a queue group. An account that imports the service asks
- * about itself. Thread: any but a loop.
+ * about itself. Other servers with clients of the account add their counts (SYS-14). Thread: that
+ * of the system account; a timer ends the wait for them.
  */
 final class SubscriberCount {
 
   private static final Logger LOG = LoggerFactory.getLogger(SubscriberCount.class);
   private static final String INFO = "Nats-Request-Info";
 
-  private final Accounts accounts;
+  private static final long PATIENCE_MILLIS = 500;
 
-  SubscriberCount(Accounts accounts) {
+  /** Where servers ask each other. */
+  static final String OF_SERVER = "$SYS.REQ.ACCOUNT.NSUBS";
+
+  /** A count that waits for other servers. */
+  private record Sum(String reply, long subscribers, long missing) {}
+
+  private final Accounts accounts;
+  private final InternalClient client;
+  private final String inbox;
+  private final ScheduledExecutorService timers;
+  private final Map<String, Sum> sums = new ConcurrentHashMap<>();
+  private long asked;
+
+  /** Makes a count; other servers answer on subjects that begin with {@code inbox}. */
+  SubscriberCount(
+      Accounts accounts, InternalClient client, String inbox, ScheduledExecutorService timers) {
     this.accounts = accounts;
+    this.client = client;
+    this.inbox = inbox;
+    this.timers = timers;
   }
 
-  /** The answer to a request, or empty for none. */
-  Optional<byte[]> answer(Message request) {
+  void answerClient(Message request) {
+    Account account = account(request).orElse(null);
+    if (account == null) {
+      return;
+    }
     String[] words = new String(request.payload(), UTF_8).trim().split(" ", -1);
-    byte[] subject = words[0].getBytes(UTF_8);
-    String queue = words.length > 1 ? words[1] : null;
-    return account(request)
-        .map(account -> Integer.toString(count(account, subject, queue)).getBytes(UTF_8));
+    String queue = words.length > 1 ? words[1] : "";
+    int here = count(account, words[0].getBytes(UTF_8), queue);
+    long others = account.serversElsewhere();
+    if (others == 0) {
+      answer(request.reply(), here);
+      return;
+    }
+    String answers = inbox + ++asked;
+    sums.put(answers, new Sum(request.reply(), here, others));
+    JsonOut out = new JsonOut().beginObject().name("acc").value(account.name());
+    out.name("subject").value(words[0]);
+    out.optional("queue", Base64.getEncoder().encodeToString(queue.getBytes(UTF_8)));
+    client.publish(Message.of(OF_SERVER, answers, null, out.endObject().bytes()));
+    timers.schedule(() -> finish(answers), PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  void answerServer(Message request) {
+    if (request.reply().startsWith(inbox)) {
+      return;
+    }
+    try {
+      JsonObject wanted = JsonObject.read(new String(request.payload(), UTF_8));
+      byte[] subject = wanted.text("subject").getBytes(UTF_8);
+      String queue = new String(Base64.getDecoder().decode(wanted.text("queue")), UTF_8);
+      accounts
+          .byName(wanted.text("acc"))
+          .filter(Account::isInUse)
+          .ifPresent(account -> answer(request.reply(), count(account, subject, queue)));
+    } catch (JsonException | IllegalArgumentException malformed) {
+      LOG.error("Error unmarshalling account nsubs request message: {}", malformed.getMessage());
+    }
+  }
+
+  /** Takes the count of another server. */
+  void add(Message answer) {
+    String text = new String(answer.payload(), UTF_8);
+    long more = text.matches("\\d{1,10}") ? Long.parseLong(text) : 0;
+    Sum now =
+        sums.computeIfPresent(
+            answer.subject(),
+            (key, sum) -> new Sum(sum.reply(), sum.subscribers() + more, sum.missing() - 1));
+    if (now != null && now.missing() == 0) {
+      finish(answer.subject());
+    }
+  }
+
+  private void finish(String answers) {
+    Sum sum = sums.remove(answers);
+    if (sum != null) {
+      answer(sum.reply(), sum.subscribers());
+    }
+  }
+
+  private void answer(String reply, long subscribers) {
+    client.publish(reply, Long.toString(subscribers).getBytes(UTF_8));
   }
 
   /** The account by which the request came, or the server's own. */
@@ -68,7 +148,7 @@ final class SubscriberCount {
                       ? Subjects.matches(wanted, subject, 0, subject.length)
                       : Subjects.covers(subject, wanted);
               if (found
-                  && (queue == null || queue.equals(entry.queue()))
+                  && (queue.isEmpty() || queue.equals(entry.queue()))
                   && entry.owner() instanceof Session) {
                 count.incrementAndGet();
               }

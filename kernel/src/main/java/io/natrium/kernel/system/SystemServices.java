@@ -10,6 +10,7 @@ import io.natrium.kernel.monitor.ServerHeader;
 import io.natrium.kernel.monitor.ServerStatsDocument;
 import io.natrium.kernel.session.Connections;
 import io.natrium.kernel.session.Session;
+import io.natrium.kernel.trace.ContentEncoding;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
@@ -17,15 +18,18 @@ import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorEndpoint;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.session.CloseReason;
+import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.Subscription;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -48,6 +52,10 @@ public final class SystemServices implements AutoCloseable {
   private static final String PING = "PING";
   private static final String SERVER = "$SYS.REQ.SERVER.";
   private static final String ACCOUNT = "$SYS.REQ.ACCOUNT.";
+
+  /** Characters of a document. Every user may ask for some, with any {@code limit}. */
+  private static final int LARGEST =
+      (int) Math.max(4 << 20, Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 32));
 
   /** The id of the requester, in a header that only servers set. */
   private static final Pattern REQUESTER =
@@ -124,7 +132,7 @@ public final class SystemServices implements AutoCloseable {
 
   /** Writes the field {@code data}, which is null for a bad request. */
   private static boolean data(JsonOut out, Predicate<JsonOut> content) {
-    JsonOut data = new JsonOut();
+    JsonOut data = new JsonOut(LARGEST);
     try {
       if (!content.test(data)) {
         return false;
@@ -161,12 +169,12 @@ public final class SystemServices implements AutoCloseable {
   }
 
   /** Serves {@code $SYS.DEBUG.SUBSCRIBERS}. */
-  public void serveCounts(Accounts accounts) {
-    SubscriberCount count = new SubscriberCount(accounts);
-    listen(
-        "$SYS.DEBUG.SUBSCRIBERS",
-        request ->
-            count.answer(request).ifPresent(answer -> client.publish(request.reply(), answer)));
+  public void serveCounts(Accounts accounts, ScheduledExecutorService timers) {
+    String inbox = "$SYS._INBOX." + header.identity().id() + ".NSUBS.";
+    SubscriberCount count = new SubscriberCount(accounts, client, inbox, timers);
+    listen("$SYS.DEBUG.SUBSCRIBERS", count::answerClient);
+    listen(SubscriberCount.OF_SERVER, count::answerServer);
+    client.subscribe(inbox + '*', null, executor, count::add);
   }
 
   private void answerId(Message message) {
@@ -216,11 +224,15 @@ public final class SystemServices implements AutoCloseable {
 
   /** Serves the subjects of single accounts. */
   public void serveAccounts(AccountsDocument accounts, AccountEvents events) {
-    for (String name : List.of("CONNZ", "SUBSZ", "LEAFZ")) {
+    for (String name : List.of("CONNZ", "SUBSZ", "LEAFZ", "JSZ")) {
       serve(
           ACCOUNT + "*." + name,
           (request, account, out) -> {
-            MonitorRequest about = request.with("acc", account).with("account", account);
+            MonitorRequest about =
+                request
+                    .with("acc", account)
+                    .with("account", account)
+                    .with(MonitorRequest.ACCOUNT_ALONE, true);
             return document(
                 name, name.equals("SUBSZ") ? about.with("subscriptions", true) : about, out);
           });
@@ -292,7 +304,9 @@ public final class SystemServices implements AutoCloseable {
       LOG.error("The request {} could not be answered", message.subject(), failure);
       error(out, FAILED, "the document could not be written");
     }
-    client.publish(message.reply(), out.endObject().bytes());
+    String accepted = HeaderBlock.value(HeaderBlock.of(message), "Accept-Encoding");
+    ContentEncoding encoding = ContentEncoding.accepted(Objects.requireNonNullElse(accepted, ""));
+    client.publish(encoding.message(message.reply(), out.endObject().bytes()));
   }
 
   private static MonitorRequest read(byte[] payload) {

@@ -1,5 +1,6 @@
 package io.natrium.kernel.system;
 
+import io.natrium.spi.json.JsonOut;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -71,6 +72,11 @@ public final class SystemThread implements Executor, AutoCloseable {
     } catch (RuntimeException e) {
       LOG.error("A task of the system account failed", e);
     }
+  }
+
+  /** Writes how many tasks wait. */
+  public void describe(JsonOut out) {
+    out.beginObject().name("pending").value(executor.getQueue().size()).endObject();
   }
 
   /** Runs the waiting tasks and takes no more. */

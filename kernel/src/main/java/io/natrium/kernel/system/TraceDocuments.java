@@ -1,15 +1,11 @@
 package io.natrium.kernel.system;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Accounts;
 import io.natrium.kernel.monitor.ServerHeader;
 import io.natrium.kernel.trace.MessageTrace;
-import io.natrium.kernel.trace.TraceEncoding;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.InternalClient;
-import io.natrium.spi.session.Message;
 import java.util.function.Function;
 
 /**
@@ -44,14 +40,6 @@ final class TraceDocuments {
     }
     JsonOut out = new JsonOut();
     trace.write(out, header::write);
-    TraceEncoding encoding = trace.encoding();
-    client.publish(
-        Message.of(trace.destination(), null, headers(encoding), encoding.encode(out.bytes())));
-  }
-
-  private static byte[] headers(TraceEncoding encoding) {
-    return encoding.header().isEmpty()
-        ? null
-        : ("NATS/1.0\r\nContent-Encoding: " + encoding.header() + "\r\n\r\n").getBytes(US_ASCII);
+    client.publish(trace.encoding().message(trace.destination(), out.bytes()));
   }
 }

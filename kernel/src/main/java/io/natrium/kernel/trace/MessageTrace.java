@@ -84,7 +84,7 @@ public final class MessageTrace {
     return request.only();
   }
 
-  public TraceEncoding encoding() {
+  public ContentEncoding encoding() {
     return request.encoding();
   }
 

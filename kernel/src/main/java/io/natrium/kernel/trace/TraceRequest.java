@@ -161,7 +161,7 @@ public final class TraceRequest {
     return first(HOP);
   }
 
-  public TraceEncoding encoding() {
-    return TraceEncoding.accepted(first(ENCODING));
+  public ContentEncoding encoding() {
+    return ContentEncoding.accepted(first(ENCODING));
   }
 }

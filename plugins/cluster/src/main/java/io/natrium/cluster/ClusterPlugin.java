@@ -99,7 +99,7 @@ public final class ClusterPlugin implements ServerPlugin {
     if (name.isDynamic()) {
       LOG.warn("Cluster name was dynamically generated, consider setting one");
     }
-    ClusterDescription.register(context.monitoring(), mesh, listen(now));
+    ClusterDescription.register(context, mesh, listen(now));
     context.monitoring().register(new RoutezDocument(context.server(), mesh));
     if (!context.accounts().system().isEmpty()) {
       new StreamsElsewhere(context.accounts()).use();

@@ -89,7 +89,7 @@ final class MqttListener {
   }
 
   /** Writes what {@code VARZ} tells. */
-  void describe(JsonOut out) {
+  void describe(JsonOut out, TransportProvider tcp) {
     MqttOptions now = accounts.options();
     out.beginObject();
     out.name("host").value(options.host());
@@ -109,6 +109,8 @@ final class MqttListener {
     out.optional("js_domain", now.sessions().domain());
     out.optional("ack_wait", now.sessions().ackWait().toNanos());
     out.optional("max_ack_pending", now.sessions().maxAckPending());
+    tls.flatMap(tcp::certificateExpiry)
+        .ifPresent(end -> out.name("tls_cert_not_after").value(end.toString()));
     out.endObject();
   }
 

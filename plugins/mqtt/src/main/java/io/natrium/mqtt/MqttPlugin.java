@@ -64,7 +64,7 @@ public final class MqttPlugin implements ServerPlugin {
     listener = opened;
     context.protocols().register(new MqttProtocol(accounts, opened.endpoint()));
     context.transports().announce("mqtt", opened.localUrl());
-    context.monitoring().describe("mqtt", opened::describe);
+    context.monitoring().describe("mqtt", out -> opened.describe(out, tcp));
     LOG.info("Listening for MQTT clients on {}", opened.url());
   }
 

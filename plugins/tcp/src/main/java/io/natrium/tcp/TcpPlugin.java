@@ -14,7 +14,6 @@ import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.tcp.netty.LoopOptions;
 import io.natrium.tcp.netty.OtherNettyException;
-import io.natrium.tcp.netty.TlsContext;
 import io.natrium.tcp.netty.TlsContexts;
 import io.natrium.tcp.ocsp.CacheOptions;
 import io.natrium.tcp.ocsp.CacheSection;
@@ -22,7 +21,6 @@ import io.natrium.tcp.ocsp.CertificateJson;
 import io.natrium.tcp.ocsp.OcspHost;
 import io.natrium.tcp.ocsp.StaplingOptions;
 import io.natrium.tcp.ocsp.StaplingSection;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -91,16 +89,10 @@ public final class TcpPlugin implements ServerPlugin {
   }
 
   private void describeExpiry(JsonOut out) {
-    Optional<TlsOptions> tls = profile.flatMap(ServerProfile::tls);
-    if (tls.isEmpty()) {
-      return;
-    }
-    try {
-      TlsContext shown = transport.tlsContexts().load(tls.get(), false);
-      shown.expiry().ifPresent(end -> out.value(end.toString()));
-    } catch (IOException unreadable) {
-      LOG.debug("The certificates of the server cannot be read", unreadable);
-    }
+    profile
+        .flatMap(ServerProfile::tls)
+        .flatMap(transport::certificateExpiry)
+        .ifPresent(end -> out.value(end.toString()));
   }
 
   private TcpTransport open(PluginContext context) {

@@ -1,5 +1,6 @@
 package io.natrium.tcp;
 
+import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.transport.DialSpec;
 import io.natrium.spi.transport.ListenSpec;
@@ -23,7 +24,9 @@ import io.natrium.tcp.ocsp.StaplingOptions;
 import io.natrium.tcp.proxy.ForwardedPeer;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -33,9 +36,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The transport of one start of the plugin. Thread: any. */
 final class TcpTransport implements NettyTransport {
+  private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
 
   private static final String SCHEME = "tcp";
   private static final int RESPONDER_THREADS = 4;
@@ -100,6 +106,16 @@ final class TcpTransport implements NettyTransport {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while waiting for the loops", e);
+    }
+  }
+
+  @Override
+  public Optional<Instant> certificateExpiry(TlsOptions tls) {
+    try {
+      return contexts.load(tls, false).expiry();
+    } catch (IOException unreadable) {
+      LOG.debug("The certificates of a listener cannot be read", unreadable);
+      return Optional.empty();
     }
   }
 

@@ -44,6 +44,9 @@ public interface LinkPort {
   /** Ends a batch of reads: receivers of everything published since are asked to send. */
   void endBatch();
 
+  /** Counts the link among the stale connections in monitoring; the caller closes it. */
+  void countStale();
+
   /** The channel is gone: its interest in all accounts goes in one step. */
   void ended();
 }

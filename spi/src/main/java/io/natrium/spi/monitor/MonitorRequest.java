@@ -20,6 +20,9 @@ public record MonitorRequest(Map<String, Object> options) {
   /** A request without options. */
   public static final MonitorRequest EMPTY = new MonitorRequest(Map.of());
 
+  /** The flag of requests on {@code $SYS.REQ.ACCOUNT}: only {@code account} may be shown. */
+  public static final String ACCOUNT_ALONE = "account_alone";
+
   public MonitorRequest {
     options = new HashMap<>(options);
     options.values().removeIf(value -> value == null);

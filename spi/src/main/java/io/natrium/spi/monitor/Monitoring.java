@@ -25,7 +25,8 @@ public interface Monitoring {
    * Describes a part of the server in the document about the server as a whole, {@code VARZ}.
    *
    * @param field name of the field, such as {@code websocket}; behind {@code statsz.} that of a
-   *     field of {@code STATSZ}
+   *     field of {@code STATSZ}; behind {@code ipqueuesz.} that of a queue, whose value is an
+   *     object with {@code pending} and {@code in_progress}
    * @param value writes its value, or nothing to leave the field out; called for each document, as
    *     {@link MonitorEndpoint#answer}
    * @throws IllegalStateException if the field is described already

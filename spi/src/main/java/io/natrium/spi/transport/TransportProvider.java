@@ -1,7 +1,10 @@
 package io.natrium.spi.transport;
 
 import io.natrium.spi.Stable;
+import io.natrium.spi.config.TlsOptions;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -34,4 +37,14 @@ public interface TransportProvider {
    * @return completes on the loop after {@link StreamHandler#onOpen}, or fails with an IOException
    */
   CompletionStage<StreamChannel> dial(DialSpec spec, StreamHandler handler);
+
+  /**
+   * When the certificate ends that connections with these options are shown (TLS-17). Thread: any
+   * but a loop; may read files.
+   *
+   * @return empty if the transport has no TLS, or cannot read the certificate
+   */
+  default Optional<Instant> certificateExpiry(TlsOptions tls) {
+    return Optional.empty();
+  }
 }

@@ -83,6 +83,11 @@ record LinksView(Links links, RegistrationLedger ledger) implements Links {
     }
 
     @Override
+    public void countStale() {
+      target.countStale();
+    }
+
+    @Override
     public void ended() {
       target.ended();
       entry.close();

@@ -48,6 +48,7 @@ public final class BasicAuthPlugin implements ServerPlugin {
     context.whenAvailable(ServerProfile.class, found -> profile = found);
     ProxySignatures proxies = new ProxySignatures(trustedKeys::get);
     context.publish(TrustedProxies.class, proxies);
+    context.monitoring().describe("proxies", out -> trustedKeys.get().describe(out));
     context.publish(
         PasswordCheck.class, (configured, shown) -> Secret.of(configured).matches(shown));
     BasicAuthenticator authenticator =

@@ -8,6 +8,7 @@ import io.natrium.spi.config.ConfigText;
 import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
+import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.nkey.PublicNkey;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,15 @@ final class ProxySection implements ConfigSection<ProxySection.TrustedKeys> {
 
     private List<String> without(TrustedKeys others) {
       return keys.stream().filter(key -> !others.keys.contains(key)).toList();
+    }
+
+    /** Describes the proxies in {@code VARZ}, if there are any. */
+    void describe(JsonOut out) {
+      if (!keys.isEmpty()) {
+        out.beginObject().name("trusted").beginArray();
+        keys.forEach(key -> out.beginObject().name("key").value(key).endObject());
+        out.endArray().endObject();
+      }
     }
   }
 

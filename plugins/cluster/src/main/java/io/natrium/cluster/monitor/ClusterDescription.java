@@ -9,6 +9,7 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.link.LinkTraffic;
 import io.natrium.spi.link.WriteRule;
 import io.natrium.spi.monitor.Monitoring;
+import io.natrium.spi.plugin.PluginContext;
 import java.time.Duration;
 
 /** The fields about the cluster in {@code VARZ} and {@code STATSZ}. */
@@ -21,20 +22,31 @@ public final class ClusterDescription {
 
   /** Describes a server that has a name for its cluster, but no routes. */
   public static void register(Monitoring monitoring, ClusterOptions options, String name) {
-    monitoring.describe("cluster", out -> write(out, options, name, 0));
+    monitoring.describe("cluster", out -> write(out, options, name, 0).endObject());
   }
 
   /** Describes a server with routes; the port is the one that is bound. */
-  public static void register(Monitoring monitoring, ClusterMesh mesh, int port) {
+  public static void register(PluginContext context, ClusterMesh mesh, int port) {
+    Monitoring monitoring = context.monitoring();
     monitoring.describe(
-        "cluster", out -> write(out, mesh.options(), mesh.clusterName().current(), port));
+        "cluster",
+        out -> {
+          write(out, mesh.options(), mesh.clusterName().current(), port);
+          context
+              .transports()
+              .byScheme("tcp")
+              .flatMap(tcp -> mesh.options().tls().flatMap(tcp::certificateExpiry))
+              .ifPresent(end -> out.name("tls_cert_not_after").value(end.toString()));
+          out.endObject();
+        });
     monitoring.describe("routes", out -> out.value(mesh.routes().size()));
     monitoring.describe("remotes", out -> out.value(mesh.servers()));
     monitoring.describe("statsz.active_servers", out -> out.value(mesh.servers() + 1));
     monitoring.describe("statsz.routes", out -> statistics(out, mesh));
   }
 
-  private static void write(JsonOut out, ClusterOptions options, String name, int port) {
+  /** Begins the object and leaves it open. */
+  private static JsonOut write(JsonOut out, ClusterOptions options, String name, int port) {
     out.beginObject().optional("name", name);
     if (options.listens()) {
       LinkAccess access = options.access();
@@ -55,7 +67,7 @@ public final class ClusterDescription {
           .closes()
           .ifPresent(closes -> out.name("write_timeout").value(closes ? "close" : "retry"));
     }
-    out.endObject();
+    return out;
   }
 
   private static double seconds(Duration duration) {

@@ -2,12 +2,15 @@ package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.spi.account.AccountSpec;
+import io.natrium.spi.account.Accounts;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 
 /** All accounts, and what they have reserved together. Thread: any. */
 final class ApiAccounts implements ToLongFunction<Storage> {
@@ -15,6 +18,7 @@ final class ApiAccounts implements ToLongFunction<Storage> {
   private final Function<String, Optional<JetStreamAccount>> served;
   private final Map<String, ApiAccount> accounts = new ConcurrentHashMap<>();
   private volatile String system = "";
+  private volatile UnaryOperator<String> labels = name -> name;
 
   /** Makes the accounts; {@code served} is empty for those that may not use JetStream. */
   ApiAccounts(Function<String, Optional<JetStreamAccount>> served) {
@@ -37,6 +41,15 @@ final class ApiAccounts implements ToLongFunction<Storage> {
   /** Names the account of the server itself. */
   void systemIs(String name) {
     system = name;
+  }
+
+  void labelBy(Accounts inServer) {
+    labels = name -> inServer.spec(name).map(AccountSpec::label).orElse(name);
+  }
+
+  /** The name of an account for people. */
+  String label(String name) {
+    return labels.apply(name);
   }
 
   /** The account of the server itself, empty if it has none. */

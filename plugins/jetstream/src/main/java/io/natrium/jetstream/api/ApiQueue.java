@@ -1,9 +1,13 @@
 package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.api.Endpoint.Lane;
+import io.natrium.spi.Registration;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.Monitoring;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -54,6 +58,20 @@ final class ApiQueue {
   int inFlight() {
     synchronized (waiting) {
       return busy + waiting.values().stream().mapToInt(Deque::size).sum();
+    }
+  }
+
+  /** Shows both lanes in {@code IPQUEUESZ}. */
+  List<Registration> describeIn(Monitoring monitoring) {
+    return List.of(
+        monitoring.describe("ipqueuesz.JetStream API queue", out -> describe(Lane.REQUEST, out)),
+        monitoring.describe("ipqueuesz.JetStream API info queue", out -> describe(Lane.INFO, out)));
+  }
+
+  private void describe(Lane lane, JsonOut out) {
+    synchronized (waiting) {
+      out.beginObject().name("pending").value(waiting.get(lane).size());
+      out.optional("in_progress", lane == Lane.REQUEST ? busy : 0).endObject();
     }
   }
 

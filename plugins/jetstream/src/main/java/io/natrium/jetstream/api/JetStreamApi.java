@@ -99,9 +99,12 @@ public final class JetStreamApi {
   public Registration serve(PluginContext context, StoreDisk disk) {
     List<Registration> registrations = new ArrayList<>(offer(context.accounts()));
     JetStreamDocument document = new JetStreamDocument(server, options, accounts, queue, disk);
+    disk.announce(options.get().limits());
     Monitoring monitoring = context.monitoring();
     registrations.add(monitoring.register(document));
     registrations.add(monitoring.describe("jetstream", document::describe));
+    registrations.add(monitoring.describe("statsz.jetstream", document::describe));
+    registrations.addAll(queue.describeIn(monitoring));
     registrations.add(
         monitoring.describeAccounts(
             "jetstream_enabled",
@@ -114,6 +117,7 @@ public final class JetStreamApi {
 
   private List<Registration> offer(Accounts inServer) {
     accounts.systemIs(inServer.system());
+    accounts.labelBy(inServer);
     ApiSubjects subjects = new ApiSubjects(inServer);
     subjects.offer(this::sink);
     String domain = options.get().domain();

@@ -1,5 +1,7 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.config.AccountLimits;
+import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.ServerLimits;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfigJson;
@@ -9,9 +11,11 @@ import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamInfo;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorEndpoint;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.ServerIdentity;
+import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -78,6 +82,15 @@ final class JetStreamDocument implements MonitorEndpoint {
     return all;
   }
 
+  private Snapshot snapshot(String name) {
+    ApiAccount account = accounts.get(name);
+    String why = account == null ? " not found" : " not jetstream enabled";
+    return Optional.ofNullable(account)
+        .flatMap(known -> accounts.served(name))
+        .map(served -> new Snapshot(account, served, infos(served)))
+        .orElseThrow(() -> new BadMonitorRequest("account " + Quoted.of(name) + why));
+  }
+
   private static List<StreamInfo> infos(JetStreamAccount served) {
     AccountStreams streams = served.streams();
     List<CompletionStage<StreamInfo>> asked = streams.names().stream().map(streams::info).toList();
@@ -96,6 +109,10 @@ final class JetStreamDocument implements MonitorEndpoint {
 
   @Override
   public void answer(MonitorRequest request, JsonOut out) {
+    if (request.flag(MonitorRequest.ACCOUNT_ALONE)) {
+      account(snapshot(request.text("account")), request, out);
+      return;
+    }
     Map<String, Snapshot> all = snapshots();
     List<StreamInfo> everything =
         all.values().stream().flatMap(one -> one.streams().stream()).toList();
@@ -204,17 +221,25 @@ final class JetStreamDocument implements MonitorEndpoint {
     out.name("limits").beginObject();
     out.optional("max_ack_pending", limits.maxAckPending());
     out.optional("max_request_batch", limits.maxRequestBatch());
-    out.optional("duplicate_window", limits.duplicateWindow().toNanos());
+    out.optional("max_duplicate_window", limits.duplicateWindow().toNanos());
+    BatchLimits batches = limits.batches();
+    out.optional("max_batch_inflight_per_stream", batches.maxInflightPerStream());
+    out.optional("max_batch_inflight_total", batches.maxInflightTotal());
+    out.optional("max_batch_size", batches.maxMsgs());
+    out.optional("max_batch_timeout", batches.timeout().toNanos());
     out.name("default_max_consumers").value(limits.defaultMaxConsumers()).endObject();
   }
 
   private void account(Snapshot one, MonitorRequest request, JsonOut out) {
     AccountStreams.Usage usage = one.served().streams().usage();
-    out.beginObject().name("name").value(one.account().name());
+    out.beginObject().name("name").value(accounts.label(one.account().name()));
     out.name("id").value(one.account().name());
     out.name("memory").value(usage.memory()).name("storage").value(usage.storage());
-    out.name("reserved_memory").value(ApiAccounts.reserved(one.served(), Storage.MEMORY));
-    out.name("reserved_storage").value(ApiAccounts.reserved(one.served(), Storage.FILE));
+    // As in nats-server these are the limits, without a sign: none is the largest number.
+    AccountLimits limits =
+        one.served().limits().tiers().isEmpty() ? one.served().limits() : AccountLimits.UNSET;
+    out.name("reserved_memory").raw(Long.toUnsignedString(limits.maxMemory()));
+    out.name("reserved_storage").raw(Long.toUnsignedString(limits.maxStorage()));
     out.name("accounts").value(0).name("ha_assets").value(0);
     api(0, one.account().requests(), one.account().errors(), 0, out);
     if (showsStreams(request) && !one.streams().isEmpty()) {
@@ -242,6 +267,7 @@ final class JetStreamDocument implements MonitorEndpoint {
         out.endArray();
       }
     }
+    StreamInfoJson.copied(stream, out);
     out.endObject();
   }
 }

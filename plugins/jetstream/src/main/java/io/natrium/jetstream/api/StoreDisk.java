@@ -1,13 +1,15 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.config.ServerLimits;
+import io.natrium.spi.config.Problem;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
-import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
+import java.io.File;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,14 +29,20 @@ public record StoreDisk(Path folder) implements HealthCheck {
 
   private record Space(long total, long free) {}
 
+  /** Looks at the nearest folder that exists: that of the store comes with its first stream. */
   private Optional<Space> space() {
-    try {
-      FileStore disk = Files.getFileStore(folder);
-      return Optional.of(new Space(disk.getTotalSpace(), disk.getUsableSpace()));
-    } catch (IOException e) {
-      LOG.debug("The disk of {} tells nothing: {}", folder, e.toString());
-      return Optional.empty();
-    }
+    return Stream.iterate(folder.toAbsolutePath().toFile(), Objects::nonNull, File::getParentFile)
+        .filter(File::exists)
+        .findFirst()
+        .map(found -> new Space(found.getTotalSpace(), found.getUsableSpace()))
+        .filter(space -> space.total() > 0);
+  }
+
+  /** Says in the log what disk and memory allow. */
+  void announce(ServerLimits limits) {
+    LOG.info("  Max Memory:  {} MB", limits.maxMemory() / MIB);
+    LOG.info("  Max Storage: {} MB", limits.maxStorage() / MIB);
+    space().ifPresent(space -> LOG.info("  Disk:        {} MB free", space.free() / MIB));
   }
 
   /** Writes the field {@code disk}, if the disk tells its size. */

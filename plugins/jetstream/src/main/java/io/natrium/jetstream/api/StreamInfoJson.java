@@ -74,7 +74,7 @@ final class StreamInfoJson {
   }
 
   /** Writes how the stream copies others. */
-  private static void copied(StreamInfo info, JsonOut out) {
+  static void copied(StreamInfo info, JsonOut out) {
     if (info.config().mirror().isPresent()) {
       info.copied().forEach(mirror -> copied(mirror, 0, out.name("mirror")));
     } else if (!info.copied().isEmpty()) {

@@ -47,11 +47,16 @@ final class JetStreamMetrics {
     Labels of =
         labels.merge(
             Labels.of("account", name, "account_name", name, "account_id", account.text("id")));
-    gauges.add("account_max_storage", of, account.number("reserved_storage"));
-    gauges.add("account_max_memory", of, account.number("reserved_memory"));
+    gauges.add("account_max_storage", of, limit(account, "reserved_storage"));
+    gauges.add("account_max_memory", of, limit(account, "reserved_memory"));
     gauges.add("account_storage_used", of, account.number("storage"));
     gauges.add("account_memory_used", of, account.number("memory"));
     account.objects("stream_detail").forEach(stream -> stream(stream, of));
+  }
+
+  /** No limit is the largest unsigned number, which a long cannot hold. */
+  private static double limit(JsonObject account, String name) {
+    return account.members().get(name) instanceof Number limit ? limit.doubleValue() : 0;
   }
 
   private void stream(JsonObject stream, Labels account) {

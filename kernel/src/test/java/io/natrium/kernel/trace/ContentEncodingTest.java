@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class TraceEncodingTest {
+class ContentEncodingTest {
 
   private static byte[] document(int repeats) {
     StringBuilder text = new StringBuilder();
@@ -26,28 +26,28 @@ class TraceEncodingTest {
 
   @Test
   void shouldChooseSnappyBeforeGzipAndSayWhatItDoesNotKnow() {
-    assertSame(TraceEncoding.PLAIN, TraceEncoding.accepted(""));
-    assertSame(TraceEncoding.GZIP, TraceEncoding.accepted("deflate, GZip"));
-    assertSame(TraceEncoding.SNAPPY, TraceEncoding.accepted("gzip, Snappy"));
-    assertSame(TraceEncoding.SNAPPY, TraceEncoding.accepted("s2"));
-    assertSame(TraceEncoding.IDENTITY, TraceEncoding.accepted("br"));
-    assertEquals("", TraceEncoding.PLAIN.header());
-    assertEquals("identity", TraceEncoding.IDENTITY.header());
-    assertEquals("gzip", TraceEncoding.GZIP.header());
-    assertEquals("snappy", TraceEncoding.SNAPPY.header());
+    assertSame(ContentEncoding.PLAIN, ContentEncoding.accepted(""));
+    assertSame(ContentEncoding.GZIP, ContentEncoding.accepted("deflate, GZip"));
+    assertSame(ContentEncoding.SNAPPY, ContentEncoding.accepted("gzip, Snappy"));
+    assertSame(ContentEncoding.SNAPPY, ContentEncoding.accepted("s2"));
+    assertSame(ContentEncoding.IDENTITY, ContentEncoding.accepted("br"));
+    assertEquals("", ContentEncoding.PLAIN.header());
+    assertEquals("identity", ContentEncoding.IDENTITY.header());
+    assertEquals("gzip", ContentEncoding.GZIP.header());
+    assertEquals("snappy", ContentEncoding.SNAPPY.header());
   }
 
   @Test
   void shouldLeaveADocumentAsItIsWithoutEncoding() {
     byte[] document = document(3);
-    assertSame(document, TraceEncoding.PLAIN.encode(document));
-    assertSame(document, TraceEncoding.IDENTITY.encode(document));
+    assertSame(document, ContentEncoding.PLAIN.encode(document));
+    assertSame(document, ContentEncoding.IDENTITY.encode(document));
   }
 
   @Test
   void shouldWriteGzip() throws IOException {
     byte[] document = document(50);
-    byte[] encoded = TraceEncoding.GZIP.encode(document);
+    byte[] encoded = ContentEncoding.GZIP.encode(document);
     assertTrue(encoded.length < document.length / 4);
     try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(encoded))) {
       assertArrayEquals(document, in.readAllBytes());
@@ -58,7 +58,7 @@ class TraceEncodingTest {
   @ValueSource(ints = {0, 1, 2, 7, 100, 1500, 4000})
   void shouldWriteSnappyOfAnyLength(int repeats) {
     byte[] document = document(repeats);
-    byte[] encoded = TraceEncoding.SNAPPY.encode(document);
+    byte[] encoded = ContentEncoding.SNAPPY.encode(document);
     assertArrayEquals(document, SnappyReader.read(encoded));
     assertTrue(repeats < 100 || encoded.length < document.length / 2, "it saves something");
   }
@@ -73,7 +73,7 @@ class TraceEncodingTest {
         for (int i = 0; i < length; i++) {
           bytes[i] = (byte) random.nextInt(alphabet);
         }
-        byte[] encoded = TraceEncoding.SNAPPY.encode(bytes);
+        byte[] encoded = ContentEncoding.SNAPPY.encode(bytes);
         assertArrayEquals(bytes, SnappyReader.read(encoded), alphabet + " of " + length);
         assertTrue(encoded.length <= length + 10 + 8 * (length / 65_536 + 1), "no longer");
       }

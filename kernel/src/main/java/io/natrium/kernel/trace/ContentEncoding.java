@@ -1,13 +1,15 @@
 package io.natrium.kernel.trace;
 
+import io.natrium.spi.session.HeaderBlock;
+import io.natrium.spi.session.Message;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.zip.GZIPOutputStream;
 
-/** How the document of a trace is encoded. Thread: any. */
-public enum TraceEncoding {
+/** How a trace or an answer of the system account is encoded. Thread: any. */
+public enum ContentEncoding {
   /** Nothing was asked for. */
   PLAIN(""),
   /** Something unknown was asked for. */
@@ -17,12 +19,12 @@ public enum TraceEncoding {
 
   private final String header;
 
-  TraceEncoding(String header) {
+  ContentEncoding(String header) {
     this.header = header;
   }
 
   /** The encoding for a header {@code Accept-Encoding}, empty for none. */
-  static TraceEncoding accepted(String header) {
+  public static ContentEncoding accepted(String header) {
     String names = header.toLowerCase(Locale.ROOT);
     if (names.isEmpty()) {
       return PLAIN;
@@ -38,7 +40,13 @@ public enum TraceEncoding {
     return header;
   }
 
-  public byte[] encode(byte[] document) {
+  /** A message with the encoded document, and the header that names the encoding. */
+  public Message message(String subject, byte[] document) {
+    byte[] headers = header.isEmpty() ? null : HeaderBlock.with("", "Content-Encoding", header);
+    return Message.of(subject, null, headers, encode(document));
+  }
+
+  byte[] encode(byte[] document) {
     return switch (this) {
       case GZIP -> gzip(document);
       case SNAPPY -> SnappyFrames.of(document);
