@@ -62,6 +62,9 @@ final class RunningJetStream {
     streams.use(journals);
     streams.open();
     LOG.info("JetStream keeps streams in {}", directory);
+    if (options.get().encryption().isOn()) {
+      LOG.info("Streams in files are encrypted with {}", options.get().encryption());
+    }
     if (!options.get().syncInterval().isZero()) {
       LOG.info(
           "Acknowledged messages may be lost with the power for {}, as sync_interval says",

@@ -139,6 +139,13 @@ final class StreamInfoJson {
       }
       out.endArray();
     }
+    if (!state.lost().isEmpty()) {
+      out.name("lost").beginObject().name("msgs").beginArray();
+      for (long sequence : state.lost()) {
+        out.value(sequence);
+      }
+      out.endArray().name("bytes").value(0).endObject(); // their sizes are lost with them
+    }
     out.name("consumer_count").value(state.consumers());
     out.endObject();
   }

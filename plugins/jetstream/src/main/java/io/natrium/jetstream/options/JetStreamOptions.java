@@ -1,6 +1,7 @@
 package io.natrium.jetstream.options;
 
 import io.natrium.jetstream.config.ServerLimits;
+import io.natrium.jetstream.encryption.Encryption;
 import java.time.Duration;
 
 /**
@@ -10,6 +11,8 @@ import java.time.Duration;
  * @param storeDir directory of streams in files, empty for the server's {@code store_dir}
  * @param syncInterval how long acknowledged messages may wait until they are on stable storage,
  *     zero for not at all
+ * @param scrubInterval the time within which the whole store is read to find damage, zero for never
+ * @param encryption of streams in files
  * @param domain JetStream domain, empty for none
  * @param strict whether unknown fields of requests are errors
  * @param requestQueueLimit requests to the API that may wait
@@ -22,6 +25,8 @@ public record JetStreamOptions(
     boolean enabled,
     String storeDir,
     Duration syncInterval,
+    Duration scrubInterval,
+    Encryption encryption,
     String domain,
     boolean strict,
     int requestQueueLimit,
@@ -38,6 +43,17 @@ public record JetStreamOptions(
 
   private static JetStreamOptions of(boolean enabled) {
     return new JetStreamOptions(
-        enabled, "", Duration.ZERO, "", true, 10_000, 10_000, 0, 0, ServerLimits.DEFAULT);
+        enabled,
+        "",
+        Duration.ZERO,
+        Duration.ofDays(1),
+        Encryption.NONE,
+        "",
+        true,
+        10_000,
+        10_000,
+        0,
+        0,
+        ServerLimits.DEFAULT);
   }
 }

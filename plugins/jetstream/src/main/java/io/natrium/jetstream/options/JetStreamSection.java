@@ -2,6 +2,8 @@ package io.natrium.jetstream.options;
 
 import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.ServerLimits;
+import io.natrium.jetstream.encryption.Encryption;
+import io.natrium.jetstream.encryption.StoreCipher;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
@@ -10,6 +12,7 @@ import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.config.ConfigView;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
+import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -63,7 +66,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
   }
 
   private static JetStreamOptions read(ConfigFields fields) {
-    refuseEncryption(fields);
+
     fields.skip(
         "extension_hint",
         "unique_tag",
@@ -78,6 +81,8 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
             fields.bool("enable", "enabled").orElse(true),
             fields.text("store", "store_dir", "storedir").orElse(""),
             syncInterval(fields),
+            fields.durationOrSeconds("scrub_interval").orElse(standard.scrubInterval()),
+            encryption(fields),
             fields.text("domain").orElse(""),
             fields.bool("strict").orElse(true),
             limit(fields, "request_queue_limit", standard.requestQueueLimit()),
@@ -89,17 +94,24 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
     return options;
   }
 
-  /** Data that is to be encrypted must not be written in the clear. */
-  private static void refuseEncryption(ConfigFields fields) {
-    String[] keys = {
-      "key", "ek", "encryption_key", "prev_key", "prev_ek", "prev_encryption_key", "cipher", "tpm"
-    };
-    for (String key : keys) {
-      if (fields.has(key)) {
-        fields.skip(key);
-        fields.error(key, "encryption of streams is not supported yet");
-      }
+  private static Encryption encryption(ConfigFields fields) {
+    if (fields.has("tpm")) {
+      fields.skip("tpm");
+      fields.error("tpm", "TPM functionality is not supported on this platform; set key instead");
     }
+    String cipher = fields.text("cipher").orElse("aes");
+    return new Encryption(
+        fields.text("key", "ek", "encryption_key").orElse(""),
+        fields.text("prev_key", "prev_ek", "prev_encryption_key").orElse(""),
+        switch (ConfigMap.fold(cipher)) {
+          case "aes" -> StoreCipher.AES;
+          case "chacha", "chachapoly" -> StoreCipher.CHACHA;
+          default -> {
+            fields.error(
+                "cipher", "Unknown cipher type: " + Quoted.of(cipher) + "; use aes or chacha");
+            yield StoreCipher.AES;
+          }
+        });
   }
 
   private static int limit(ConfigFields fields, String key, int standard) {
@@ -191,10 +203,15 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
     if (!from.storeDir().equals(to.storeDir())) {
       return Optional.of(REFUSED + "jetstream storage directory");
     }
+    if (!from.encryption().key().equals(to.encryption().key())) {
+      return Optional.of(REFUSED + "JetStreamKey; restart with the former key as prev_key");
+    }
     return limit(from.limits().maxMemory(), to.limits().maxMemory())
         .or(() -> limit(from.limits().maxStorage(), to.limits().maxStorage()))
         .or(() -> fixed("JetStreamDomain", from.domain(), to.domain()))
         .or(() -> fixed("SyncInterval", from.syncInterval(), to.syncInterval()))
+        .or(() -> fixed("scrub_interval", from.scrubInterval(), to.scrubInterval()))
+        .or(() -> fixed("JetStreamCipher", from.encryption().cipher(), to.encryption().cipher()))
         .or(() -> fixed("NoJetStreamStrict", !from.strict(), !to.strict()))
         .or(
             () ->

@@ -27,6 +27,12 @@ final class Batch {
     count++;
   }
 
+  /** Adds a record that is never stored, so that it needs no checksum. */
+  void add(Record record, int length) {
+    room(RecordFormat.padded(length));
+    end = RecordFormat.write(record, length, bytes, end);
+  }
+
   /** Adds a record that is whole already. */
   void add(byte[] from, int at, int length) {
     int padded = RecordFormat.padded(length);

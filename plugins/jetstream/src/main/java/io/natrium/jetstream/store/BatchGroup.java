@@ -2,6 +2,7 @@ package io.natrium.jetstream.store;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * Records that count all or not at all: one batch, or more if they are long. Owner: the thread of
@@ -15,6 +16,11 @@ final class BatchGroup {
   private final BatchPool pool;
   private final int key;
   private final List<Batch> batches = new ArrayList<>(1);
+
+  /** The records that are stored in envelopes, as they were added; null if there are none. */
+  private Batch plain;
+
+  private int nextPlain;
   private int count;
   private boolean hasMessages;
   private boolean isAsync = true;
@@ -34,11 +40,30 @@ final class BatchGroup {
     return new BatchGroup(pool, key);
   }
 
-  /** Copies a record and returns its length. */
-  int add(Record record) {
+  /**
+   * Copies a record and returns its length as it was added.
+   *
+   * @param stored the record itself, or what the encoder has made of it
+   */
+  int add(Record record, Record stored) {
     hasMessages |= record.type() == RecordType.MESSAGE;
     isAsync &= record.isAsync();
-    return add(record, record.type().ordinal());
+    if (stored == record) {
+      return add(record);
+    }
+    int length = RecordFormat.length(record);
+    add(stored);
+    if (plain == null) {
+      plain = pool.take();
+      nextPlain = BatchHeader.LENGTH;
+    }
+    plain.add(record, length);
+    return length;
+  }
+
+  /** Copies a record as it is stored, and returns its length. */
+  int add(Record stored) {
+    return add(stored, stored.type().ordinal());
   }
 
   /** Copies a record of a type that only logs know. */
@@ -52,6 +77,31 @@ final class BatchGroup {
     batch.add(record, type, length, key);
     count++;
     return length;
+  }
+
+  /**
+   * Reads the next record that is stored in an envelope, which saves decoding it. Returns its
+   * length as it was added.
+   */
+  int nextPlain(Record into) {
+    int length = RecordFormat.getInt(plain.bytes(), nextPlain);
+    RecordFormat.read(plain.bytes(), nextPlain, length, into);
+    nextPlain += RecordFormat.padded(length);
+    return length;
+  }
+
+  /** Passes the number of the stream of each record. */
+  void streams(LongConsumer each) {
+    for (Batch batch : batches) {
+      byte[] bytes = batch.bytes();
+      int at = BatchHeader.LENGTH;
+      while (at < batch.end()) {
+        if (!Checkpoint.isType(bytes[at + 8])) {
+          each.accept(Integer.toUnsignedLong(RecordFormat.getInt(bytes, at + 12)));
+        }
+        at += RecordFormat.padded(RecordFormat.getInt(bytes, at));
+      }
+    }
   }
 
   List<Batch> batches() {
@@ -76,6 +126,10 @@ final class BatchGroup {
   void clear() {
     batches.forEach(pool::give);
     batches.clear();
+    if (plain != null) {
+      pool.give(plain);
+      plain = null;
+    }
     count = 0;
     hasMessages = false;
     isAsync = true;

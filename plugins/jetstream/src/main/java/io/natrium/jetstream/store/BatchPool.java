@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 /** Batches to use again. Owner: the thread of the log. */
 final class BatchPool {
 
-  /** One is added to, one forced, one applied. */
-  private static final int MOST = 3;
+  /** One is added to, one forced, one applied; each may have a second one for plain records. */
+  private static final int MOST = 6;
 
   /** A larger one is not kept. */
   private static final int LARGEST = 4 << 20;

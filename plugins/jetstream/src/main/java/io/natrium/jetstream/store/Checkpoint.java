@@ -20,13 +20,16 @@ final class Checkpoint {
   /** The end of a copy; sequence: how many records it has. */
   private static final int END = 65;
 
+  /** An erasure; stream: number of its segment, sequence: offset, time: 1 if that is compacted. */
+  private static final int ERASURE = 66;
+
   private static final int SEGMENT_HEAD = 24;
 
   private Checkpoint() {}
 
   /** True for records that stand in checkpoints only. */
   static boolean isType(int type) {
-    return type == SEGMENT || type == END;
+    return type == SEGMENT || type == END || type == ERASURE;
   }
 
   /** Writes what a start has to know of a segment. */
@@ -40,6 +43,14 @@ final class Checkpoint {
     Record record = new Record().set(RecordType.STREAM, segment.number, place, segment.size);
     record.message().wrap(payload).payload(0, payload.length);
     to.add(record, SEGMENT);
+  }
+
+  /** Writes an erasure that a start has to make up for. */
+  static void add(BatchGroup to, Erasure erasure) {
+    Segment in = erasure.segment();
+    to.add(
+        new Record().set(RecordType.STREAM, in.number, erasure.offset(), in.isCompacted ? 1 : 0),
+        ERASURE);
   }
 
   /** Writes the end. */
@@ -97,6 +108,20 @@ final class Checkpoint {
       int length = RecordFormat.getInt(record, 0);
       segment.dead = OffsetSet.read(record, at + SEGMENT_HEAD, length - at - SEGMENT_HEAD);
       return segment;
+    }
+
+    /** The erasures in some segments. */
+    List<Erasure> erasures(List<Segment> segments) {
+      List<Erasure> found = new ArrayList<>();
+      for (byte[] record : ordered) {
+        if (record[8] == ERASURE) {
+          segments.stream()
+              .filter(one -> one.number == RecordFormat.getInt(record, 12))
+              .filter(one -> one.isCompacted == (RecordFormat.getLong(record, 24) == 1))
+              .forEach(one -> found.add(new Erasure(one, RecordFormat.getLong(record, 16))));
+        }
+      }
+      return found;
     }
 
     /** The states of a type, as they were added. */

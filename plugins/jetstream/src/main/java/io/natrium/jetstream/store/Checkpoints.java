@@ -19,6 +19,7 @@ final class Checkpoints {
   private final Segments segments;
   private final JournalWriter writer;
   private final Housekeeping housekeeping;
+  private final Shredding shredding;
   private final RecordLog.Applier applier;
   private final long segmentSize;
 
@@ -38,6 +39,7 @@ final class Checkpoints {
   private long end;
 
   private boolean isBarred;
+  private boolean isAsked;
   private long garbage;
   private boolean isGarbageKnown;
 
@@ -45,11 +47,13 @@ final class Checkpoints {
       Segments segments,
       JournalWriter writer,
       Housekeeping housekeeping,
+      Shredding shredding,
       RecordLog.Applier applier,
       long segmentSize) {
     this.segments = segments;
     this.writer = writer;
     this.housekeeping = housekeeping;
+    this.shredding = shredding;
     this.applier = applier;
     this.segmentSize = segmentSize;
   }
@@ -72,8 +76,21 @@ final class Checkpoints {
     isGarbageKnown = false;
   }
 
+  /** Makes a checkpoint due, however little was written since the last one. */
+  void ask() {
+    isAsked = true;
+  }
+
+  /** Bytes of the last checkpoint. */
+  long size() {
+    return size;
+  }
+
   /** True if there should be a checkpoint as soon as everything written is applied. */
   boolean isDue() {
+    if (isAsked) {
+      return isPossible();
+    }
     long since = writer.written() - end;
     if (!isPossible() || since < SHARE * size) {
       return false;
@@ -92,7 +109,7 @@ final class Checkpoints {
   }
 
   private boolean isPossible() {
-    return pending == 0 && !isBarred && writer.failure() == null && !housekeeping.isErasing();
+    return pending == 0 && !isBarred && writer.failure() == null;
   }
 
   private int recent() {
@@ -120,12 +137,13 @@ final class Checkpoints {
   /**
    * Writes the state of everything as it is applied now. It is in effect once the log is forced.
    *
-   * @param empty what to write it with
+   * @param open what is added and not written yet
    */
-  void write(BatchGroup empty) {
+  void write(BatchGroup open) {
     housekeeping.finishMoves();
-    state = empty;
+    state = open.another();
     List<Segment> unused = addSegments();
+    shredding.addTo(state);
     applier.checkpoint();
     Checkpoint.end(state);
     BatchGroup all = state;
@@ -142,6 +160,8 @@ final class Checkpoints {
       housekeeping.replaced().removeAll(unused);
       end = writer.written();
       size = end - begin;
+      isAsked = false;
+      shredding.written(all, open);
     } catch (IOException e) {
       isBarred = true; // such as on a full disk; the former one holds
     }
@@ -181,6 +201,7 @@ final class Checkpoints {
       one.isSettled = true;
     }
     isGarbageKnown = false;
+    shredding.forced();
     housekeeping.delete(dropped);
     dropped = List.of();
   }

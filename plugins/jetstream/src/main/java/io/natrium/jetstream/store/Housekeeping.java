@@ -1,21 +1,20 @@
 package io.natrium.jetstream.store;
 
-import io.natrium.spi.store.Journal;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees space and writes indexes, one task after another on a thread that may block. Owner: the
- * thread of the log.
+ * Erases messages, frees space, writes indexes and scrubs, one task after another on a thread that
+ * may block. Owner: the thread of the log.
  */
 final class Housekeeping {
 
@@ -28,8 +27,6 @@ final class Housekeeping {
   private interface Work {
     void run() throws IOException;
   }
-
-  private record Erasure(Segment segment, long offset) {}
 
   private final StoreFiles files;
   private final Segments segments;
@@ -47,6 +44,13 @@ final class Housekeeping {
   private int moved;
   private RecordReader reader;
   private long secret;
+
+  /** Null unless a segment is to be scrubbed. */
+  private Runnable wantedScrub;
+
+  /** Begins at random, so that a server that restarts often comes to every segment. */
+  private int scrubbed = ThreadLocalRandom.current().nextInt(1 << 30);
+
   private Runnable whenPaused;
   private boolean isPaused;
   private boolean isReserveTried;
@@ -79,9 +83,9 @@ final class Housekeeping {
     next();
   }
 
-  /** True while a checkpoint must wait, because it would forget that messages are to be erased. */
-  boolean isErasing() {
-    return !erasures.isEmpty();
+  /** The erasures that are not done yet. */
+  Collection<Erasure> erasures() {
+    return erasures;
   }
 
   /** Segments whose messages have moved; the next checkpoint makes them unused. */
@@ -101,12 +105,25 @@ final class Housekeeping {
   }
 
   /** Overwrites a message that is released. */
-  void erase(Segment segment, long offset) {
-    Erasure erasure = new Erasure(segment, offset);
+  void erase(Erasure erasure) {
     erasures.add(erasure);
+    next();
+  }
+
+  /** Sees to it that a copy is erased too, if compaction is making one. */
+  void eraseCopy(Erasure erasure) {
     if (compaction != null) {
       erasedMeanwhile.add(erasure);
     }
+  }
+
+  /**
+   * Has the next segment in turn scrubbed.
+   *
+   * @param onLostState runs if the damage may have taken records that a recovery needs
+   */
+  void scrub(Runnable onLostState) {
+    wantedScrub = onLostState;
     next();
   }
 
@@ -142,13 +159,15 @@ final class Housekeeping {
     }
     if (!erasures.isEmpty()) {
       Erasure erasure = erasures.peek();
-      run(() -> erase(erasure), () -> erased(erasure));
+      run(() -> erasure.run(files, secret), () -> erased(erasure));
     } else if (!unused.isEmpty()) {
       Segment segment = unused.peek();
       run(() -> files.delete(segment), () -> deleted(segment));
     } else if (!isReserveTried) {
       isReserveTried = true;
       run(() -> files.reserve().take(), () -> {});
+    } else if (wantedScrub != null && !segments.order().isEmpty()) {
+      scrubNext(wantedScrub);
     } else if (compaction == null) {
       compactOrIndex();
     }
@@ -186,8 +205,10 @@ final class Housekeeping {
     if (failure != null) {
       // such as a full disk; the next checkpoint brings another try
       LOG.warn("Cannot tidy the store {}: {}", files.directory().path(), failure.toString());
-      compaction = null;
-      erasedMeanwhile.clear();
+      if (target == null) { // else the moves of a compaction are being told
+        compaction = null;
+        erasedMeanwhile.clear();
+      }
       if (whenPaused != null) {
         next();
       }
@@ -203,25 +224,33 @@ final class Housekeeping {
     segments.forget(segment);
   }
 
-  private void erase(Erasure erasure) throws IOException {
-    Journal journal = files.of(erasure.segment);
-    long position = Journal.position(erasure.segment.number, erasure.offset);
-    byte[] head = new byte[RecordFormat.HEADER];
-    journal.read(position, ByteBuffer.wrap(head));
-    if (!RecordFormat.isPlausible(head, 0)) {
-      return; // damaged, so nobody can read it
-    }
-    RecordFormat.erase(head, 0, RecordFormat.key(secret), new CRC32C());
-    journal.overwrite(position, ByteBuffer.wrap(head));
-    int length = RecordFormat.getInt(head, 0) - RecordFormat.HEADER;
-    journal.overwrite(position + RecordFormat.HEADER, ByteBuffer.allocate(length));
-    SegmentIndex.erase(files.index(erasure.segment));
+  private void scrubNext(Runnable onLostState) {
+    wantedScrub = null;
+    scrubbed = (scrubbed + 1) % segments.order().size();
+    Segment segment = segments.order().get(scrubbed);
+    Scrub scrub = new Scrub(segment);
+    run(
+        () -> scrub.run(files, secret),
+        () -> {
+          if (scrub.places() > 0) {
+            LOG.error(
+                "Segment {} of the store {} is damaged in {} places; see natrium store repair",
+                segment,
+                files.directory().path(),
+                scrub.places());
+            segment.isDamaged = true;
+            applier.damaged(scrub::hits);
+            if (!segment.isSettled) {
+              onLostState.run();
+            }
+          }
+        });
   }
 
   private void erased(Erasure erasure) {
     erasures.remove();
-    erasure.segment.isIndexed = false;
-    reader.forget(erasure.segment);
+    erasure.segment().isIndexed = false;
+    reader.forget(erasure.segment());
   }
 
   private void compactOrIndex() {
@@ -349,7 +378,7 @@ final class Housekeeping {
     target = null;
     for (Erasure erasure : erasedMeanwhile) {
       for (int i = 0; i < ended.count(); i++) {
-        if (ended.source(i) == erasure.segment && ended.from(i) == erasure.offset) {
+        if (ended.source(i) == erasure.segment() && ended.from(i) == erasure.offset()) {
           erasures.add(new Erasure(filled, ended.to(i)));
         }
       }

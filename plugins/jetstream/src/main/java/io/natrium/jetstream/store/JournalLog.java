@@ -1,5 +1,6 @@
 package io.natrium.jetstream.store;
 
+import io.natrium.jetstream.encryption.Encryption;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -31,8 +32,16 @@ public final class JournalLog implements RecordLog {
    * @param syncMillis 0 if records take effect once they are on stable storage; else they do once
    *     they are written, and are forced after this time at the latest: a killed process loses
    *     nothing then, but a power loss may take what was acknowledged
+   * @param scrubMillis the time within which every segment is read to find damage, 0 for never
+   * @param encryption of all records
    */
-  public record Settings(long segmentSize, long syncMillis) {
+  public record Settings(
+      long segmentSize, long syncMillis, long scrubMillis, Encryption encryption) {
+
+    /** Without scrub and encryption. */
+    public Settings(long segmentSize, long syncMillis) {
+      this(segmentSize, syncMillis, 0, Encryption.NONE);
+    }
 
     /** Stable storage before anything takes effect. */
     public static Settings durable() {
@@ -47,6 +56,11 @@ public final class JournalLog implements RecordLog {
   /** When records are forced that took effect before, where the settings do not say. */
   private static final long ASYNC_MILLIS = 100;
 
+  /**
+   * For so long erasures gather before they get a checkpoint; longer where checkpoints are large.
+   */
+  private static final long SHRED_MILLIS = 500;
+
   private final Settings settings;
   private final Executor owner;
   private final ScheduledExecutorService workers;
@@ -55,6 +69,8 @@ public final class JournalLog implements RecordLog {
   private final JournalWriter writer;
   private final BatchPool pool = new BatchPool();
   private final Record applied = new Record();
+  private final RecordEncoder encoder;
+  private final RecordDecoder decoder;
 
   /** Results of forcing, empty for success. */
   private final BlockingQueue<Optional<IOException>> forces = new LinkedBlockingQueue<>();
@@ -62,6 +78,7 @@ public final class JournalLog implements RecordLog {
   private Applier applier;
   private Housekeeping housekeeping;
   private Checkpoints checkpoints;
+  private Shredding shredding;
   private RecordReader reader;
 
   /** What was added since the last batch was written. */
@@ -88,6 +105,8 @@ public final class JournalLog implements RecordLog {
   private JournalProvider successor;
 
   private CompletableFuture<Void> succeeded;
+  private boolean isShredScheduled;
+  private boolean isRecovered;
   private boolean isClosed;
 
   /**
@@ -96,7 +115,7 @@ public final class JournalLog implements RecordLog {
    * @param owner runs tasks on the thread that uses the log; until it is closed, and later without
    *     effect
    * @param workers threads that the log may block; with two of them, tidying holds up no commit
-   * @throws IOException if the directory is in use or cannot be written
+   * @throws IOException if the directory is in use, cannot be written, or has another key
    */
   public JournalLog(
       Path path,
@@ -108,7 +127,9 @@ public final class JournalLog implements RecordLog {
     this.settings = settings;
     this.owner = owner;
     this.workers = workers;
-    files = new StoreFiles(path, provider, settings.segmentSize());
+    files = new StoreFiles(path, provider, settings.segmentSize(), settings.encryption());
+    encoder = new RecordEncoder(files.keys());
+    decoder = new RecordDecoder(files.keys());
     writer = new JournalWriter(files, segments);
   }
 
@@ -117,21 +138,62 @@ public final class JournalLog implements RecordLog {
     applier = receiver;
     long segmentSize = settings.segmentSize();
     housekeeping = new Housekeeping(files, segments, applier, segmentSize, owner, workers);
-    checkpoints = new Checkpoints(segments, writer, housekeeping, applier, segmentSize);
-    Recovery recovery = new Recovery(files, segments, applier);
+    shredding = new Shredding(files.keys(), housekeeping);
+    checkpoints = new Checkpoints(segments, writer, housekeeping, shredding, applier, segmentSize);
+    StoreRewrite.encrypt(files, settings.encryption());
+    Recovery recovery = new Recovery(files, segments);
     recovery.find();
-    StoreDirectory directory = files.directory();
     long secret = recovery.secret() == 0 ? StoreDirectory.newSecret() : recovery.secret();
-    if (secret != directory.secret()) {
-      directory.keepSecret(secret);
-    }
-    int key = RecordFormat.key(secret);
-    open = new BatchGroup(pool, key);
-    reader = new RecordReader(files, key);
+    files.directory().keepSecret(secret);
+    files.directory().keep(settings.encryption());
+    open = new BatchGroup(pool, RecordFormat.key(secret));
+    reader = new RecordReader(files, segments, secret);
     writer.begin(secret, recovery.highest(), recovery.last());
-    recovery.apply();
+    new Replay(files, this, applier, shredding).run(recovery, segments);
+    if (files.keys().isRotated()) {
+      LOG.info("The store has its new key; prev_key is not needed any more");
+    }
+    isRecovered = true;
     checkpoints.begin();
+    recovery.erasures().forEach(housekeeping::erase);
     housekeeping.begin(reader, secret);
+    shredLater();
+    scrubLater();
+  }
+
+  /** Spreads the segments evenly over the time of a scrub. */
+  private void scrubLater() {
+    if (settings.scrubMillis() > 0) {
+      long pause = settings.scrubMillis() / (segments.order().size() + 1);
+      later(
+          Math.max(1, pause),
+          () -> {
+            housekeeping.scrub(this::checkpointSoon);
+            scrubLater();
+          });
+    }
+  }
+
+  private void shredLater() {
+    if (!isShredScheduled && shredding.wantsCheckpoint()) {
+      isShredScheduled = true;
+      later(
+          SHRED_MILLIS + (checkpoints.size() >> 10),
+          () -> {
+            isShredScheduled = false;
+            if (shredding.wantsCheckpoint()) {
+              checkpointSoon();
+              shredLater();
+            }
+          });
+    }
+  }
+
+  private void checkpointSoon() {
+    checkpoints.ask();
+    if (flight == null && !isApplying) {
+      proceed();
+    }
   }
 
   /**
@@ -177,9 +239,9 @@ public final class JournalLog implements RecordLog {
   @Override
   public void add(Record record) {
     if (checkpoints.state() != null) {
-      checkpoints.state().add(record);
+      checkpoints.state().add(encoder.encode(record));
     } else {
-      waiting += open.add(record);
+      waiting += open.add(record, encoder.encode(record));
     }
   }
 
@@ -248,7 +310,7 @@ public final class JournalLog implements RecordLog {
   }
 
   private void writeCheckpoint() {
-    checkpoints.write(open.another());
+    checkpoints.write(open);
     if (!isWanted || settings.syncMillis() != 0) {
       force();
     }
@@ -371,17 +433,25 @@ public final class JournalLog implements RecordLog {
       while (at < end) {
         int length = RecordFormat.getInt(bytes, at);
         long position = Position.of(segment.slot, offset + at, length);
-        waiting -= length;
+        if (RecordFormat.isEnveloped(bytes, at)) {
+          waiting -= group.nextPlain(applied);
+        } else {
+          waiting -= length;
+          RecordFormat.read(bytes, at, length, applied);
+        }
         if (RecordFormat.isMessage(bytes, at)) {
           segment.live += Position.size(position);
+        } else if (applied.type() == RecordType.STREAM_DELETED) {
+          shredding.deleted(applied.stream());
         }
-        applier.apply(RecordFormat.read(bytes, at, length, applied), position);
+        applier.apply(applied, position);
         at += RecordFormat.padded(length);
       }
     }
     applier.applied();
     isApplying = false;
     group.clear();
+    shredLater();
   }
 
   /** Drops all that was added and not applied. */
@@ -389,6 +459,7 @@ public final class JournalLog implements RecordLog {
     IOException cause = rejection;
     rejection = null;
     open.clear();
+    files.keys().forgetUnsaved();
     waiting = 0;
     isWanted = false;
     applier.rejected(cause, writer.failure() != null);
@@ -422,11 +493,8 @@ public final class JournalLog implements RecordLog {
 
   @Override
   public void read(long position, Record into) throws IOException {
-    reader.read(
-        segments.at(Position.slot(position)),
-        Position.offset(position),
-        Position.size(position),
-        into);
+    reader.read(position, into);
+    decoder.decode(into, true);
   }
 
   @Override
@@ -443,7 +511,9 @@ public final class JournalLog implements RecordLog {
   @Override
   public void erase(long position) {
     release(position);
-    housekeeping.erase(segments.at(Position.slot(position)), Position.offset(position));
+    Erasure erasure = new Erasure(segments.at(Position.slot(position)), Position.offset(position));
+    shredding.erase(erasure);
+    housekeeping.eraseCopy(erasure);
   }
 
   @Override
@@ -453,7 +523,7 @@ public final class JournalLog implements RecordLog {
     }
     boolean isInterrupted = Thread.interrupted(); // it would close the files
     try (files) {
-      if (open != null) {
+      if (isRecovered) { // else a checkpoint would keep half of the state
         commit();
         while (isForcing || writer.durable() != writer.last() && writer.failure() == null) {
           if (!isForcing) {

@@ -102,6 +102,7 @@ final class JournalWriter {
     if (failure != null) {
       throw failure;
     }
+    files.keys().save();
     List<Batch> batches = group.batches();
     long before = last;
     int done = 0;

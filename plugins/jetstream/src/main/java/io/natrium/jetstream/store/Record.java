@@ -15,6 +15,8 @@ public final class Record {
   private long sequence;
   private long time;
   private boolean isAsync;
+  private boolean isCompressible;
+  private boolean isEnveloped;
 
   /**
    * Sets everything but subject, headers and payload, which {@link #message} has.
@@ -29,6 +31,8 @@ public final class Record {
     sequence = newSequence;
     time = newTime;
     isAsync = false;
+    isCompressible = false;
+    isEnveloped = false;
     return this;
   }
 
@@ -40,6 +44,25 @@ public final class Record {
   /** Whether it may take effect before it is on stable storage. */
   boolean isAsync() {
     return isAsync;
+  }
+
+  /** Lets a journal compress the payload. Who reads the record gets it as it was added. */
+  public void compress(boolean newCompressible) {
+    isCompressible = newCompressible;
+  }
+
+  boolean isCompressible() {
+    return isCompressible;
+  }
+
+  Record enveloped(boolean newEnveloped) {
+    isEnveloped = newEnveloped;
+    return this;
+  }
+
+  /** Whether it is compressed or encrypted; see {@link Envelope}. Never so outside of the log. */
+  boolean isEnveloped() {
+    return isEnveloped;
   }
 
   /** What the record says. */

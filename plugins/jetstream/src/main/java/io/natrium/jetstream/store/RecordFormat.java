@@ -36,6 +36,9 @@ final class RecordFormat {
   /** Everything behind the fixed part is overwritten; the checksum is that of the fixed part. */
   private static final int ERASED = 2;
 
+  /** The record is compressed or encrypted; see {@link Envelope}. */
+  private static final int ENVELOPED = 4;
+
   private static final RecordType[] TYPES = RecordType.values();
   private static final VarHandle SHORT = view(short[].class);
   private static final VarHandle INT = view(int[].class);
@@ -100,7 +103,8 @@ final class RecordFormat {
     }
     putInt(into, at, length);
     into[at + 8] = (byte) type;
-    into[at + 9] = (byte) (headers == 0 ? 0 : HAS_HEADERS);
+    into[at + 9] =
+        (byte) ((headers == 0 ? 0 : HAS_HEADERS) | (record.isEnveloped() ? ENVELOPED : 0));
     SHORT.set(into, at + 10, (short) subject);
     putInt(into, at + 12, (int) stream);
     putLong(into, at + 16, record.sequence());
@@ -152,6 +156,10 @@ final class RecordFormat {
     seal(bytes, at, HEADER, key, crc);
   }
 
+  static boolean isEnveloped(byte[] bytes, int at) {
+    return (bytes[at + 9] & ENVELOPED) != 0;
+  }
+
   static boolean isErased(byte[] bytes, int at) {
     return (bytes[at + 9] & ERASED) != 0;
   }
@@ -198,9 +206,10 @@ final class RecordFormat {
         .headers(from + subject, headers)
         .payload(from + subject + headers, at + length - from - subject - headers);
     return into.set(
-        TYPES[bytes[at + 8]],
-        getInt(bytes, at + 12) & 0xffffffffL,
-        getLong(bytes, at + 16),
-        getLong(bytes, at + 24));
+            TYPES[bytes[at + 8]],
+            getInt(bytes, at + 12) & 0xffffffffL,
+            getLong(bytes, at + 16),
+            getLong(bytes, at + 24))
+        .enveloped(isEnveloped(bytes, at));
   }
 }

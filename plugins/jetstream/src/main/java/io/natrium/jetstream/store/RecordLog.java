@@ -1,6 +1,7 @@
 package io.natrium.jetstream.store;
 
 import java.io.IOException;
+import java.util.function.LongPredicate;
 
 /**
  * The records of many streams in one order, in memory or in a journal. Owner: the thread of the
@@ -71,6 +72,16 @@ public interface RecordLog extends AutoCloseable {
      * next. Messages that are missing there are lost and not removed.
      */
     void lost();
+
+    /** Names, while the log recovers, a message of the last checkpoint that damage has taken. */
+    default void lost(long stream, long sequence) {}
+
+    /**
+     * Says that the scrub has found damage. The messages there cannot be read.
+     *
+     * @param positions true for the damaged ones; borrowed for the call
+     */
+    default void damaged(LongPredicate positions) {}
   }
 
   /**

@@ -11,6 +11,7 @@ final class RecordReader {
   private static final int MOST = 256 << 10;
 
   private final StoreFiles files;
+  private final Segments segments;
   private final CRC32C crc = new CRC32C();
   private final int key;
   private byte[] bytes = new byte[LEAST];
@@ -19,9 +20,10 @@ final class RecordReader {
   private int filled;
   private int ahead = LEAST;
 
-  RecordReader(StoreFiles files, int key) {
+  RecordReader(StoreFiles files, Segments segments, long secret) {
     this.files = files;
-    this.key = key;
+    this.segments = segments;
+    key = RecordFormat.key(secret);
   }
 
   /** Forgets what was read of a segment, which is deleted or changed. */
@@ -31,12 +33,11 @@ final class RecordReader {
     }
   }
 
-  /**
-   * Reads a record.
-   *
-   * @param size its length at most
-   */
-  void read(Segment wanted, long offset, int size, Record into) throws IOException {
+  /** Reads a record as it is stored. */
+  void read(long position, Record into) throws IOException {
+    Segment wanted = segments.at(Position.slot(position));
+    long offset = Position.offset(position);
+    int size = Position.size(position);
     boolean isThere =
         wanted == segment && offset >= from && offset + RecordFormat.HEADER <= from + filled;
     int at = isThere ? (int) (offset - from) : fill(wanted, offset, size);
@@ -46,10 +47,8 @@ final class RecordReader {
     }
     if (!RecordFormat.isLength(length)
         || at + length > filled
-        || !RecordFormat.isSound(bytes, at, length, key, crc)
-        || RecordFormat.isErased(bytes, at)) {
-      throw new IOException(
-          "The record at " + offset + " of segment " + wanted.number + " is damaged");
+        || !RecordFormat.isSound(bytes, at, length, key, crc)) {
+      throw new IOException("The record at " + offset + " of segment " + wanted + " is damaged");
     }
     RecordFormat.read(bytes, at, length, into);
   }
@@ -66,7 +65,7 @@ final class RecordReader {
     files.read(wanted, offset, into);
     filled = into.position();
     if (filled < RecordFormat.HEADER) {
-      throw new IOException("There is no record at " + offset + " of segment " + wanted.number);
+      throw new IOException("There is no record at " + offset + " of segment " + wanted);
     }
     segment = wanted;
     from = offset;

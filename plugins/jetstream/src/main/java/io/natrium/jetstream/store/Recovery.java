@@ -21,11 +21,22 @@ import org.slf4j.LoggerFactory;
  */
 final class Recovery {
 
+  /** Takes the records as they are stored. The methods are those of {@link RecordLog.Applier}. */
+  interface Receiver {
+    void restore(Record stored, long position);
+
+    void apply(Record stored, long position);
+
+    default void lost() {}
+
+    default void lost(long stream, long sequence) {}
+  }
+
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
 
   private final StoreFiles files;
   private final Segments segments;
-  private final RecordLog.Applier applier;
+
   private final Record record = new Record();
 
   /** Where the records of the checkpoint are, and all later ones. */
@@ -39,6 +50,7 @@ final class Recovery {
   /** The batches after the checkpoint that count. */
   private List<FoundBatch> counted = List.of();
 
+  private Receiver applier;
   private long secret;
   private long durable;
   private long highest;
@@ -46,10 +58,10 @@ final class Recovery {
   private int losses;
   private boolean isForeign;
 
-  Recovery(StoreFiles files, Segments segments, RecordLog.Applier applier) {
+  Recovery(StoreFiles files, Segments segments) {
     this.files = files;
     this.segments = segments;
-    this.applier = applier;
+
     secret = files.directory().secret();
   }
 
@@ -68,7 +80,12 @@ final class Recovery {
     return last;
   }
 
-  /** Finds what counts. The applier is not called. */
+  /** The erasures that may not be done yet. */
+  List<Erasure> erasures() {
+    return checkpoint == null ? List.of() : checkpoint.erasures(segments.order());
+  }
+
+  /** Finds what counts. */
   void find() throws IOException {
     durable = files.directory().noted();
     highest = durable;
@@ -81,13 +98,14 @@ final class Recovery {
     clearOthers();
   }
 
-  /** Gives it to the applier. */
-  void apply() throws IOException {
+  /** Gives it to a receiver. */
+  void apply(Receiver receiver) throws IOException {
+    applier = receiver;
     restore();
     applyRecent();
     if (losses > 0) {
       LOG.error(
-          "The store {} is damaged: records are lost in {} places",
+          "The store {} is damaged: records are lost in {} places; see natrium store repair",
           files.directory().path(),
           losses);
     }
@@ -274,34 +292,41 @@ final class Recovery {
       }
     }
     for (int number : journal.keySet()) {
-      files.journal().delete(number);
+      files.delete(false, number);
     }
     for (int number : compacted.keySet()) {
-      files.compacted().delete(number);
+      files.delete(true, number);
     }
   }
 
   private void restore(Segment segment, long size) throws IOException {
-    segments.order().add(segment);
     segment.isSettled = true;
-    if (size < segment.size) {
-      segment.isDamaged = true;
-      segment.size = size;
-      lost();
-      if (size == 0) {
-        return;
-      }
-    }
     SegmentIndex.Receiver receiver =
         (offset, bytes, at, length) -> {
-          if (offset + length <= size && !segment.dead.contains(offset)) {
+          if (segment.dead.contains(offset)) {
+            return;
+          }
+          RecordFormat.read(bytes, at, length, record);
+          if (offset + length <= size) {
             long position = Position.of(segment.slot, offset, length);
             segment.live += Position.size(position);
-            applier.restore(RecordFormat.read(bytes, at, length, record), position);
+            applier.restore(record, position);
+          } else {
+            applier.lost(record.stream(), record.sequence());
           }
         };
     long reached = SegmentIndex.read(files.index(segment), segment, secret, receiver);
     segment.isIndexed = reached == segment.size;
+    if (size < segment.size) {
+      segment.isDamaged = true;
+      segment.size = size;
+      lost();
+    }
+    if (size == 0) {
+      segments.forget(segment); // a new segment may get its number
+      return;
+    }
+    segments.order().add(segment);
     if (!segment.isIndexed) {
       scan(segment, 0, reached, receiver);
     }

@@ -48,4 +48,10 @@ final class Segment {
     this.number = number;
     this.before = before;
   }
+
+  /** Its journal and number, for people. */
+  @Override
+  public String toString() {
+    return (isCompacted ? "compacted/" : "journal/") + number;
+  }
 }

@@ -1,5 +1,7 @@
 package io.natrium.jetstream.store;
 
+import io.natrium.jetstream.encryption.Encryption;
+import io.natrium.jetstream.encryption.KeyFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -41,8 +43,9 @@ final class StoreBackup {
     for (int i = 0; i < TRIES; i++) {
       try {
         copy();
-        try (StoreInventory copied = new StoreInventory(to)) {
-          losses = copied.losses();
+        try (StoreInventory copied =
+            new StoreInventory(to, Encryption.NONE, (stream, record) -> {})) {
+          losses = copied.losses() + (copied.lacksKeys() ? 1 : 0);
         }
         if (losses == 0) {
           return 0;
@@ -68,7 +71,8 @@ final class StoreBackup {
         Files.createDirectories(pinned.resolve(journal));
         Files.createDirectories(to.resolve(journal));
         try (Stream<Path> all = Files.list(from.resolve(journal))) {
-          for (Path file : all.filter(Files::isRegularFile).toList()) {
+          for (Path file :
+              all.filter(Files::isRegularFile).sorted(Comparator.reverseOrder()).toList()) {
             links.add(pin(file, pinned.resolve(journal).resolve(file.getFileName())));
           }
         }
@@ -78,14 +82,25 @@ final class StoreBackup {
       Path copy = to.resolve(link.getParent().getFileName()).resolve(link.getFileName());
       Files.copy(link, copy);
       force(copy);
+      if (link.equals(links.get(0))) {
+        copyKeys(); // now: no later record is in the copy, and a deleted stream soon loses its key
+      }
     }
     Files.copy(from.resolve("STORE"), to.resolve("STORE"));
     force(to.resolve("STORE"));
     clear(pinned);
   }
 
-  /** Keeps a file that may be deleted, where the file system has links. */
-  private static Path pin(Path file, Path link) throws IOException {
+  private void copyKeys() throws IOException {
+    for (String name : KeyFiles.NAMES) {
+      if (Files.exists(from.resolve(name))) {
+        force(Files.copy(from.resolve(name), to.resolve(name)));
+      }
+    }
+  }
+
+  /** Keeps a file that may be deleted, where the file system has links; else returns it. */
+  static Path pin(Path file, Path link) throws IOException {
     try {
       return Files.createLink(link, file);
     } catch (NoSuchFileException gone) {

@@ -1,26 +1,33 @@
 package io.natrium.jetstream.store;
 
+import io.natrium.jetstream.encryption.Encryption;
 import io.natrium.spi.plugin.OfflineCommand;
+import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
-/** {@code natrium store check|stat|dump|backup}: looks at a store, and copies one. */
+/**
+ * {@code natrium store check|repair|stat|dump|backup}: looks at a store, mends it, or copies it.
+ */
 public final class StoreCommand implements OfflineCommand {
 
   private static final int FAILED = 1;
   private static final int MISUSED = 2;
   private static final String USAGE =
-      "usage: natrium store check DIRECTORY\n"
-          + "       natrium store stat DIRECTORY\n"
-          + "       natrium store dump DIRECTORY [STREAM]\n"
-          + "       natrium store backup DIRECTORY TARGET\n"
-          + "check reads every message. stat shows streams and files, dump the messages of all streams\n"
-          + "or of one. These need a store that no server uses. backup copies one that may be in use.\n"
-          + "DIRECTORY is the store_dir of the server, or a copy that backup made.\n";
+      """
+      usage: natrium store check DIRECTORY          read every record, name what is lost
+             natrium store repair DIRECTORY         leave out what is damaged
+             natrium store stat DIRECTORY           show streams and segments
+             natrium store dump DIRECTORY [STREAM]  show the messages
+             natrium store backup DIRECTORY TARGET  copy a store, also one that a server uses
+      DIRECTORY is the store_dir of the server, or a copy that backup made.
+      To see names and messages of an encrypted store, put its key into NATRIUM_STORE_KEY.
+      """;
 
   /** Makes the command. */
   public StoreCommand() {}
@@ -31,7 +38,7 @@ public final class StoreCommand implements OfflineCommand {
     int count = arguments.size() - 1;
     boolean isRight =
         switch (verb) {
-          case "check", "stat" -> count == 1;
+          case "check", "repair", "stat" -> count == 1;
           case "dump" -> count == 1 || count == 2;
           case "backup" -> count == 2;
           default -> false;
@@ -45,16 +52,13 @@ public final class StoreCommand implements OfflineCommand {
       if (!Files.isDirectory(directory.resolve("journal"))) {
         throw new IOException(directory + " is no store");
       }
-      if (verb.equals("backup")) {
-        return backup(directory, Path.of(arguments.get(2)), out);
-      }
-      try (StoreInventory store = new StoreInventory(directory)) {
-        return switch (verb) {
-          case "check" -> check(store, out);
-          case "stat" -> stat(store, out);
-          default -> dump(store, count == 2 ? arguments.get(2) : "", out);
-        };
-      }
+      return switch (verb) {
+        case "check" -> check(directory, out);
+        case "repair" -> repair(directory, out);
+        case "stat" -> stat(directory, out);
+        case "dump" -> dump(directory, count == 2 ? arguments.get(2) : "", out);
+        default -> backup(directory, Path.of(arguments.get(2)), out);
+      };
     } catch (IOException e) {
       err.println("natrium store: " + e.getMessage());
       return FAILED;
@@ -73,23 +77,57 @@ public final class StoreCommand implements OfflineCommand {
     return losses == 0 ? 0 : FAILED;
   }
 
-  private static int check(StoreInventory store, PrintStream out) {
-    Record record = new Record();
-    int damaged = 0;
-    for (int i = 0; i < store.count(); i++) {
-      try {
-        store.read(i, record);
-      } catch (IOException e) {
-        damaged++;
-        out.println("DAMAGED message, " + store.place(i));
+  private static StoreInventory read(Path directory) throws IOException {
+    return new StoreInventory(directory, Encryption.ofEnvironment(), (stream, record) -> {});
+  }
+
+  private static int check(Path directory, PrintStream out) throws IOException {
+    try (StoreInventory store = read(directory)) {
+      List<Segment> damaged = store.damaged();
+      damaged.forEach(segment -> out.println("DAMAGED segment " + segment));
+      printLosses(store, out);
+      if (store.lacksKeys()) {
+        throw new IOException(
+            "The key of a stream is lost: bring the file KEYS back from a backup");
       }
+      long messages = store.streams().values().stream().mapToLong(stream -> stream.messages).sum();
+      out.printf(
+          "%d messages in %d streams, %d damaged segments%n",
+          messages, store.streams().size(), damaged.size());
+      return damaged.size() + store.losses() == 0 ? 0 : FAILED;
+    }
+  }
+
+  private static void printLosses(StoreInventory store, PrintStream out) {
+    for (Map.Entry<Long, StoreInventory.Contents> each : store.streams().entrySet()) {
+      StoreInventory.Contents stream = each.getValue();
+      Object name = stream.name.isEmpty() ? each.getKey() : stream.name;
+      stream.lost.forEach(
+          (from, to) -> out.printf("LOST stream %s: sequences %d to %d%n", name, from, to));
     }
     if (store.losses() > 0) {
       out.println("LOST records in " + store.losses() + " places");
     }
-    out.printf(
-        "%d messages in %d streams, %d damaged%n", store.count(), store.streams().size(), damaged);
-    return damaged + store.losses() == 0 ? 0 : FAILED;
+  }
+
+  private static int repair(Path directory, PrintStream out) throws IOException {
+    if (check(directory, out) == 0) {
+      out.println("nothing to repair");
+      return 0;
+    }
+    try (StoreFiles files =
+        new StoreFiles(directory, new FileJournals(), 1 << 20, Encryption.NONE)) {
+      StoreRewrite.repair(files);
+    }
+    out.println(
+        "repaired; what was left of damaged segments is in " + directory.resolve("quarantine"));
+    return check(directory, out);
+  }
+
+  private static int stat(Path directory, PrintStream out) throws IOException {
+    try (StoreInventory store = read(directory)) {
+      return stat(store, out);
+    }
   }
 
   private static int stat(StoreInventory store, PrintStream out) {
@@ -108,39 +146,38 @@ public final class StoreCommand implements OfflineCommand {
                     stream.name));
     out.println("segment                 bytes     in use");
     for (Segment segment : store.segments()) {
-      String name = (segment.isCompacted ? "compacted/" : "journal/") + segment.number;
-      out.printf("%-18s %10d %10d%n", name, segment.size, segment.live);
+
+      out.printf("%-18s %10d %10d%n", segment, segment.size, segment.live);
     }
     return 0;
   }
 
-  private static int dump(StoreInventory store, String only, PrintStream out) {
-    Record record = new Record();
-    if (only.isEmpty()) {
-      store.others().forEach(out::println);
+  private static int dump(Path directory, String only, PrintStream out) throws IOException {
+    StoreInventory.Visitor printer =
+        (stream, record) -> {
+          if (only.isEmpty()
+              || only.equals(stream.name)
+              || only.equals(Long.toString(record.stream()))) {
+            out.println(record.type() + " " + record.stream() + details(record));
+          }
+        };
+    try (StoreInventory store =
+        new StoreInventory(directory, Encryption.ofEnvironment(), printer)) {
+      printLosses(store, out);
+      return store.losses() == 0 ? 0 : FAILED;
     }
-    int damaged = 0;
-    for (int i = 0; i < store.count(); i++) {
-      try {
-        store.read(i, record);
-      } catch (IOException e) {
-        damaged++;
-        out.println("DAMAGED message, " + store.place(i));
-        continue;
-      }
-      String name = store.streams().get(record.stream()).name;
-      if (only.isEmpty() || only.equals(name) || only.equals(Long.toString(record.stream()))) {
-        long time = record.time();
-        out.printf(
-            "MESSAGE %d %d %s %s %s%n",
-            record.stream(),
-            record.sequence(),
-            Instant.ofEpochSecond(time / 1_000_000_000, time % 1_000_000_000),
-            record.message().subject(),
-            printable(record.message().payload()));
-      }
+  }
+
+  private static String details(Record record) {
+    if (record.type() != RecordType.MESSAGE) {
+      return "";
     }
-    return damaged == 0 ? 0 : FAILED;
+    Message message = record.message();
+    String content =
+        record.isEnveloped()
+            ? "(encrypted)"
+            : message.subject() + " " + printable(message.payload());
+    return " " + record.sequence() + " " + Instant.ofEpochSecond(0, record.time()) + " " + content;
   }
 
   /** The payload in quotes, with everything that is no letter of ASCII as a number. */

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.store;
 
+import io.natrium.jetstream.encryption.Encryption;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,8 +27,10 @@ final class StoreDirectory implements AutoCloseable {
   private static final String IDENTITY = "STORE";
   private static final int LENGTH = 24;
 
-  /** Its last digit is the version of everything in the store. */
-  private static final int IDENTITY_MAGIC = 0x0153_524e; // "NRS", 1
+  private static final int IDENTITY_MAGIC = 0x53_524e; // "NRS"
+
+  /** The version of everything in the store. 2 has envelopes, and erasures in checkpoints. */
+  private static final int VERSION = 2;
 
   private static final int NOTE_MAGIC = 0x014c_524e; // "NRL", 1
 
@@ -35,6 +38,10 @@ final class StoreDirectory implements AutoCloseable {
   private final String claim;
   private final FileChannel lockFile;
   private long secret;
+  private int version;
+
+  /** The cipher of all records, counted from 1; 0 while some may be in the clear. */
+  private int cipher;
 
   /**
    * Locks a directory, which is made if there is none.
@@ -107,12 +114,24 @@ final class StoreDirectory implements AutoCloseable {
     } catch (NoSuchFileException e) {
       return 0;
     }
-    if (bytes.length >= LENGTH
-        && RecordFormat.getInt(bytes, LENGTH - 4) == checksum(bytes)
-        && RecordFormat.getInt(bytes, 0) != IDENTITY_MAGIC) {
+    if (bytes.length < LENGTH || RecordFormat.getInt(bytes, LENGTH - 4) != checksum(bytes)) {
+      return 0;
+    }
+    version = bytes[3] & 0xff;
+    if (version > VERSION) {
       throw new IOException("A newer version of Natrium has written the store " + path);
     }
-    return open(bytes, IDENTITY_MAGIC);
+    cipher = RecordFormat.getInt(bytes, 4);
+    return open(bytes, version << 24 | IDENTITY_MAGIC);
+  }
+
+  /** Whether the records are known to be stored as a configuration wants them. */
+  boolean suits(Encryption encryption) {
+    return cipher == cipher(encryption);
+  }
+
+  private static int cipher(Encryption encryption) {
+    return encryption.isOn() ? encryption.cipher().ordinal() + 1 : 0;
   }
 
   /** The last batch that was noted to be on stable storage, or 0. */
@@ -126,13 +145,14 @@ final class StoreDirectory implements AutoCloseable {
 
   /** Notes the last batch on stable storage. The note itself is not forced. */
   void note(long durable) throws IOException {
-    lockFile.write(ByteBuffer.wrap(sealed(NOTE_MAGIC, durable)), 0);
+    lockFile.write(ByteBuffer.wrap(sealed(NOTE_MAGIC, 0, durable)), 0);
   }
 
   /** A number between a magic one and a checksum. */
-  private static byte[] sealed(int magic, long number) {
+  private static byte[] sealed(int magic, int cipher, long number) {
     byte[] bytes = new byte[LENGTH];
     RecordFormat.putInt(bytes, 0, magic);
+    RecordFormat.putInt(bytes, 4, cipher);
     RecordFormat.putLong(bytes, 8, number);
     RecordFormat.putInt(bytes, 20, checksum(bytes));
     return bytes;
@@ -157,8 +177,21 @@ final class StoreDirectory implements AutoCloseable {
     return drawn;
   }
 
-  /** Writes the secret where it is found the next time. */
+  /** Writes the secret and this version, unless they are there. Comes before any record. */
   void keepSecret(long newSecret) throws IOException {
+    if (newSecret != secret || version != VERSION) {
+      writeIdentity(newSecret, cipher);
+    }
+  }
+
+  /** Notes that all records are stored as a configuration wants them. */
+  void keep(Encryption encryption) throws IOException {
+    if (!suits(encryption)) {
+      writeIdentity(secret, cipher(encryption));
+    }
+  }
+
+  private void writeIdentity(long newSecret, int newCipher) throws IOException {
     Path draft = path.resolve(IDENTITY + ".new");
     try (FileChannel channel =
         FileChannel.open(
@@ -166,7 +199,7 @@ final class StoreDirectory implements AutoCloseable {
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      channel.write(ByteBuffer.wrap(sealed(IDENTITY_MAGIC, newSecret)));
+      channel.write(ByteBuffer.wrap(sealed(VERSION << 24 | IDENTITY_MAGIC, newCipher, newSecret)));
       channel.force(true);
     }
     Files.move(
@@ -176,6 +209,8 @@ final class StoreDirectory implements AutoCloseable {
         StandardCopyOption.REPLACE_EXISTING);
     SegmentFiles.forceDirectory(path);
     secret = newSecret;
+    cipher = newCipher;
+    version = VERSION;
   }
 
   private static int checksum(byte[] bytes) {

@@ -1,10 +1,13 @@
 package io.natrium.jetstream.store;
 
+import io.natrium.jetstream.encryption.Encryption;
+import io.natrium.jetstream.encryption.KeyRing;
 import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -21,15 +24,18 @@ final class StoreFiles implements AutoCloseable {
   private final long segmentSize;
   private final Path indexes;
   private final Reserve reserve;
+  private final KeyRing keys;
   private volatile Journal journal;
   private volatile Journal compacted;
 
-  StoreFiles(Path path, JournalProvider provider, long segmentSize) throws IOException {
+  StoreFiles(Path path, JournalProvider provider, long segmentSize, Encryption encryption)
+      throws IOException {
     this.provider = provider;
     this.segmentSize = segmentSize;
     directory = new StoreDirectory(path);
     Journal opened = null;
     try {
+      keys = new KeyRing(directory.path(), encryption);
       indexes = directory.directory("index");
       reserve = new Reserve(directory.path().resolve("RESERVE"), segmentSize / 16);
       opened = provider.open(directory.directory("journal"), segmentSize);
@@ -59,6 +65,24 @@ final class StoreFiles implements AutoCloseable {
     if (compacted != null) {
       compacted = provider.open(directory.directory(COMPACTED), segmentSize);
     }
+  }
+
+  /** Opens the journals again, so that they find the segments that were put beside theirs. */
+  void reopen() throws IOException {
+    use(provider);
+  }
+
+  KeyRing keys() {
+    return keys;
+  }
+
+  /** Tells the operator that an encrypted record cannot be read. */
+  IOException missingKey() {
+    String advice =
+        keys.isOn()
+            ? " lacks the key of a stream: bring the file KEYS back from a backup"
+            : " is encrypted: set key in the block jetstream";
+    return new IOException("The store " + directory.path() + advice);
   }
 
   StoreDirectory directory() {
@@ -95,8 +119,33 @@ final class StoreFiles implements AutoCloseable {
 
   /** The file of a segment's index. */
   Path index(Segment segment) {
-    return indexes.resolve(
-        SegmentFiles.name(segment.number, segment.isCompacted ? "compacted" : "journal"));
+    return index(segment.isCompacted, segment.number);
+  }
+
+  private Path index(boolean isCompacted, int number) {
+    return indexes.resolve(SegmentFiles.name(number, folder(isCompacted)));
+  }
+
+  private static String folder(boolean isCompacted) {
+    return isCompacted ? COMPACTED : "journal";
+  }
+
+  /** Keeps the file of a segment in a folder that no server touches, and returns that folder. */
+  Path quarantine(Segment segment) throws IOException {
+    Path quarantine = directory.directory("quarantine");
+    String folder = folder(segment.isCompacted);
+    try (DirectoryStream<Path> found =
+        Files.newDirectoryStream(
+            directory.path().resolve(folder), SegmentFiles.name(segment.number, "*"))) {
+      for (Path file : found) {
+        Path kept = quarantine.resolve(folder + '-' + segment.size + '-' + file.getFileName());
+        if (!Files.exists(kept) && StoreBackup.pin(file, kept).equals(file)) {
+          Files.copy(file, kept);
+        }
+      }
+    }
+    SegmentFiles.forceDirectory(quarantine);
+    return quarantine;
   }
 
   int read(Segment segment, long offset, ByteBuffer into) throws IOException {
@@ -105,8 +154,14 @@ final class StoreFiles implements AutoCloseable {
 
   /** Deletes a segment and its index. */
   void delete(Segment segment) throws IOException {
-    of(segment).delete(segment.number);
-    Files.deleteIfExists(index(segment));
+    delete(segment.isCompacted, segment.number);
+  }
+
+  void delete(boolean isCompacted, int number) throws IOException {
+    if (!(provider instanceof ReadOnlyJournals)) {
+      Files.deleteIfExists(index(isCompacted, number));
+    }
+    (isCompacted ? compacted : journal).delete(number);
   }
 
   @Override

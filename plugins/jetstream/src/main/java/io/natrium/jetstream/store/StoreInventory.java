@@ -2,53 +2,86 @@ package io.natrium.jetstream.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.encryption.Encryption;
+import io.natrium.jetstream.encryption.KeyFiles;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * What a store holds, read without changing it. Messages that were removed since the last
  * checkpoint are still among the others, beside the records that say so. Belongs to one thread.
  */
-final class StoreInventory implements RecordLog.Applier, AutoCloseable {
+final class StoreInventory implements Recovery.Receiver, AutoCloseable {
 
   /** What a stream has. */
   static final class Contents {
+
+    /** Ranges of sequences that damage has taken, from the first to the last. */
+    final NavigableMap<Long, Long> lost = new TreeMap<>();
+
     String name = "";
     long messages;
     long bytes;
     long first = Long.MAX_VALUE;
     long last;
+
+    /** Whether records were lost since its last message. */
+    private boolean isBehindDamage;
+
+    private void lose(long from, long to) {
+      Map.Entry<Long, Long> before = lost.lastEntry();
+      lost.put(before != null && before.getValue() >= from - 1 ? before.getKey() : from, to);
+      last = Math.max(last, to);
+    }
+  }
+
+  /** Takes each sound record. */
+  interface Visitor {
+
+    /**
+     * Takes a record.
+     *
+     * @param record borrowed; still in its envelope if the key is missing
+     */
+    void visit(Contents stream, Record record);
   }
 
   private final StoreFiles files;
+  private final Visitor visitor;
   private final Segments segments = new Segments();
   private final RecordReader reader;
+  private final RecordDecoder decoder;
+  private final Record read = new Record();
   private final Map<Long, Contents> streams = new TreeMap<>();
-  private final List<String> others = new ArrayList<>();
-  private long[] positions = new long[1024];
-  private int count;
+  private final Set<Integer> keys;
+  private final long secret;
   private int losses;
+  private boolean lacksKeys;
 
   /**
-   * Reads a store.
+   * Reads every record of a store.
    *
-   * @throws IOException if it is in use, or is none
+   * @throws IOException if it is in use, is none, or has another key
    */
-  StoreInventory(Path directory) throws IOException {
-    files = new StoreFiles(directory, new ReadOnlyJournals(), 1 << 20);
+  StoreInventory(Path directory, Encryption encryption, Visitor visitor) throws IOException {
+    this.visitor = visitor;
+    files = new StoreFiles(directory, new ReadOnlyJournals(), 1 << 20, encryption);
     try {
-      Recovery recovery = new Recovery(files, segments, this);
+      keys = new KeyFiles(directory).ids();
+      decoder = new RecordDecoder(files.keys());
+      Recovery recovery = new Recovery(files, segments);
       recovery.find();
-      recovery.apply();
-      reader = new RecordReader(files, RecordFormat.key(recovery.secret()));
+      secret = recovery.secret();
+      reader = new RecordReader(files, segments, secret);
+      recovery.apply(this);
     } catch (IOException | RuntimeException e) {
       files.close();
       throw e;
@@ -59,13 +92,15 @@ final class StoreInventory implements RecordLog.Applier, AutoCloseable {
     return streams;
   }
 
-  /** Records that are no messages, in words. */
-  List<String> others() {
-    return others;
-  }
-
   List<Segment> segments() {
     return segments.order();
+  }
+
+  /** The segments with damage, also in records that nobody needs. Reads all of them. */
+  List<Segment> damaged() {
+    return segments().stream()
+        .filter(one -> one.isDamaged || new Scrub(one).run(files, secret).places() > 0)
+        .toList();
   }
 
   /** Places where damage took records. */
@@ -73,58 +108,61 @@ final class StoreInventory implements RecordLog.Applier, AutoCloseable {
     return losses;
   }
 
-  /** Number of messages. */
-  int count() {
-    return count;
+  /** Whether the key of a stream is in neither file of keys. */
+  boolean lacksKeys() {
+    return lacksKeys;
   }
 
-  /**
-   * Reads a message.
-   *
-   * @throws IOException if it is damaged
-   */
-  void read(int message, Record into) throws IOException {
-    long position = positions[message];
-    reader.read(
-        segments.at(Position.slot(position)),
-        Position.offset(position),
-        Position.size(position),
-        into);
-  }
-
-  /** Where a message is, in words. */
-  String place(int message) {
-    Segment segment = segments.at(Position.slot(positions[message]));
-    return (segment.isCompacted ? "compacted/" : "journal/")
-        + segment.number
-        + " at "
-        + Position.offset(positions[message]);
+  private Contents stream(long number) {
+    return streams.computeIfAbsent(number, any -> new Contents());
   }
 
   @Override
-  public void restore(Record record, long position) {
-    apply(record, position);
+  public void restore(Record stored, long position) {
+    take(stored, position, position >= 0);
   }
 
   @Override
-  public void apply(Record record, long position) {
-    if (record.type() != RecordType.MESSAGE) {
-      if (record.type() == RecordType.STREAM) {
-        streams.computeIfAbsent(record.stream(), number -> new Contents()).name =
-            name(record.message());
+  public void apply(Record stored, long position) {
+    take(stored, position, false);
+  }
+
+  private void take(Record stored, long position, boolean isFromIndex) {
+    Record record = isFromIndex ? read : stored;
+    try {
+      if (isFromIndex) {
+        reader.read(position, record);
       }
-      others.add(record.type() + " " + record.stream());
+      if (decoder.hasKey(record)) {
+        decoder.decode(record, true);
+      } else {
+        lacksKeys |= !keys.contains(Envelope.keyId(record));
+      }
+    } catch (IOException damaged) {
+      losses++;
+      if (stored.type() == RecordType.MESSAGE) {
+        lost(stored.stream(), stored.sequence());
+      }
       return;
     }
-    if (count == positions.length) {
-      positions = Arrays.copyOf(positions, count * 2);
+    Contents stream = stream(record.stream());
+    if (record.type() == RecordType.MESSAGE) {
+      count(stream, record.sequence(), position);
+    } else if (record.type() == RecordType.STREAM && !record.isEnveloped()) {
+      stream.name = name(record.message());
     }
-    positions[count++] = position;
-    Contents stream = streams.computeIfAbsent(record.stream(), number -> new Contents());
+    visitor.visit(stream, record);
+  }
+
+  private static void count(Contents stream, long sequence, long position) {
+    if (stream.isBehindDamage && sequence > stream.last + 1) {
+      stream.lose(stream.last + 1, sequence - 1);
+    }
+    stream.isBehindDamage = false;
     stream.messages++;
     stream.bytes += Position.size(position);
-    stream.first = Math.min(stream.first, record.sequence());
-    stream.last = Math.max(stream.last, record.sequence());
+    stream.first = Math.min(stream.first, sequence);
+    stream.last = Math.max(stream.last, sequence);
   }
 
   /** The name in the state of a stream: account, time, configuration and more. */
@@ -140,20 +178,14 @@ final class StoreInventory implements RecordLog.Applier, AutoCloseable {
   }
 
   @Override
-  public void applied() {}
-
-  @Override
-  public void rejected(IOException cause, boolean lost) {}
-
-  @Override
-  public void moved(long stream, long sequence, long from, long to) {}
-
-  @Override
-  public void checkpoint() {}
-
-  @Override
   public void lost() {
     losses++;
+    streams.values().forEach(stream -> stream.isBehindDamage = true);
+  }
+
+  @Override
+  public void lost(long stream, long sequence) {
+    stream(stream).lose(sequence, sequence);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.natrium.jetstream.stream;
 
 import static io.natrium.jetstream.stream.PublishHeader.MSG_ID;
 
+import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.PersistMode;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
@@ -110,6 +111,7 @@ final class Publishing {
     long sequence = inFlight.take();
     into.set(RecordType.MESSAGE, stream, sequence, Math.max(now, messages.lastTime()));
     into.async(config.persistMode() == PersistMode.ASYNC);
+    into.compress(config.compression() == Compression.S2);
     into.message()
         .wrap(message.buffer())
         .subject(message.subjectOffset(), message.subjectLength())

@@ -2,6 +2,7 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.store.Record;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 
 /**
  * Messages that no consumer needs any more: gone from the stream, but in the log until a record
@@ -84,5 +85,15 @@ final class Settling {
         positions[i] = to;
       }
     }
+  }
+
+  /** Passes the positions of all messages and forgets them, because the stream is deleted. */
+  void drain(LongConsumer each) {
+    for (int i = start; i < end; i++) {
+      each.accept(positions[i]);
+    }
+    start = 0;
+    written = 0;
+    end = 0;
   }
 }

@@ -448,6 +448,7 @@ final class Stream {
   private void delete() {
     isDeleted = true;
     ingest.close();
+    settling.drain(log::release);
     messages.purgeBefore(messages.lastSequence() + 1);
   }
 

@@ -251,7 +251,9 @@ public final class StreamHost {
               journals,
               new JournalLog.Settings(
                   JournalLog.Settings.durable().segmentSize(),
-                  options.get().syncInterval().toMillis()),
+                  options.get().syncInterval().toMillis(),
+                  options.get().scrubInterval().toMillis(),
+                  options.get().encryption()),
               owner,
               workers);
       return journal;

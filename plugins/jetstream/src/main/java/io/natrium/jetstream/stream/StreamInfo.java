@@ -27,7 +27,7 @@ public record StreamInfo(
    * @param lastTime ns since 1970, 0 if there was none
    * @param subjects number of subjects
    * @param deleted number of gaps between the first and the last one
-   * @param lost messages that damage has taken
+   * @param lost sequences that damage has taken, 10,000 at most
    * @param consumers number of consumers
    */
   public record State(
@@ -39,6 +39,6 @@ public record StreamInfo(
       long lastTime,
       long subjects,
       long deleted,
-      long lost,
+      List<Long> lost,
       int consumers) {}
 }

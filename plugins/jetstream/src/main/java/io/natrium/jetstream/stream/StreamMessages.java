@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ final class StreamMessages implements StoredMessages {
   private final Entry entry = new Entry();
   private final Entry removed = new Entry();
   private final Record told = new Record();
+  private final LostMessages losses = new LostMessages();
   private StreamListener listener = StreamListener.NOBODY;
   private Settlement settlement = sequence -> {};
   private long count;
@@ -86,6 +88,23 @@ final class StreamMessages implements StoredMessages {
     return lost;
   }
 
+  /** The sequences that damage is known to have taken. */
+  LostMessages losses() {
+    return losses;
+  }
+
+  /** Notes the messages at damaged positions as lost; false if there are none. */
+  boolean damaged(LongPredicate positions) {
+    boolean isHit = false;
+    for (long from = first; index.next(from, entry); from = entry.sequence + 1) {
+      if (positions.test(entry.position)) {
+        losses.add(entry.sequence, entry.sequence);
+        isHit = true;
+      }
+    }
+    return isHit;
+  }
+
   /** Time of the last message that was stored, in ns since 1970; 0 if there was none. */
   long lastTime() {
     return lastTime;
@@ -106,6 +125,7 @@ final class StreamMessages implements StoredMessages {
     long sequence = record.sequence();
     if (sequence > last + 1) {
       lost += sequence - last - 1;
+      losses.add(last + 1, sequence - 1);
     }
     long size = size(record.message());
     subjects.stored(subject, sequence);
@@ -458,7 +478,9 @@ final class StreamMessages implements StoredMessages {
       log.read(entry.position, into);
       return true;
     } catch (IOException e) {
-      LOG.error("Message {} of stream {} cannot be read: {}", sequence, stream, e.getMessage());
+      if (losses.add(sequence, sequence)) {
+        LOG.error("Message {} of stream {} cannot be read: {}", sequence, stream, e.getMessage());
+      }
       return false;
     }
   }
@@ -485,7 +507,7 @@ final class StreamMessages implements StoredMessages {
         lastTime,
         subjects.size(),
         count == 0 ? 0 : last - first + 1 - count,
-        lost,
+        losses.listed(),
         consumers);
   }
 }

@@ -2,6 +2,7 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordLog;
 import io.natrium.jetstream.store.RecordType;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,7 +94,12 @@ final class StreamTable implements RecordLog.Applier {
 
   /** Adds a record of a new stream, whose number will be the result. */
   void create(StreamState state, CompletableFuture<Long> result, long now) {
-    log.add(state.write(record, end++, ticket(result), now));
+    log.add(state.write(record, end, ticket(result), now));
+    if (state.config().storage() == Storage.FILE) {
+      // Until the next checkpoint, one flipped bit would take the whole stream.
+      log.add(state.write(record, end, 0, now));
+    }
+    end++;
   }
 
   /** The stream with a number. */
@@ -124,6 +131,9 @@ final class StreamTable implements RecordLog.Applier {
     for (Stream stream : all()) {
       stream.recovered();
       listener.changed(stream);
+      if (!stream.messages().losses().isEmpty()) {
+        reportLosses(stream);
+      }
       if (stream.config().isRestoring()) {
         LOG.warn("Stream {} is deleted: the server ended while it was restored", stream.name());
         stream.delete(0, now);
@@ -200,6 +210,7 @@ final class StreamTable implements RecordLog.Applier {
     }
     int at = (int) stored.stream();
     Stream stream = find(at);
+    end = Math.max(end, at + 1); // also if damage has taken the stream of this record
     if (type == RecordType.MESSAGE) {
       if (stream == null) { // deleted while it was in flight
         log.release(position);
@@ -293,5 +304,30 @@ final class StreamTable implements RecordLog.Applier {
   @Override
   public void lost() {
     LOG.warn("Damage in the store has taken records");
+  }
+
+  @Override
+  public void lost(long stream, long sequence) {
+    Stream of = find(stream);
+    if (of != null) {
+      of.messages().losses().add(sequence, sequence);
+    }
+  }
+
+  @Override
+  public void damaged(LongPredicate positions) {
+    for (Stream stream : all()) {
+      if (stream.messages().damaged(positions)) {
+        reportLosses(stream);
+      }
+    }
+  }
+
+  private static void reportLosses(Stream stream) {
+    LOG.error(
+        "Stream '{} > {}' has lost messages: {}",
+        stream.account(),
+        stream.name(),
+        stream.messages().losses());
   }
 }

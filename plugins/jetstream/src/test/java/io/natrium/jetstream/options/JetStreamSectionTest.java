@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.AccountLimits;
+import io.natrium.jetstream.encryption.Encryption;
+import io.natrium.jetstream.encryption.StoreCipher;
 import io.natrium.spi.config.ConfigBoolean;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigInteger;
@@ -81,8 +83,13 @@ class JetStreamSectionTest {
 
   @Test
   void shouldNotWriteInTheClearWhatIsToBeEncrypted() {
-    read(map("key", "secret"));
-    assertTrue(problems.toString().contains("encryption of streams is not supported yet"));
+    JetStreamOptions options =
+        read(map("key", "secret", "prev_key", "old", "cipher", "ChaChaPoly"));
+    assertEquals(new Encryption("secret", "old", StoreCipher.CHACHA), options.encryption());
+    assertFalse(options.toString().contains("secret"));
+    read(map("cipher", "rot13", "tpm", "yes"));
+    assertTrue(problems.toString().contains("Unknown cipher type"));
+    assertTrue(problems.toString().contains("TPM functionality is not supported"));
   }
 
   @Test

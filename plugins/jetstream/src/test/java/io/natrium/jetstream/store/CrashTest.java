@@ -3,6 +3,7 @@ package io.natrium.jetstream.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.jetstream.encryption.Encryption;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ class CrashTest {
   private final SimulatedDisk disk = new SimulatedDisk();
   private final List<ScheduledExecutorService> pools = new ArrayList<>();
   private OwnerThread owner;
+  private Encryption encryption = Encryption.NONE;
 
   @TempDir private Path directory;
 
@@ -41,7 +43,11 @@ class CrashTest {
     ModelStreams streams = new ModelStreams();
     JournalLog log =
         new JournalLog(
-            directory, disk, new JournalLog.Settings(SEGMENT, syncMillis), owner, workers);
+            directory,
+            disk,
+            new JournalLog.Settings(SEGMENT, syncMillis, 0, encryption),
+            owner,
+            workers);
     streams.log = log;
     log.recover(streams);
     return streams;
@@ -51,6 +57,7 @@ class CrashTest {
   @CsvSource({"0, false, 1", "0, true, 2", "3, false, 3", "3, true, 4"})
   void losesNothingThatWasApplied(long syncMillis, boolean isPowerCut, long seed) throws Exception {
     Random random = new Random(seed);
+    encryption = seed == 2 || seed == 3 ? Encryption.of("key") : Encryption.NONE;
     ModelStreams streams = open(syncMillis);
     streams.create(1, 30);
     streams.create(2, 10_000);

@@ -83,7 +83,7 @@ class FormatTest {
     copy("journal/0000000002.seg");
     Path identity = directory.resolve("STORE");
     byte[] bytes = Files.readAllBytes(identity);
-    bytes[3]++;
+    bytes[3] = Byte.MAX_VALUE;
     CRC32C crc = new CRC32C();
     crc.update(bytes, 0, bytes.length - 4);
     RecordFormat.putInt(bytes, bytes.length - 4, (int) crc.getValue());

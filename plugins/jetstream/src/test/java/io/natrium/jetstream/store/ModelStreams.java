@@ -8,7 +8,10 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
 
 /**
  * Streams at their simplest, to see what a log makes of them: a limit for the number of messages,
@@ -27,6 +30,7 @@ final class ModelStreams implements RecordLog.Applier {
   }
 
   final Map<Long, Stream> streams = new TreeMap<>();
+  final Set<Long> damaged = new TreeSet<>();
   RecordLog log;
   int applied;
   int losses;
@@ -39,6 +43,9 @@ final class ModelStreams implements RecordLog.Applier {
   static byte[] payload(long stream, long sequence, int length) {
     byte[] payload = new byte[length];
     new Random(stream * 31 + sequence).nextBytes(payload);
+    if (stream == 2) {
+      Arrays.fill(payload, length / 3, length, (byte) 2); // so that it can be compressed
+    }
     return payload;
   }
 
@@ -78,6 +85,7 @@ final class ModelStreams implements RecordLog.Applier {
         .wrap(from.buffer())
         .subject(from.subjectOffset(), from.subjectLength())
         .payload(from.payloadOffset(), from.payloadLength());
+    record.compress(true);
     log.add(record);
   }
 
@@ -166,6 +174,20 @@ final class ModelStreams implements RecordLog.Applier {
   @Override
   public void lost() {
     losses++;
+  }
+
+  @Override
+  public void damaged(LongPredicate positions) {
+    streams
+        .values()
+        .forEach(
+            stream ->
+                stream.positions.forEach(
+                    (sequence, position) -> {
+                      if (positions.test(position)) {
+                        damaged.add(sequence);
+                      }
+                    }));
   }
 
   /** What is there, without positions. */

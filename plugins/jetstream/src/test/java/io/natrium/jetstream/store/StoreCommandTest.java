@@ -77,11 +77,11 @@ class StoreCommandTest {
     assertTrue(printed().contains("in use"), this::printed);
     streams.log.close();
     assertEquals(0, run("check", store.toString()), this::printed);
-    assertEquals("500 messages in 1 streams, 0 damaged\n", printed());
+    assertEquals("500 messages in 1 streams, 0 damaged segments\n", printed());
     assertEquals(0, run("stat", folder.toString()), this::printed);
     assertEquals(0, run("dump", store.toString(), "1"));
     assertEquals(500, printed().lines().filter(line -> line.startsWith("MESSAGE 1 ")).count());
-    assertEquals(2, run("repair", store.toString()));
+    assertEquals(2, run("mend", store.toString()));
   }
 
   @Test

@@ -1,0 +1,57 @@
+package io.natrium.jetstream.stream;
+
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * The sequences of a stream that damage has taken, as far as this run of the server has noticed
+ * (JS-069). Owner: the shard.
+ */
+final class LostMessages {
+
+  private static final int MOST_RANGES = 10_000;
+  private static final int MOST_LISTED = 10_000;
+  private static final int MOST_PRINTED = 20;
+
+  /** From the first sequence to the last. */
+  private final NavigableMap<Long, Long> ranges = new TreeMap<>();
+
+  /** Adds sequences; true if they begin a range. */
+  boolean add(long from, long to) {
+    Map.Entry<Long, Long> before = ranges.floorEntry(from);
+    if (before != null && before.getValue() >= from - 1) {
+      ranges.put(before.getKey(), Math.max(before.getValue(), to));
+      return false;
+    }
+    return ranges.size() < MOST_RANGES && ranges.put(from, to) == null;
+  }
+
+  boolean isEmpty() {
+    return ranges.isEmpty();
+  }
+
+  /** The first sequences, ascending. */
+  List<Long> listed() {
+    return ranges.isEmpty()
+        ? List.of()
+        : ranges.entrySet().stream()
+            .flatMapToLong(range -> LongStream.rangeClosed(range.getKey(), range.getValue()))
+            .limit(MOST_LISTED)
+            .distinct()
+            .boxed()
+            .toList();
+  }
+
+  /** The first ranges, for the log. */
+  @Override
+  public String toString() {
+    return ranges.entrySet().stream()
+        .limit(MOST_PRINTED)
+        .map(range -> range.getKey() + " to " + range.getValue())
+        .collect(Collectors.joining(", ", "", ranges.size() > MOST_PRINTED ? " and more" : ""));
+  }
+}
