@@ -64,8 +64,9 @@ class SwitchTest {
       assertTrue(System.nanoTime() < end, "JetStream does not follow the reload");
     }
     String account = "$SYS.REQ.ACCOUNT.SELLER.INFO";
-    JsonObject info = ask(server, "OWN", account, "").object("data");
-    assertEquals(isOn, info.flag("jetstream_enabled"));
+    while (ask(server, "OWN", account, "").object("data").flag("jetstream_enabled") != isOn) {
+      assertTrue(System.nanoTime() < end, "the account does not follow the reload");
+    }
   }
 
   @Test
