@@ -14,11 +14,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** An account: a subject space of its own. Thread: any; each value is replaced as a whole. */
 public final class Account {
 
+  /** The connections of the account at one other server. */
+  record Connected(int clients, int leafNodes) {}
+
   private final String name;
   private final SubscriptionIndex index = new SubscriptionIndex();
   private final AtomicInteger connections = new AtomicInteger();
   private final AtomicInteger leafNodes = new AtomicInteger();
-  private final Map<String, Integer> elsewhere;
+  private final Map<String, Connected> elsewhere;
   private final PendingReplies replies = new PendingReplies(index);
   private final Traffic past = new Traffic();
   private volatile Instant updated = Instant.now();
@@ -33,7 +36,7 @@ public final class Account {
   }
 
   /** Makes one whose clients at other servers are counted, by server, in a map. */
-  Account(String name, Map<String, Integer> elsewhere) {
+  Account(String name, Map<String, Connected> elsewhere) {
     this.name = name;
     this.elsewhere = elsewhere;
     this.spec = AccountSpec.named(name);
@@ -52,7 +55,12 @@ public final class Account {
     return connections;
   }
 
-  /** The number of leaf node connections, accepted and solicited. */
+  /** The number of leaf node connections, or else of clients. */
+  public AtomicInteger connections(boolean ofLeafNodes) {
+    return ofLeafNodes ? leafNodes : connections;
+  }
+
+  /** The number of leaf node connections. */
   public AtomicInteger leafNodes() {
     return leafNodes;
   }
@@ -64,12 +72,21 @@ public final class Account {
 
   /** The number of other servers at which the account has clients. */
   public long serversElsewhere() {
-    return elsewhere.values().stream().filter(clients -> clients > 0).count();
+    return elsewhere.values().stream().filter(server -> server.clients() > 0).count();
   }
 
-  /** Clients of the account that are connected to other servers of the cluster. */
-  public int connectionsElsewhere() {
-    return elsewhere.values().stream().mapToInt(Integer::intValue).sum();
+  /** How many leaf nodes, or else clients, the limit and the other servers leave to this server. */
+  public long room(boolean forLeafNodes) {
+    long limit = forLeafNodes ? limits().leafNodes() : limits().connections();
+    if (limit < 0) {
+      return Long.MAX_VALUE;
+    }
+    return Math.max(
+        0,
+        limit
+            - elsewhere.values().stream()
+                .mapToLong(forLeafNodes ? Connected::leafNodes : Connected::clients)
+                .sum());
   }
 
   /** The replies that services here owe to other accounts. */

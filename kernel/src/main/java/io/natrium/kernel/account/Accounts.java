@@ -37,7 +37,7 @@ public final class Accounts {
   private final ConcurrentMap<String, Account> byName = new ConcurrentHashMap<>();
 
   /** By account, which may come later, and server how many clients are connected there. */
-  private final Map<String, Map<String, Integer>> elsewhere = new ConcurrentHashMap<>();
+  private final Map<String, Map<String, Account.Connected>> elsewhere = new ConcurrentHashMap<>();
 
   private final Account global = create(Grant.GLOBAL_ACCOUNT);
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -59,14 +59,14 @@ public final class Accounts {
     return new Account(name, connectionsElsewhere(name));
   }
 
-  private Map<String, Integer> connectionsElsewhere(String name) {
+  private Map<String, Account.Connected> connectionsElsewhere(String name) {
     return elsewhere.computeIfAbsent(name, key -> new ConcurrentHashMap<>());
   }
 
-  /** Sets how many clients of an account are connected to another server, 0 for none. */
-  public void connectedElsewhere(String name, String server, int count) {
-    if (count > 0) {
-      connectionsElsewhere(name).put(server, count);
+  /** Sets how many clients and leaf nodes of an account are connected to another server. */
+  public void connectedElsewhere(String name, String server, int clients, int leafNodes) {
+    if (clients > 0 || leafNodes > 0) {
+      connectionsElsewhere(name).put(server, new Account.Connected(clients, leafNodes));
     } else {
       connectionsElsewhere(name).remove(server);
     }

@@ -20,6 +20,7 @@ import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.ConfiguredUsers;
 import io.natrium.spi.account.OperatorMode;
 import io.natrium.spi.account.UserSpec;
+import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.session.CloseReason;
@@ -137,7 +138,7 @@ final class AccountControl implements ConfiguredUsers, io.natrium.spi.account.Ac
     }
     changed.forEach(account -> auth.changed(account.name()));
     List<CompletableFuture<Void>> verdicts = new ArrayList<>();
-    for (Session session : connections.all()) {
+    for (Session session : connections.withLeafNodes()) {
       Account joined = session.account();
       if (joined == null || changed.contains(joined)) {
         verdicts.add(reauthenticate(session));
@@ -250,7 +251,7 @@ final class AccountControl implements ConfiguredUsers, io.natrium.spi.account.Ac
   CompletableFuture<Void> reauthenticate() {
     auth.changed();
     List<CompletableFuture<Void>> verdicts = new ArrayList<>();
-    for (Session session : connections.all()) {
+    for (Session session : connections.withLeafNodes()) {
       verdicts.add(reauthenticate(session));
     }
     return CompletableFuture.allOf(verdicts.toArray(new CompletableFuture<?>[0]))
@@ -264,7 +265,14 @@ final class AccountControl implements ConfiguredUsers, io.natrium.spi.account.Ac
             request ->
                 request == null
                     ? CompletableFuture.completedStage(null)
-                    : auth.decide(request).thenCompose(session.binding()::reauthenticate));
+                    : decide(session, request).thenCompose(session.binding()::reauthenticate));
+  }
+
+  /** A leaf node connection that its plugin has admitted keeps its grant. */
+  private CompletionStage<AuthDecision> decide(Session session, AuthRequest request) {
+    return session.isLeafNode() && session.authorization().request() == null
+        ? CompletableFuture.completedStage(new AuthDecision.Admit(session.authorization().grant()))
+        : auth.decide(request);
   }
 
   /** Closes the latest connections of accounts above their limit. */
@@ -273,11 +281,16 @@ final class AccountControl implements ConfiguredUsers, io.natrium.spi.account.Ac
   }
 
   private void closeSurplus(Account account) {
-    long limit = account.limits().connections();
-    long most = Math.max(0, limit - account.connectionsElsewhere());
-    if (limit >= 0 && account.connections().get() > most) {
-      connections.all().stream()
+    closeSurplus(account, false);
+    closeSurplus(account, true);
+  }
+
+  private void closeSurplus(Account account, boolean leafNodes) {
+    long most = account.room(leafNodes);
+    if (account.connections(leafNodes).get() > most) {
+      connections.withLeafNodes().stream()
           .filter(session -> session.account() == account && !session.isClosing())
+          .filter(session -> session.isLeafNode() == leafNodes)
           .sorted(Comparator.comparingLong(Session::id))
           .skip(most)
           .forEach(
@@ -291,8 +304,9 @@ final class AccountControl implements ConfiguredUsers, io.natrium.spi.account.Ac
   }
 
   @Override
-  public void connectedElsewhere(String name, String server, int count, boolean makesRoom) {
-    accounts.connectedElsewhere(name, server, count);
+  public void connectedElsewhere(
+      String name, String server, int count, int leafNodes, boolean makesRoom) {
+    accounts.connectedElsewhere(name, server, count, leafNodes);
     if (makesRoom) {
       accounts.byName(name).ifPresent(this::closeSurplus);
     }

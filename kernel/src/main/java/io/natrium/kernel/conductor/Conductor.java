@@ -467,7 +467,7 @@ public final class Conductor {
           current.leaving();
           connections.all().forEach(session -> session.announcements().tellInfo());
           new LameDuck(thread.executor(), this::closeInBackground)
-              .begin(current.options().timing(), connections.all());
+              .begin(current.options().timing(), connections.withLeafNodes());
         });
   }
 
@@ -508,7 +508,7 @@ public final class Conductor {
     upkeep.close();
     system.close();
     plugins.drainServices(SERVICES_GRACE);
-    connections.all().forEach(session -> session.close(CloseReason.SERVER_SHUTDOWN));
+    connections.withLeafNodes().forEach(session -> session.close(CloseReason.SERVER_SHUTDOWN));
     links.close();
     inProcess.close();
     keys.close();

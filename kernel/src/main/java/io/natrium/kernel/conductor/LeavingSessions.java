@@ -29,7 +29,7 @@ record LeavingSessions(Connections connections) implements Departures {
   @Override
   public Runnable leave(Set<String> schemes, Set<String> protocols, Duration grace) {
     List<Session> leaving = new ArrayList<>();
-    for (Session session : connections.all()) {
+    for (Session session : connections.withLeafNodes()) {
       if (schemes.contains(session.channel().peer().scheme())
           || protocols.contains(session.protocol())) {
         leaving.add(session);
@@ -63,7 +63,7 @@ record LeavingSessions(Connections connections) implements Departures {
   /** Ends the sessions of transports that stopped without closing their channels. */
   private void endForgotten(Set<String> schemes) {
     int forgotten = 0;
-    for (Session session : connections.all()) {
+    for (Session session : connections.withLeafNodes()) {
       if (schemes.contains(session.channel().peer().scheme())) {
         session.abandon();
         forgotten++;

@@ -9,14 +9,14 @@ import io.natrium.spi.link.LinkRole;
  *
  * <pre>
  *   to           client   route   gateway   leaf   hub
- *   from client    yes     yes      no       yes    yes
+ *   from client    yes     yes     yes       yes    yes
  *   from route     yes      no      no       yes     no
  *   from gateway   yes     yes      no       yes    yes
- *   from leaf      yes     yes      no       yes    yes
- *   from hub       yes      no      no       yes    yes
+ *   from leaf      yes     yes     yes       yes    yes
+ *   from hub       yes      no     yes       yes    yes
  * </pre>
  *
- * <p>Gateways get messages in a step of their own, after everybody here.
+ * <p>{@link LinkReceiver#leadsBack} adds what depends on the origin cluster of a message.
  */
 final class Audience {
 
@@ -28,7 +28,7 @@ final class Audience {
   static boolean reaches(LinkRole from, LinkRole to, byte[] subject) {
     return switch (to) {
       case ROUTE -> from != LinkRole.ROUTE && from != LinkRole.HUB;
-      case GATEWAY -> false;
+      case GATEWAY -> from != LinkRole.ROUTE && from != LinkRole.GATEWAY;
       case LEAF -> true;
       case HUB -> from != LinkRole.ROUTE || isServiceReply(subject);
     };

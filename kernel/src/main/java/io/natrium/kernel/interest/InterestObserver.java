@@ -4,6 +4,6 @@ package io.natrium.kernel.interest;
 @FunctionalInterface
 public interface InterestObserver {
 
-  /** A subscription began (1) or ended (-1). Must not block. */
+  /** A subscription began, ended or changed by so many members. Must not block. */
   void changed(SubscriptionEntry entry, int members);
 }

@@ -1,19 +1,24 @@
 package io.natrium.kernel.interest;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.spi.link.LinkHeads;
 import io.natrium.spi.link.LinkRole;
+import java.util.Arrays;
 
 /**
  * The server at the other end of a link, within one account. Thread: any; ended by the loop of the
  * link.
  */
-public final class LinkReceiver {
+public final class LinkReceiver implements DeliveryFilter {
 
-  private static final byte[] NO_HEAD = {};
-  private static final LinkHeads ENDED = (account, subject, headers) -> NO_HEAD;
+  private static final byte[] NOTHING = {};
+  private static final LinkHeads ENDED = (account, subject, headers) -> NOTHING;
 
   private final LinkRole role;
   private final String account;
+  private final LeafOrigin origin;
+  private final byte[] cluster;
   private volatile LinkHeads heads;
   private volatile Meter meter = (messages, bytes) -> {};
 
@@ -27,11 +32,46 @@ public final class LinkReceiver {
    *
    * @param account name of the account
    * @param heads writes the beginnings of its frames
+   * @param origin null for the clients behind a route or a gateway
    */
-  public LinkReceiver(LinkRole role, String account, LinkHeads heads) {
+  public LinkReceiver(LinkRole role, String account, LinkHeads heads, LeafOrigin origin) {
     this.role = role;
     this.account = account;
     this.heads = heads;
+    this.origin = origin;
+    this.cluster = origin == null ? NOTHING : origin.cluster().getBytes(UTF_8);
+  }
+
+  /** Null for the clients behind a route or a gateway. */
+  public LeafOrigin origin() {
+    return origin;
+  }
+
+  /** The name of the origin cluster, empty for none. Not to be changed. */
+  public byte[] cluster() {
+    return cluster;
+  }
+
+  /**
+   * True if a message of another link would return to the cluster that it came from (QG-05,
+   * LEAF-05).
+   *
+   * @param imported true if the message has come into another account since
+   */
+  public boolean leadsBack(LinkReceiver from, boolean imported) {
+    boolean same = cluster.length > 0 && Arrays.equals(cluster, from.cluster);
+    if (!imported) {
+      return same;
+    }
+    // Each server of a leaf cluster gets the message from the hub, which may import it too.
+    return from.role == LinkRole.HUB
+        && (role == LinkRole.ROUTE
+            || (role == LinkRole.HUB && (same || cluster.length == 0 || from.cluster.length == 0)));
+  }
+
+  /** Members of queue groups with a greater distance get only what no nearer member takes. */
+  int distance() {
+    return role == LinkRole.GATEWAY ? 2 : origin == null ? 0 : 1;
   }
 
   /**
@@ -53,6 +93,11 @@ public final class LinkReceiver {
 
   public void meter(Meter ofAccount) {
     meter = ofAccount;
+  }
+
+  @Override
+  public boolean denies(byte[] subject, byte[] queue) {
+    return !heads.allows(subject);
   }
 
   byte[] head(byte[] subject, boolean headers) {

@@ -141,26 +141,21 @@ public final class MatchResult {
         rules);
   }
 
+  /** Another server gets a message once, however many of its subjects match. */
   private static List<SubscriptionEntry> plainEntries(MatchCollector found) {
     List<SubscriptionEntry> entries = new ArrayList<>(found.count());
+    Set<OutboundBuffer> links = null;
     for (int i = 0; i < found.count(); i++) {
-      if (found.get(i).queueBytes() == null && !isBehindLinkOf(found.get(i), entries)) {
-        entries.add(found.get(i));
+      SubscriptionEntry entry = found.get(i);
+      boolean mayRepeat = entry.link() != null && found.count() > 1;
+      if (mayRepeat && links == null) {
+        links = Collections.newSetFromMap(new IdentityHashMap<>(found.count()));
+      }
+      if (entry.queueBytes() == null && (!mayRepeat || links.add(entry.outbound()))) {
+        entries.add(entry);
       }
     }
     return entries;
-  }
-
-  /** Another server gets a message once, however many of its subjects match. */
-  private static boolean isBehindLinkOf(SubscriptionEntry entry, List<SubscriptionEntry> others) {
-    if (entry.link() != null) {
-      for (SubscriptionEntry other : others) {
-        if (other.outbound() == entry.outbound()) {
-          return true;
-        }
-      }
-    }
-    return false;
   }
 
   private static Target[] plainTargets(byte[] subject, List<SubscriptionEntry> entries) {
@@ -200,10 +195,8 @@ public final class MatchResult {
 
   private static boolean hasLinks(QueueGroup[] groups) {
     for (QueueGroup group : groups) {
-      for (Target member : group.members()) {
-        if (member.isLink()) {
-          return true;
-        }
+      if (group.hasLinks()) {
+        return true;
       }
     }
     return false;
@@ -216,7 +209,8 @@ public final class MatchResult {
     }
     LinkReceiver link = entry.link();
     if (link != null) {
-      return new Target(entry, link.head(subject, true), link.head(subject, false), null);
+      return new Target(
+          entry, link.head(told, true), link.head(told, false), told == subject ? null : told);
     }
     if (former != null
         && former.subject() == null

@@ -73,6 +73,7 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
     this.mapper = mapper;
     this.importTarget = importTarget;
     this.link = link;
+    this.filter = link;
     this.weight = weight;
   }
 
@@ -103,7 +104,8 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
    */
   public SubscriptionEntry shadow(byte[] there, SubjectMapper back) {
     SubscriptionEntry shadow =
-        new SubscriptionEntry(this, owner, outbound, there, queue, sid, sink, back, null, null, 1);
+        new SubscriptionEntry(
+            this, owner, outbound, there, queue, sid, sink, back, null, link, weight);
     shadow.filter = filter;
     shadow.replies = replies;
     return shadow;
@@ -214,18 +216,13 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
     return weight;
   }
 
-  /** True if other servers learn of it. */
-  boolean isAnnounced() {
-    return link == null && !isOnEachServer();
-  }
-
   /** Marks the entry as a service that each server offers. Called before it enters an index. */
   public void markOffered() {
     offered = true;
   }
 
   /** True if the first server of a cluster or supercluster that gets a message serves it. */
-  boolean isOnEachServer() {
+  public boolean isOnEachServer() {
     return offered || (importTarget != null && !importTarget.isAnnounced());
   }
 

@@ -49,16 +49,10 @@ public final class SubscriptionIndex {
   private InterestObserver observer = (entry, members) -> {};
   private final SubjectWatches watches = new SubjectWatches();
 
-  /** Shows an observer the subscriptions that other servers learn of, then each change. */
+  /** Shows an observer all subscriptions, then each change. */
   public synchronized void observe(InterestObserver newObserver) {
     observer = newObserver;
-    forEach(entry -> tell(entry, 1));
-  }
-
-  private void tell(SubscriptionEntry entry, int members) {
-    if (entry.isAnnounced()) {
-      observer.changed(entry, members);
-    }
+    forEach(entry -> observer.changed(entry, entry.weight()));
   }
 
   /** Has a watch count the present subscriptions, then each that begins or ends. */
@@ -88,6 +82,17 @@ public final class SubscriptionIndex {
 
   /** Adds a subscription with a valid subject. When the call returns, every later match sees it. */
   public synchronized void add(SubscriptionEntry entry) {
+    insert(entry);
+    observer.changed(entry, entry.weight());
+  }
+
+  /** Puts the interest of a link in place of the same interest with another weight. */
+  public synchronized void replace(SubscriptionEntry former, SubscriptionEntry entry) {
+    insert(entry);
+    observer.changed(entry, entry.weight() - (delete(former) ? former.weight() : 0));
+  }
+
+  private synchronized void insert(SubscriptionEntry entry) {
     entry.home(this);
     byte[] subject = entry.subjectBytes();
     if (Subjects.hasWildcard(subject, 0, subject.length)) {
@@ -102,7 +107,6 @@ public final class SubscriptionIndex {
     }
     size++;
     inserts++;
-    tell(entry, 1);
     watches.count(entry, 1);
   }
 
@@ -132,20 +136,27 @@ public final class SubscriptionIndex {
 
   /** Removes a subscription. When the call returns, no later match finds it. */
   public synchronized void remove(SubscriptionEntry entry) {
+    if (delete(entry)) {
+      observer.changed(entry, -entry.weight());
+    }
+  }
+
+  private synchronized boolean delete(SubscriptionEntry entry) {
     byte[] subject = entry.subjectBytes();
     boolean removed =
         Subjects.hasWildcard(subject, 0, subject.length)
             ? removeWildcard(root, entry, subject, 0)
             : removeLiteral(entry, subject);
-    if (entry.link() == null || !entry.link().ended()) { // else no cached result has it
+    // The end of a link has invalidated the results of its own account.
+    if (entry.link() == null || entry.isShadow() || !entry.link().ended()) {
       changed(entry);
     }
     if (removed) {
       size--;
       removes++;
-      tell(entry, -1);
       watches.count(entry, -1);
     }
+    return removed;
   }
 
   /** Invalidates the cached results of a subscription that changed. */

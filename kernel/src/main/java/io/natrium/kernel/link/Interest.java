@@ -1,10 +1,16 @@
 package io.natrium.kernel.link;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.natrium.kernel.interest.LeafOrigin;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 
 /**
- * How many subscriptions there are to one subject, in one queue group or without one. Written under
- * the lock of the account's index, read by any thread.
+ * How many subscribers one subject has, in one queue group or without one, by their source and
+ * origin. Guarded by the lock of the account's index.
  */
 final class Interest {
 
@@ -24,17 +30,16 @@ final class Interest {
     }
   }
 
-  private final String account;
+  private static final byte[] LOOP_PROBE = "$LDS.".getBytes(US_ASCII);
+
   private final Key key;
-  private volatile int members;
+  private final long[] all = new long[InterestSource.ALL.size()];
 
-  Interest(String account, Key key) {
-    this.account = account;
+  /** By the key of the origin. The empty key has the sum of those without a cluster. */
+  private Map<String, long[]> byOrigin = Map.of();
+
+  Interest(Key key) {
     this.key = key;
-  }
-
-  String account() {
-    return account;
   }
 
   byte[] subject() {
@@ -45,20 +50,66 @@ final class Interest {
     return key.queue();
   }
 
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer at a time, under the index's lock
-  int count(int change) {
-    members += change;
-    return members;
+  /** True for the subject by which a leaf node notices that its own interest returns. */
+  boolean isLoopProbe() {
+    return Arrays.mismatch(subject(), LOOP_PROBE) == LOOP_PROBE.length;
   }
 
-  /** True if others have to learn of the last change: of groups each, else the first and last. */
-  boolean isNews(int change) {
-    return key.queue() != null || members == 0 || (members == 1 && change > 0);
+  /** Adds subscribers, or removes them; the origin is null for none. */
+  void count(InterestSource source, LeafOrigin origin, int change) {
+    all[source.ordinal()] += change;
+    if (origin != null) {
+      count(origin.key(), source, change);
+      if (origin.cluster().isEmpty()) {
+        count("", source, change);
+      }
+    }
   }
 
-  /** Members of the group, or 1 without a group; 0 when nobody is left. */
-  int weight() {
-    int now = members;
-    return key.queue() == null ? Math.min(now, 1) : now;
+  private void count(String origin, InterestSource source, int change) {
+    if (byOrigin.isEmpty()) {
+      byOrigin = new HashMap<>(2);
+    }
+    long[] members = byOrigin.computeIfAbsent(origin, first -> new long[all.length]);
+    members[source.ordinal()] += change;
+    if (isEmpty(members)) {
+      byOrigin.remove(origin);
+    }
+  }
+
+  boolean isEmpty() {
+    return isEmpty(all);
+  }
+
+  private static boolean isEmpty(long[] members) {
+    for (long count : members) {
+      if (count != 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The subscribers of some sources, which are bits by their ordinals. */
+  long members(int sources) {
+    return sum(all, sources);
+  }
+
+  /** Those of {@link #members(int)} that have one origin. */
+  long members(int sources, String origin) {
+    long[] members = byOrigin.get(origin);
+    return members == null ? 0 : sum(members, sources);
+  }
+
+  private static long sum(long[] members, int sources) {
+    long sum = 0;
+    for (int i = 0; i < members.length; i++) {
+      sum += members[i] * (sources >> i & 1);
+    }
+    return sum;
+  }
+
+  Set<String> origins() {
+    return byOrigin.keySet();
   }
 }

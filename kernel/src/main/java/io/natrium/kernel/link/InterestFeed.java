@@ -1,97 +1,113 @@
 package io.natrium.kernel.link;
 
+import io.natrium.kernel.interest.LeafOrigin;
 import io.natrium.spi.link.InterestListener;
-import java.util.LinkedHashSet;
-import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
+import io.natrium.spi.link.LinkRole;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Tells one listener of interest that changed, on its executor. What changes several times before
- * the listener gets to it is told once, so a slow listener costs no more memory than there are
- * subjects. Thread: any; the lock covers the set only.
+ * Tells one link the interest that it has to know. Thread: any, with the lock of the account's
+ * index; its own lock orders the calls of the listener for several accounts.
  */
 final class InterestFeed {
 
-  private static final Logger LOG = LoggerFactory.getLogger(InterestFeed.class);
-
+  private final LinkRole to;
   private final Predicate<String> accounts;
-  private final Executor executor;
   private final InterestListener listener;
-  private Set<Interest> changed = new LinkedHashSet<>();
-  private boolean scheduled;
-  private boolean snapshotComplete;
-  private boolean snapshotTold;
-  private volatile boolean closed;
 
-  InterestFeed(Predicate<String> accounts, Executor executor, InterestListener listener) {
+  /** The origin whose interest does not return to it, null for a route or a gateway. */
+  private final String own;
+
+  private final int sources;
+  private final int probeSources;
+
+  /** A feed for a route or a gateway. */
+  InterestFeed(LinkRole to, Predicate<String> accounts, InterestListener listener) {
+    this(to, accounts, listener, null, false);
+  }
+
+  /**
+   * A feed for a leaf node or a hub.
+   *
+   * @param isolated true if it learns nothing of other leaf node connections (LEAF-16)
+   */
+  InterestFeed(
+      LinkRole to,
+      Predicate<String> accounts,
+      InterestListener listener,
+      LeafOrigin origin,
+      boolean isolated) {
+    this.to = to;
     this.accounts = accounts;
-    this.executor = executor;
     this.listener = listener;
+    this.own = origin == null ? null : origin.key();
+    this.sources = sources(to, isolated);
+    // A loop may lead through two hubs, which otherwise learn nothing of each other.
+    this.probeSources = to == LinkRole.HUB ? sources(LinkRole.LEAF, isolated) : sources;
+  }
+
+  private static int sources(LinkRole to, boolean isolated) {
+    int bits = 0;
+    for (InterestSource source : InterestSource.ALL) {
+      if (source.isLearntBy(to) && !(isolated && source.hasOrigin())) {
+        bits |= source.bit();
+      }
+    }
+    return bits;
+  }
+
+  boolean isRoute() {
+    return to == LinkRole.ROUTE;
+  }
+
+  /** Tells an interest that there was before the link came. */
+  void snapshot(String account, Interest interest) {
+    long members = members(interest);
+    if (members > 0) {
+      tell(account, interest, null, members);
+    }
+    if (isRoute()) {
+      for (String origin : interest.origins()) {
+        long atLeaf = interest.members(InterestSource.LEAF.bit(), origin);
+        if (atLeaf > 0 && LeafOrigin.isCluster(origin)) {
+          tell(account, interest, origin, atLeaf);
+        }
+      }
+    }
+  }
+
+  /** Tells each change of a queue group, and of other interest the beginning and the end. */
+  void changed(
+      String account, Interest interest, InterestSource source, LeafOrigin origin, int change) {
+    if ((sourcesOf(interest) & source.bit()) == 0 || (origin != null && origin.key().equals(own))) {
+      return;
+    }
+    String cluster = isRoute() && origin != null ? origin.cluster() : null;
+    long members = cluster == null ? members(interest) : interest.members(source.bit(), cluster);
+    if ((interest.queue() != null || members == 0 || members == change) && follows(account)) {
+      tell(account, interest, cluster, members);
+    }
   }
 
   boolean follows(String account) {
     return accounts.test(account);
   }
 
-  void changed(Interest interest) {
-    if (!follows(interest.account())) {
-      return;
-    }
-    synchronized (this) {
-      changed.add(interest);
-    }
-    schedule();
+  private int sourcesOf(Interest interest) {
+    return probeSources != sources && interest.isLoopProbe() ? probeSources : sources;
   }
 
-  /** Everything that there was when the listener came is among the changes now. */
-  void snapshotEnds() {
-    synchronized (this) {
-      snapshotComplete = true;
-    }
-    schedule();
+  private long members(Interest interest) {
+    int counted = isRoute() ? InterestSource.CLIENT.bit() : sourcesOf(interest);
+    return interest.members(counted) - (own == null ? 0 : interest.members(counted, own));
   }
 
-  void close() {
-    closed = true;
-  }
-
-  private void schedule() {
-    synchronized (this) {
-      if (scheduled || closed) {
-        return;
-      }
-      scheduled = true;
-    }
-    try {
-      executor.execute(this::tell);
-    } catch (RejectedExecutionException ended) {
-      closed = true;
-      LOG.debug("The executor of a listener for interest has ended", ended);
-    }
-  }
-
-  private void tell() {
-    Set<Interest> batch;
-    boolean endsSnapshot;
-    synchronized (this) {
-      scheduled = false;
-      batch = changed;
-      changed = new LinkedHashSet<>();
-      endsSnapshot = snapshotComplete && !snapshotTold;
-      snapshotTold |= endsSnapshot;
-    }
-    for (Interest interest : batch) {
-      if (closed) {
-        return;
-      }
-      listener.changed(interest.account(), interest.subject(), interest.queue(), interest.weight());
-    }
-    if (endsSnapshot && !closed) {
-      listener.snapshotDone();
+  private synchronized void tell(String account, Interest interest, String cluster, long members) {
+    int weight = (int) Math.min(members, interest.queue() == null ? 1 : LinkedAccount.MOST_WEIGHT);
+    if (cluster == null) {
+      listener.changed(account, interest.subject(), interest.queue(), weight);
+    } else {
+      listener.changedAtLeaf(cluster, account, interest.subject(), interest.queue(), weight);
     }
   }
 }

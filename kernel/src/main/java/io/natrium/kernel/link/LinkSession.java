@@ -1,6 +1,7 @@
 package io.natrium.kernel.link;
 
 import io.natrium.kernel.account.Account;
+import io.natrium.kernel.interest.LeafOrigin;
 import io.natrium.kernel.interest.MatchCache;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionOwner;
@@ -8,7 +9,6 @@ import io.natrium.kernel.options.WriteTimeout;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.route.LoopContext;
 import io.natrium.kernel.route.Publication;
-import io.natrium.kernel.route.Publisher;
 import io.natrium.kernel.session.FlightEvents;
 import io.natrium.kernel.session.SessionEnvironment;
 import io.natrium.kernel.session.SessionLimits;
@@ -17,6 +17,7 @@ import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.kernel.trace.PeerKind;
 import io.natrium.kernel.trace.TracePeer;
 import io.natrium.spi.link.InterestListener;
+import io.natrium.spi.link.LeafTerms;
 import io.natrium.spi.link.LinkAccount;
 import io.natrium.spi.link.LinkHeads;
 import io.natrium.spi.link.LinkPort;
@@ -38,13 +39,12 @@ import org.slf4j.LoggerFactory;
  * Another server as the router sees it: one receiver for all the interest of its clients, and a
  * publisher that is never paused. Owned by the loop of its channel.
  */
-final class LinkSession implements LinkPort, SubscriptionOwner, Publisher, WriteDeadline.Peer {
+final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Peer {
 
   private static final Logger LOG = LoggerFactory.getLogger(LinkSession.class);
 
   private final SessionEnvironment environment;
   private final LostInterest lostInterest;
-  private final LinkSpec spec;
   private final StreamChannel channel;
   private final long id;
   private final Consumer<LinkSession> onEnd;
@@ -54,6 +54,11 @@ final class LinkSession implements LinkPort, SubscriptionOwner, Publisher, Write
   private final Publication publication = new Publication();
   private final Map<String, LinkedAccount> accounts = new HashMap<>();
   private final AtomicBoolean slow = new AtomicBoolean();
+  private volatile LinkSpec spec;
+
+  /** Null for routes and gateways. */
+  private LeafAccount leaf;
+
   private volatile TracePeer peer;
   private Account counted; // whose messages and bytes the next two are
   private long messages;
@@ -67,14 +72,16 @@ final class LinkSession implements LinkPort, SubscriptionOwner, Publisher, Write
       LostInterest lostInterest,
       LinkSpec spec,
       StreamChannel channel,
+      long id,
+      OutboundBuffer outbound,
       Consumer<LinkSession> onEnd) {
     this.environment = environment;
     this.lostInterest = lostInterest;
     this.spec = spec;
     this.channel = channel;
-    this.id = environment.connections().nextId();
+    this.id = id;
     this.onEnd = onEnd;
-    this.outbound = new OutboundBuffer(environment.blocks(), limits().maxPending());
+    this.outbound = outbound;
     this.writeDeadline = new WriteDeadline(channel, outbound, this);
     this.outbound.attach(channel, writeDeadline::watch);
     this.outbound.headers(true);
@@ -147,11 +154,28 @@ final class LinkSession implements LinkPort, SubscriptionOwner, Publisher, Write
   public LinkAccount account(String name) {
     LinkedAccount known = accounts.get(name);
     if (known == null) {
-      known = new LinkedAccount(this, name);
+      known = new LinkedAccount(this, name, null);
       accounts.put(name, known);
       follow(known);
     }
     return known;
+  }
+
+  /** Makes the link that of a leaf node or a hub, in its one account. */
+  LinkedAccount bind(LeafAccount rules, LeafTerms terms, Account account) {
+    spec = new LinkSpec(terms.role(), spec.heads(), spec.writes());
+    leaf = rules;
+    outbound.headers(terms.headers());
+    LinkedAccount linked =
+        new LinkedAccount(this, account.name(), LeafOrigin.of(terms.cluster(), terms.identity()));
+    accounts.put(account.name(), linked);
+    linked.follow(account);
+    return linked;
+  }
+
+  /** Null for routes and gateways. */
+  LeafAccount leaf() {
+    return leaf;
   }
 
   private void follow(LinkedAccount linked) {
@@ -234,6 +258,10 @@ final class LinkSession implements LinkPort, SubscriptionOwner, Publisher, Write
     if (messages > 0) {
       environment.traffic().over(role()).received(messages, bytes);
       counted.past().over(role()).received(messages, bytes);
+
+      if (leaf != null) {
+        leaf.session().received(messages, bytes);
+      }
       messagesBefore += messages;
       bytesBefore += bytes;
       messages = 0;
@@ -302,16 +330,5 @@ final class LinkSession implements LinkPort, SubscriptionOwner, Publisher, Write
       channel.close(false);
     }
     return stays;
-  }
-
-  /** A link gets nothing back that it brought. */
-  @Override
-  public boolean echo() {
-    return false;
-  }
-
-  @Override
-  public boolean dropsWhenStalled() {
-    return false;
   }
 }

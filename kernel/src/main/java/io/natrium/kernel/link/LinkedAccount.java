@@ -1,17 +1,21 @@
 package io.natrium.kernel.link;
 
 import io.natrium.kernel.account.Account;
+import io.natrium.kernel.interest.LeafOrigin;
 import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.interest.SubscriptionEntry;
+import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.route.FanOut;
 import io.natrium.kernel.route.Publication;
+import io.natrium.kernel.route.Publisher;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.link.InterestListener;
 import io.natrium.spi.link.LinkAccount;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.subject.Subjects;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +24,10 @@ import java.util.Map;
  * One account of a link: the interest of the other server in it. It may come before the account,
  * which clients or their operator bring later. Owned by the link's loop.
  */
-final class LinkedAccount implements LinkAccount {
+final class LinkedAccount implements LinkAccount, Publisher {
 
   /** Queue members of one server that make a difference to the others. */
-  private static final int MOST_WEIGHT = 1 << 20;
+  static final int MOST_WEIGHT = 1 << 20;
 
   private final LinkSession link;
   private final String name;
@@ -31,13 +35,16 @@ final class LinkedAccount implements LinkAccount {
   private final StreamDelivery delivery = new StreamDelivery();
   private final Map<Interest.Key, SubscriptionEntry> interests = new HashMap<>();
 
+  /** The parts of a route that belong to leaf nodes, by their origin cluster. */
+  private final Map<String, LinkedAccount> origins = new HashMap<>();
+
   /** Null while there is none. */
   private Account account;
 
-  LinkedAccount(LinkSession link, String name) {
+  LinkedAccount(LinkSession link, String name, LeafOrigin origin) {
     this.link = link;
     this.name = name;
-    this.receiver = new LinkReceiver(link.role(), name, link.heads());
+    this.receiver = new LinkReceiver(link.role(), name, link.heads(), origin);
   }
 
   String name() {
@@ -55,6 +62,21 @@ final class LinkedAccount implements LinkAccount {
     account = current;
     receiver.meter(current.past().over(link.role()));
     interests.values().forEach(account.index()::add);
+    origins.values().forEach(part -> part.follow(current));
+  }
+
+  @Override
+  public LinkAccount ofLeaves(String origin) {
+    LinkedAccount part = origins.get(origin);
+    if (part == null) {
+      if (Integer.bitCount(origins.size()) == 1) { // leaf nodes come and go, each with a name
+        origins.values().removeIf(other -> other.interests.isEmpty());
+      }
+      part = new LinkedAccount(link, name, LeafOrigin.of(origin, ""));
+      part.follow(account);
+      origins.put(origin, part);
+    }
+    return part;
   }
 
   @Override
@@ -75,17 +97,28 @@ final class LinkedAccount implements LinkAccount {
                 queue == null ? 1 : Math.min(weight, MOST_WEIGHT));
     SubscriptionEntry former = entry == null ? interests.remove(key) : interests.put(key, entry);
     link.countInterests((entry == null ? 0 : 1) - (former == null ? 0 : 1));
-    if (entry != null && account != null) {
-      account.index().add(entry);
+    if (link.leaf() != null) {
+      link.leaf().changed(former, entry, interests.size());
     }
-    if (former != null) {
+    if (account != null) {
+      replace(former, entry);
+    }
+    if (former != null && entry == null) {
       former.end();
-      if (account != null) {
-        account.index().remove(former);
-      }
     }
   }
 
+  private void replace(SubscriptionEntry former, SubscriptionEntry entry) {
+    if (former != null && entry != null) {
+      account.index().replace(former, entry);
+    } else if (entry != null) {
+      account.index().add(entry);
+    } else if (former != null) {
+      account.index().remove(former);
+    }
+  }
+
+  /** Inside the kernel, null stands for all queue groups. */
   @Override
   public PublishResult publish(Message message, List<byte[]> queues) {
     if (account == null) {
@@ -107,29 +140,65 @@ final class LinkedAccount implements LinkAccount {
     MessageTrace trace =
         copy.headerLength() == 0 ? null : LinkTraces.begin(copy, account, link.peer(name));
     if (trace != null) {
-      boolean found = fanOut.routeTraced(link, link.cache(account), publication, queues, trace);
+      boolean found = fanOut.routeTraced(this, link.cache(account), publication, queues, trace);
       link.traced(trace);
       return found ? PublishResult.DELIVERED : PublishResult.NO_INTEREST;
     }
     MatchResult match =
         link.cache(account).match(copy.buffer(), copy.subjectOffset(), copy.subjectLength());
     boolean delivered =
-        queues.isEmpty()
-            ? match.plain().length > 0 && fanOut.route(link, match, publication)
-            : fanOut.routeNamed(link, match, publication, queues);
+        queues != null && queues.isEmpty()
+            ? match.plain().length > 0 && fanOut.route(this, match, publication)
+            : fanOut.routeNamed(this, match, publication, queues);
     return delivered ? PublishResult.DELIVERED : PublishResult.NO_INTEREST;
+  }
+
+  Collection<SubscriptionEntry> entries() {
+    return interests.values();
+  }
+
+  boolean has(byte[] subject, byte[] queue) {
+    return interests.containsKey(new Interest.Key(subject, queue));
   }
 
   void eachInterest(InterestListener listener) {
     interests.forEach(
         (key, entry) -> listener.changed(name, key.subject(), key.queue(), entry.weight()));
+    origins.values().forEach(part -> part.eachInterest(listener));
   }
 
   /** Ends all interest. */
   void end() {
-    if (account != null && !interests.isEmpty()) {
+    origins.values().forEach(LinkedAccount::end);
+    if (account != null) {
       account.index().end(receiver);
       link.lostInterest().remove(account.index(), interests.values());
     }
+  }
+
+  @Override
+  public LinkReceiver link() {
+    return receiver;
+  }
+
+  @Override
+  public OutboundBuffer outbound() {
+    return link.outbound();
+  }
+
+  /** A link gets nothing back that it brought. */
+  @Override
+  public boolean echo() {
+    return false;
+  }
+
+  @Override
+  public String requestInfo(boolean detailed, boolean server) {
+    return link.leaf() == null ? null : link.leaf().session().requestInfo(detailed, server);
+  }
+
+  @Override
+  public long roundTrip() {
+    return link.leaf() == null ? 0 : link.leaf().session().roundTrip();
   }
 }

@@ -1,16 +1,19 @@
 package io.natrium.kernel.link;
 
+import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.kernel.session.Session;
 import io.natrium.kernel.session.SessionEnvironment;
 import io.natrium.spi.Registration;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.link.InterestListener;
+import io.natrium.spi.link.LeafPort;
 import io.natrium.spi.link.LinkPort;
+import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.link.LinkSpec;
 import io.natrium.spi.link.Links;
 import io.natrium.spi.transport.StreamChannel;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Predicate;
 
@@ -18,7 +21,7 @@ import java.util.function.Predicate;
 public final class ServerLinks implements Links {
 
   private final SessionEnvironment environment;
-  private final InterestLedger ledger;
+  private final InterestLedger ledger = new InterestLedger();
   private final LostInterest lostInterest;
   private final Advertisements advertisements;
   private final Set<LinkSession> open = ConcurrentHashMap.newKeySet();
@@ -35,15 +38,29 @@ public final class ServerLinks implements Links {
     this.environment = environment;
     this.advertisements = advertisements;
     this.lostInterest = new LostInterest(background);
-    this.ledger = new InterestLedger(environment.accounts());
+    environment.accounts().observe(ledger);
     environment.accounts().observe(account -> open.forEach(link -> link.added(account.name())));
   }
 
   @Override
   public LinkPort open(LinkSpec spec, StreamChannel channel) {
-    LinkSession link = new LinkSession(environment, lostInterest, spec, channel, open::remove);
+    OutboundBuffer outbound =
+        new OutboundBuffer(environment.blocks(), environment.limits().get().maxPending());
+    return open(spec, channel, environment.connections().nextId(), outbound);
+  }
+
+  private LinkSession open(LinkSpec spec, StreamChannel channel, long id, OutboundBuffer outbound) {
+    LinkSession link =
+        new LinkSession(environment, lostInterest, spec, channel, id, outbound, open::remove);
     open.add(link);
     return link;
+  }
+
+  @Override
+  public LeafPort openLeaf(LinkSpec spec, StreamChannel channel) {
+    Session session = Session.ofLeafNode(environment, channel);
+    return new LeafSession(
+        environment, ledger, session, open(spec, channel, session.id(), session.outbound()));
   }
 
   /** Closes all links once what is pending was sent. */
@@ -52,13 +69,17 @@ public final class ServerLinks implements Links {
   }
 
   @Override
-  public Registration observe(
-      Predicate<String> accounts, Executor executor, InterestListener listener) {
-    return ledger.observe(accounts, executor, listener);
+  public Registration observe(LinkRole to, Predicate<String> accounts, InterestListener listener) {
+    return ledger.observe(new InterestFeed(to, accounts, listener));
   }
 
   @Override
   public Registration advertise(Advertisement content) {
     return advertisements.add(content);
+  }
+
+  @Override
+  public Advertisement advertised() {
+    return advertisements.current();
   }
 }

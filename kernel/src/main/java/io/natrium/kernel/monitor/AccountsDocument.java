@@ -73,6 +73,9 @@ public record AccountsDocument(
     long messagesOut = past.total(Traffic::messagesOut);
     long bytesOut = past.total(Traffic::bytesOut);
     for (Session session : connections.of(account)) {
+      if (session.isLeafNode()) {
+        continue; // its link has counted
+      }
       messagesIn += session.messagesIn();
       bytesIn += session.bytesIn();
       messagesOut += session.outbound().messages();

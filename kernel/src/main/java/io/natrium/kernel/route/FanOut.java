@@ -9,10 +9,10 @@ import static io.natrium.kernel.outbound.OutboundBuffer.STALLED;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Traffic;
+import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.kernel.interest.MatchCache;
 import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.interest.MatchResult.Target;
-import io.natrium.kernel.interest.QueueGroup;
 import io.natrium.kernel.interest.ReplyTracker;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.outbound.Backlog;
@@ -20,6 +20,7 @@ import io.natrium.kernel.outbound.Frame;
 import io.natrium.kernel.outbound.MessageRun;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.trace.MessageTrace;
+import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 import java.util.List;
@@ -57,6 +58,7 @@ public final class FanOut {
   private final MessageRun run = new MessageRun();
   private final FrameWriter frames = new FrameWriter();
   private final SinkCalls sinks = new SinkCalls();
+  private final SingleDelivery single = new SingleDelivery(this);
   private final FrameRow row = new FrameRow();
   private SinkRun runSinks;
   private SinkRun spareSinks;
@@ -65,7 +67,6 @@ public final class FanOut {
   private boolean runHeaders;
   private OutboundBuffer[] touched = new OutboundBuffer[64];
   private int touchedCount;
-  private LinkDelivery spareLinks;
   private int random = (int) System.nanoTime() | 1;
   private int importDepth;
   private Backlog behind;
@@ -170,16 +171,43 @@ public final class FanOut {
     if (logged || !match.formsRuns() || (headers && !match.headersEverywhere())) {
       return false;
     }
-    return publisher.echo() || !reaches(match, publisher.outbound());
+    return publisher.echo() || isSameForAll(publisher, match);
   }
 
-  private static boolean reaches(MatchResult match, OutboundBuffer outbound) {
+  /** True if no receiver is left out, and none gets a frame of another form. */
+  private boolean isSameForAll(Publisher publisher, MatchResult match) {
     for (Target target : match.plain()) {
-      if (target.entry().outbound() == outbound) {
-        return true;
+      if (isEcho(publisher, target.entry()) || origin(publisher, target) != null) {
+        return false;
       }
     }
-    return false;
+    return true;
+  }
+
+  /** True if a message would return to where it came from, and is not wanted there. */
+  boolean isEcho(Publisher publisher, SubscriptionEntry entry) {
+    if (entry.outbound() == publisher.outbound() && !publisher.echo()) {
+      return true;
+    }
+    LinkReceiver to = entry.link();
+    LinkReceiver from = to == null ? null : publisher.link();
+    if (from == null) {
+      return false;
+    }
+    boolean imported = importDepth > 0 || entry.isShadow();
+    // One entry of a route stands for all its subscribers outside queue groups, of any origin.
+    boolean mixed = to.role() == LinkRole.ROUTE && entry.queueBytes() == null;
+    return (imported || !mixed) && to.leadsBack(from, imported);
+  }
+
+  /** The origin cluster that a route learns with a message of a leaf node, null for none. */
+  private byte[] origin(Publisher publisher, Target target) {
+    LinkReceiver to = target.entry().link();
+    if (to == null || to.role() != LinkRole.ROUTE || importDepth > 0) {
+      return null;
+    }
+    LinkReceiver from = publisher.link();
+    return from == null || from.cluster().length == 0 ? null : from.cluster();
   }
 
   /** Appends the noted messages to their receivers. */
@@ -248,77 +276,19 @@ public final class FanOut {
   }
 
   private boolean deliver(Publisher publisher, MatchResult match, Publication publication) {
-    LinkDelivery links = match.collectsLinks() ? takeLinks() : null;
-    boolean delivered = false;
-    for (Target target : match.plain()) {
-      if (links != null && target.isLink()) {
-        links.add(target, null);
-      } else {
-        delivered |= deliverTo(publisher, target, publication);
-      }
-    }
-    for (QueueGroup group : match.groups()) {
-      delivered |= deliverToGroup(publisher, group, group.members(), publication, links);
-    }
-    if (links != null) {
-      delivered |= links.deliver(this, publisher, publication);
-      spareLinks = links;
-    }
-    return delivered;
-  }
-
-  private LinkDelivery takeLinks() {
-    LinkDelivery links = spareLinks == null ? new LinkDelivery() : spareLinks;
-    spareLinks = null;
-    return links;
-  }
-
-  /** Delivers a message of another server, which names the queue groups that are to get it here. */
-  public boolean routeNamed(
-      Publisher publisher, MatchResult match, Publication publication, List<byte[]> queues) {
-    endRun();
-    boolean delivered = false;
-    for (Target target : match.plain()) {
-      delivered |= deliverTo(publisher, target, publication);
-    }
-    for (QueueGroup group : match.named()) {
-      for (byte[] queue : queues) {
-        if (Arrays.equals(queue, group.name())) {
-          delivered |= deliverToGroup(publisher, group, group.members(), publication, null);
-        }
-      }
-    }
-    return delivered;
+    List<byte[]> queues = match.groups().length == 0 ? List.of() : null;
+    return single.deliver(publisher, match, publication, queues, false);
   }
 
   /**
-   * Delivers to a random member, or to the next that takes the message. Another server is noted in
-   * {@code links}, if that is not null.
+   * Delivers a message of another server.
+   *
+   * @param queues the queue groups that are to get it here, null for all
    */
-  private boolean deliverToGroup(
-      Publisher publisher,
-      QueueGroup group,
-      Target[] members,
-      Publication publication,
-      LinkDelivery links) {
-    int start = 0;
-    if (members.length > 1) {
-      long number = nextRandom();
-      start =
-          members == group.members() ? group.pick(number) : (int) (number * members.length >>> 32);
-    }
-    for (int i = 0; i < members.length; i++) {
-      int at = start + i;
-      Target member = members[at < members.length ? at : at - members.length];
-      if (links != null && member.isLink()) {
-        links.add(member, group.name());
-        return true;
-      }
-      if (deliverTo(publisher, member, publication)) {
-        return true;
-      }
-    }
-    return false;
+  public boolean routeNamed(
+      Publisher publisher, MatchResult match, Publication publication, List<byte[]> queues) {
+    endRun();
+    return single.deliver(publisher, match, publication, queues, false);
   }
 
   /** A random number from 0 to 2^32 - 1. */
@@ -332,7 +302,7 @@ public final class FanOut {
   boolean deliverTo(Publisher publisher, Target target, Publication publication) {
     SubscriptionEntry entry = target.entry();
     OutboundBuffer outbound = entry.outbound();
-    if (outbound == publisher.outbound() && !publisher.echo()) {
+    if (isEcho(publisher, entry)) {
       return false;
     }
     if (!entry.isWire()) {
@@ -343,7 +313,11 @@ public final class FanOut {
     if (publisher.dropsWhenStalled() && outbound.stalled()) {
       return false;
     }
-    return append(publisher, entry, publication, frames.write(target, publication));
+    return append(
+        publisher,
+        entry,
+        publication,
+        frames.write(target, publication, origin(publisher, target)));
   }
 
   /**
@@ -352,7 +326,10 @@ public final class FanOut {
   boolean deliverTo(
       Publisher publisher, Target link, Publication publication, byte[] names, int namesLength) {
     return append(
-        publisher, link.entry(), publication, frames.write(link, publication, names, namesLength));
+        publisher,
+        link.entry(),
+        publication,
+        frames.write(link, publication, origin(publisher, link), names, namesLength));
   }
 
   private boolean append(
@@ -469,41 +446,12 @@ public final class FanOut {
     MessageTrace former = traced.swap(trace);
     try {
       return trace == null
-          ? passOn(publisher, match(account, publication.message()), publication)
+          ? single.deliver(
+              publisher, match(account, publication.message()), publication, null, true)
           : traced.deliver(account, publisher, publication, true);
     } finally {
       traced.swap(former);
     }
-  }
-
-  private boolean passOn(Publisher publisher, MatchResult match, Publication publication) {
-    boolean delivered = false;
-    for (Target target : match.plain()) {
-      delivered |= !target.entry().isShadow() && deliverTo(publisher, target, publication);
-    }
-    for (QueueGroup group : match.groups()) {
-      delivered |=
-          deliverToGroup(publisher, group, withoutShadows(group.members()), publication, null);
-    }
-    return delivered;
-  }
-
-  private static Target[] withoutShadows(Target[] group) {
-    int own = 0;
-    for (Target member : group) {
-      own += member.entry().isShadow() ? 0 : 1;
-    }
-    if (own == group.length) {
-      return group;
-    }
-    Target[] members = new Target[own];
-    int at = 0;
-    for (Target member : group) {
-      if (!member.entry().isShadow()) {
-        members[at++] = member;
-      }
-    }
-    return members;
   }
 
   private MatchResult match(Account account, Message message) {

@@ -22,10 +22,14 @@ final class FrameWriter {
   private byte[] tail = new byte[256];
   private byte[] head = new byte[256];
 
-  /** The frame for a receiver, without the headers if its client takes none. */
-  Frame write(Target target, Publication publication) {
-    if (target.isLink() && publication.isReaddressed()) {
-      return write(target, publication, NO_NAMES, 0);
+  /**
+   * The frame for a receiver, without the headers if its client takes none.
+   *
+   * @param origin the origin cluster that a route has to learn, null for none
+   */
+  Frame write(Target target, Publication publication, byte[] origin) {
+    if (origin != null || (target.isLink() && publication.isReaddressed())) {
+      return write(target, publication, origin, NO_NAMES, 0);
     }
     Message message = publication.message();
     boolean headers = publication.hasHeaders() && target.entry().outbound().headers();
@@ -51,9 +55,11 @@ final class FrameWriter {
    * The frame for another server that may have to pick members of queue groups. If subscribers are
    * to see another subject, that stands behind the reply.
    */
-  Frame write(Target link, Publication publication, byte[] names, int namesLength) {
+  Frame write(Target link, Publication publication, byte[] origin, byte[] names, int namesLength) {
     Message message = publication.message();
-    boolean headers = publication.hasHeaders();
+    boolean headers = publication.hasHeaders() && link.entry().outbound().headers();
+    int headerLength = headers ? message.headerLength() : 0;
+    int bodyLength = headerLength + message.payloadLength();
     int shown = publication.isReaddressed() ? publication.shownLength() : 0;
     room(namesLength + message.replyLength() + shown + LINES + publication.bodyLength());
     int at = 0;
@@ -74,16 +80,34 @@ final class FrameWriter {
     }
     System.arraycopy(names, 0, tail, at, namesLength);
     at += namesLength;
-    if (headers) {
-      at = Wire.putDecimal(tail, at, message.headerLength());
+    if (headers || origin != null) {
+      at = Wire.putDecimal(tail, at, headerLength);
       tail[at++] = ' ';
     }
-    at = putLineEnd(Wire.putDecimal(tail, at, publication.bodyLength()));
-    at = copy(message, message.headerOffset(), message.headerLength(), at);
+    at = putLineEnd(Wire.putDecimal(tail, at, bodyLength));
+    at = copy(message, message.headerOffset(), headerLength, at);
     at = putLineEnd(copy(message, message.payloadOffset(), message.payloadLength(), at));
-    frame.head(link.head(headers), link.headOffset(headers));
-    frame.tail(tail, 0, at, publication.bodyLength());
+    if (origin == null) {
+      frame.head(link.head(headers), link.headOffset(headers));
+    } else {
+      writeOrigin(link.head(false), origin);
+    }
+    frame.tail(tail, 0, at, bodyLength);
     return frame;
+  }
+
+  /** Makes {@code LMSG origin account subject } of a route's {@code RMSG account subject }. */
+  private void writeOrigin(byte[] usual, byte[] origin) {
+    int length = usual.length + origin.length + 1;
+    if (head.length < length) {
+      head = new byte[length * 2];
+    }
+    int blank = VERB.length - 1;
+    System.arraycopy(VERB, 0, head, 0, VERB.length);
+    head[0] = 'L';
+    System.arraycopy(origin, 0, head, VERB.length, origin.length);
+    System.arraycopy(usual, blank, head, VERB.length + origin.length, usual.length - blank);
+    frame.head(head, 0, length);
   }
 
   private void writeWithoutHeaders(Message message) {

@@ -37,6 +37,10 @@ final class LinkDelivery {
     }
   }
 
+  boolean has(Target link) {
+    return find(link.entry().outbound()) < count;
+  }
+
   private int find(OutboundBuffer link) {
     int at = 0;
     while (at < count && links[at].entry().outbound() != link) {
@@ -65,10 +69,7 @@ final class LinkDelivery {
   boolean deliver(FanOut fanOut, Publisher publisher, Publication publication) {
     boolean delivered = false;
     for (int i = 0; i < count; i++) {
-      delivered |=
-          lengths[i] == 0
-              ? fanOut.deliverTo(publisher, links[i], publication)
-              : fanOut.deliverTo(publisher, links[i], publication, names[i], lengths[i]);
+      delivered |= fanOut.deliverTo(publisher, links[i], publication, names[i], lengths[i]);
       links[i] = null;
     }
     count = 0;

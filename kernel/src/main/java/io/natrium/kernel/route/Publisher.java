@@ -1,5 +1,6 @@
 package io.natrium.kernel.route;
 
+import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.kernel.outbound.OutboundBuffer;
 
 /** The source of a message, as far as its delivery depends on it; by default the server itself. */
@@ -9,6 +10,11 @@ public interface Publisher {
 
   /** The buffer of the publishing connection, null for clients inside the server. */
   default OutboundBuffer outbound() {
+    return null;
+  }
+
+  /** The link that brought the message, null for a client of this server. */
+  default LinkReceiver link() {
     return null;
   }
 

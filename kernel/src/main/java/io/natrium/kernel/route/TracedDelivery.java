@@ -16,7 +16,6 @@ import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /** Delivers a traced message and notes the result for each receiver. Owned like the fan-out. */
@@ -54,10 +53,8 @@ final class TracedDelivery {
     MatchResult match = match(cache, publication);
     List<QueueGroup> groups = new ArrayList<>();
     for (QueueGroup group : match.named()) {
-      for (byte[] name : queues) {
-        if (Arrays.equals(name, group.name())) {
-          groups.add(group);
-        }
+      if (SingleDelivery.isNamed(group, queues)) {
+        groups.add(group);
       }
     }
     return deliver(match, groups.toArray(new QueueGroup[0]), publisher, publication, false);
@@ -77,23 +74,20 @@ final class TracedDelivery {
     LinkDelivery links = new LinkDelivery();
     boolean delivered = false;
     for (Target target : match.plain()) {
-      if (target.isLink()) {
-        links.add(target, null);
-      } else if (!service || !target.entry().isShadow()) {
-        delivered |= deliverTo(match, target, publisher, publication);
+      if (SingleDelivery.gets(target, service)) {
+        delivered |= offer(match, target, publisher, publication, links);
       }
     }
-    for (QueueGroup queue : groups) {
-      Target[] group = queue.members();
-      int start = queue.pick(fanOut.nextRandom());
+    for (QueueGroup nearest : groups) {
       boolean taken = false;
-      for (int i = 0; i < group.length && !taken; i++) {
-        Target member = group[(start + i) % group.length];
-        if (member.isLink()) {
-          links.add(member, queue.name());
-          taken = true;
-        } else if (!service || !member.entry().isShadow()) {
-          taken = deliverTo(match, member, publisher, publication);
+      for (QueueGroup group = nearest; group != null && !taken; group = group.fallback()) {
+        Target[] members = group.members();
+        int start = group.pick(fanOut.nextRandom());
+        for (int i = 0; i < members.length && !taken; i++) {
+          Target member = members[(start + i) % members.length];
+          taken =
+              SingleDelivery.gets(member, service)
+                  && offer(match, member, publisher, publication, links);
         }
       }
       delivered |= taken;
@@ -102,11 +96,36 @@ final class TracedDelivery {
         | links.each((link, names, length) -> pass(publisher, link, publication, names, length));
   }
 
+  /** Delivers to a receiver here, or notes another server; true if either takes the message. */
+  private boolean offer(
+      MatchResult match,
+      Target target,
+      Publisher publisher,
+      Publication publication,
+      LinkDelivery links) {
+    SubscriptionEntry entry = target.entry();
+    if (!target.isLink()) {
+      return deliverTo(match, target, publisher, publication);
+    }
+    if (fanOut.isEcho(publisher, entry)) {
+      return false;
+    }
+    if (entry.denies(target.subject() == null ? match.subject() : target.subject())) {
+      TracePeer peer = entry.owner().peer();
+      if (peer != null) {
+        trace.passed(peer, "", NotDelivered.SUBSCRIPTION_DENIES);
+      }
+      return false;
+    }
+    links.add(target, entry.queueBytes());
+    return true;
+  }
+
   /** Sends the message on to another server, which adds its own part of the trace. */
   private boolean pass(
       Publisher publisher, Target link, Publication publication, byte[] names, int namesLength) {
     TracePeer peer = link.entry().owner().peer();
-    if (peer == null || link.entry().outbound() == publisher.outbound()) {
+    if (peer == null) {
       return false;
     }
     if (trace.only() && !peer.traces()) {

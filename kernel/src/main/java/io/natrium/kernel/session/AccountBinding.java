@@ -30,6 +30,7 @@ public final class AccountBinding {
   private volatile Account account;
   private MatchCache cache;
   private Counts joined;
+  private String openAccount = Grant.GLOBAL_ACCOUNT;
   private Registration expiry = () -> {};
   private Runnable authorizationChanged = () -> {};
 
@@ -45,15 +46,16 @@ public final class AccountBinding {
    * Admits the client to the account of its grant. Subscriptions made before the first CONNECT stay
    * if the account does. The request is null for a client without credentials.
    */
-  public Admission admit(Grant grant, AuthRequest request, boolean first) {
+  public Admission admit(Grant given, AuthRequest request, boolean first) {
+    Grant grant = placed(given);
     Account granted = environment.accounts().byName(grant.account()).orElse(null);
     if (granted == null) {
       return Admission.NO_ACCOUNT;
     }
     boolean stays = granted == account && first;
-    long most = granted.limits().connections();
-    int others = granted.connections().get() - (granted == account ? 1 : 0);
-    if (most >= 0 && !stays && others + granted.connectionsElsewhere() >= most) {
+    boolean leafNode = session.isLeafNode();
+    int others = granted.connections(leafNode).get() - (granted == account ? 1 : 0);
+    if (!stays && others >= granted.room(leafNode)) {
       return Admission.ACCOUNT_FULL;
     }
     session.authorization().request(request);
@@ -61,7 +63,7 @@ public final class AccountBinding {
     if (!stays) {
       leave();
       account = granted;
-      granted.connections().incrementAndGet();
+      granted.connections(leafNode).incrementAndGet();
       environment.connections().joined(session, granted);
       joined = Counts.of(session);
       environment.events().moved(granted);
@@ -69,6 +71,21 @@ public final class AccountBinding {
     }
     pendingLogin.admitted();
     return Admission.ADMITTED;
+  }
+
+  /** Sets the account to join where the server asks for no credentials. */
+  public void openAccount(String name) {
+    openAccount = name;
+  }
+
+  private Grant placed(Grant grant) {
+    boolean moves =
+        !openAccount.equals(Grant.GLOBAL_ACCOUNT)
+            && grant.account().equals(Grant.GLOBAL_ACCOUNT)
+            && !environment.auth().required(session.channel().peer());
+    return moves
+        ? new Grant(openAccount, grant.user(), grant.permissions()).through(grant.proxy())
+        : grant;
   }
 
   private void apply(Grant grant, Account granted) {
@@ -113,7 +130,7 @@ public final class AccountBinding {
       reject(verdict);
       return;
     }
-    Grant grant = ((AuthDecision.Admit) decision).grant();
+    Grant grant = placed(((AuthDecision.Admit) decision).grant());
     String proxy = session.authorization().grant().proxy();
     if (!proxy.isEmpty() && !proxy.equals(grant.proxy())) {
       reject(new AuthDecision.Deny("its proxy", Refusal.PROXY_NOT_TRUSTED));
@@ -200,9 +217,9 @@ public final class AccountBinding {
     Account former = account;
     if (former != null) {
       subscriptions.clear();
-      former.connections().decrementAndGet();
+      former.connections(session.isLeafNode()).decrementAndGet();
       environment.connections().left(session, former);
-      Counts now = Counts.of(session);
+      Counts now = session.isLeafNode() ? joined : Counts.of(session); // its link counts for it
       former
           .past()
           .received(now.messagesIn() - joined.messagesIn(), now.bytesIn() - joined.bytesIn());

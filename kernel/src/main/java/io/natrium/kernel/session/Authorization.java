@@ -110,7 +110,7 @@ public final class Authorization {
   }
 
   /** Null if the client may publish to every subject. */
-  PublishGuard guard() {
+  public PublishGuard guard() {
     return guard;
   }
 
@@ -176,7 +176,9 @@ public final class Authorization {
       json.optional("cluster", session.environment().accounts().cluster());
     }
     if (detailed) {
-      json.name("kind").value("Client").name("client_type").value("nats");
+      json.name("kind")
+          .value(session.kind())
+          .optional("client_type", session.isLeafNode() ? "" : "nats");
     }
     return json.endObject().text();
   }

@@ -2,8 +2,10 @@ package io.natrium.kernel.session;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.spi.session.CloseReason;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +24,7 @@ public final class Connections {
 
   private final ConcurrentMap<Long, Session> byId = new ConcurrentHashMap<>();
   private final ConcurrentMap<Account, Set<Session>> byAccount = new ConcurrentHashMap<>();
+  private final ConcurrentMap<Long, Session> leafNodes = new ConcurrentHashMap<>();
   private final AtomicLong ids = new AtomicLong();
   private final AtomicInteger open = new AtomicInteger();
   private final LongAdder total = new LongAdder();
@@ -48,7 +51,15 @@ public final class Connections {
     return true;
   }
 
+  void enterLeafNode(Session session) {
+    leafNodes.put(session.id(), session);
+  }
+
   void leave(Session session, CloseReason reason) {
+    if (session.isLeafNode()) {
+      leafNodes.remove(session.id());
+      return;
+    }
     if (byId.remove(session.id(), session)) {
       open.decrementAndGet();
     }
@@ -89,7 +100,7 @@ public final class Connections {
     return byId.values();
   }
 
-  /** The clients that have authenticated into an account. */
+  /** The clients and leaf nodes that have authenticated into an account. */
   public Collection<Session> of(Account account) {
     return byAccount.getOrDefault(account, Set.of());
   }
@@ -109,8 +120,15 @@ public final class Connections {
         account, (key, members) -> members.remove(session) && members.isEmpty() ? null : members);
   }
 
+  /** The clients, and the leaf node connections of both sides; a snapshot. */
+  public List<Session> withLeafNodes() {
+    List<Session> all = new ArrayList<>(byId.values());
+    all.addAll(leafNodes.values());
+    return all;
+  }
+
   public Optional<Session> byId(long id) {
-    return Optional.ofNullable(byId.get(id));
+    return Optional.ofNullable(byId.getOrDefault(id, leafNodes.get(id)));
   }
 
   /**
@@ -121,7 +139,7 @@ public final class Connections {
   void shedLargest(BooleanSupplier over) {
     if (shedding.compareAndSet(false, true)) {
       try {
-        byId.values().stream()
+        withLeafNodes().stream()
             .max(Comparator.comparingLong(session -> session.outbound().pending()))
             .filter(session -> session.outbound().pending() >= WORTH_SHEDDING)
             .filter(session -> over.getAsBoolean())

@@ -106,4 +106,9 @@ public final class Keepalive {
     }
     arm(interval());
   }
+
+  /** Notes a round trip that the protocol of a plugin has measured. */
+  public void measured(long nanos) {
+    roundTrip = nanos;
+  }
 }

@@ -18,6 +18,7 @@ import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.kernel.trace.PeerKind;
 import io.natrium.kernel.trace.TracePeer;
 import io.natrium.spi.Registration;
+import io.natrium.spi.link.LeafPort;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.transport.CloseCause;
@@ -84,6 +85,24 @@ public final class Session implements SubscriptionOwner, Publisher {
     this.binding = new AccountBinding(this, context, subscriptions);
   }
 
+  /** Opens the session of a leaf node connection, which is not among the clients. */
+  public static Session ofLeafNode(SessionEnvironment environment, StreamChannel channel) {
+    Session session = new Session(environment, channel);
+    session.protocol = LeafPort.PROTOCOL;
+    session.label = session.address();
+    environment.connections().enterLeafNode(session);
+    return session;
+  }
+
+  public boolean isLeafNode() {
+    return protocol.equals(LeafPort.PROTOCOL);
+  }
+
+  /** The kind of connection, as monitoring and events name it. */
+  public String kind() {
+    return isLeafNode() ? "Leafnode" : "Client";
+  }
+
   /** Adds the session to the server's connections; false if the server is full. */
   public boolean enter() {
     return environment.connections().enter(this, limits().maxConnections());
@@ -132,7 +151,9 @@ public final class Session implements SubscriptionOwner, Publisher {
     if (forwarded != null) {
       host = (forwarded.indexOf(':') >= 0 ? '[' + forwarded + ']' : forwarded) + '/' + host;
     }
-    return host + (peer.scheme().equals("ws") ? " - wid:" : " - cid:") + id;
+    return host
+        + (isLeafNode() ? " - lid:" : peer.scheme().equals("ws") ? " - wid:" : " - cid:")
+        + id;
   }
 
   /** Adds to the label what CONNECT said of the client, and its user. */
@@ -331,14 +352,14 @@ public final class Session implements SubscriptionOwner, Publisher {
 
   /** Appends {@code -ERR 'text'}; peers of a plugin's protocol are told nothing. */
   public void sendError(String text) {
-    if (protocol.isEmpty()) {
+    if (protocol.isEmpty() || isLeafNode()) {
       send(error(text));
     }
   }
 
   /** Appends {@code -ERR 'text'} as the last frame; the caller closes the connection next. */
   public void sendLastError(String text) {
-    if (!protocol.isEmpty()) {
+    if (!protocol.isEmpty() && !isLeafNode()) {
       return;
     }
     byte[] frame = error(text);
@@ -379,6 +400,13 @@ public final class Session implements SubscriptionOwner, Publisher {
     }
   }
 
+  /** Counts what the link of a leaf node connection has taken. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one writer, the loop
+  public void received(long messages, long bytes) {
+    messagesIn += messages;
+    bytesIn += bytes;
+  }
+
   /** Stops reading until {@link #resume} was called as often. */
   public void pause() {
     pauses.pause();
@@ -394,6 +422,11 @@ public final class Session implements SubscriptionOwner, Publisher {
   }
 
   // ---- subscriptions
+
+  /** Sets the number of subscriptions that the link of a leaf node connection holds. */
+  public void subscribedBehind(int count) {
+    subscriptions.size(count);
+  }
 
   /** The subscription of a sid, or null. */
   public SubscriptionEntry subscription(byte[] bytes, int offset, int length) {

@@ -43,6 +43,10 @@ final class SessionSubscriptions {
     return size;
   }
 
+  void size(int heldByLink) {
+    size = heldByLink;
+  }
+
   List<SubscriptionEntry> all() {
     return List.copyOf(bySid.values());
   }

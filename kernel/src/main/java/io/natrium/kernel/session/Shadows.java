@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /** The subscriptions of one client in the accounts of imported streams. Owned by its loop. */
-final class Shadows {
+public final class Shadows {
 
   private final Map<SubscriptionEntry, List<SubscriptionEntry>> byEntry = new IdentityHashMap<>();
 
   /** Adds the shadows of a subscription. */
-  void follow(SubscriptionEntry entry, Account account) {
+  public void follow(SubscriptionEntry entry, Account account) {
     List<SubscriptionEntry> shadows = null;
     for (StreamImport one : account.streamImports()) {
       byte[] subject = entry.subjectBytes();
@@ -38,7 +38,7 @@ final class Shadows {
   }
 
   /** Ends the shadows of a subscription. */
-  void leave(SubscriptionEntry entry) {
+  public void leave(SubscriptionEntry entry) {
     List<SubscriptionEntry> shadows = byEntry.remove(entry);
     if (shadows != null) {
       for (SubscriptionEntry shadow : shadows) {
@@ -46,6 +46,12 @@ final class Shadows {
         shadow.leave();
       }
     }
+  }
+
+  /** Removes all shadows from their indexes. */
+  public void withdraw() {
+    byEntry.values().forEach(shadows -> shadows.forEach(SubscriptionEntry::leave));
+    byEntry.clear();
   }
 
   /** The subscription of which an entry is the shadow, or the entry itself. */

@@ -298,8 +298,8 @@ public final class AccountEvents implements SessionEvents, SystemEvents {
     out.optional("issuer_key", token.issuer());
     out.name("name_tag").value(account.spec().label());
     out.optional("tags", token.tags());
-    out.name("kind").value("Client");
-    out.name("client_type").value(ConnectionSnapshot.typeOf(session));
+    out.name("kind").value(session.kind());
+    out.optional("client_type", session.isLeafNode() ? "" : ConnectionSnapshot.typeOf(session));
   }
 
   /** Closes the client's object and writes its traffic and the reason. */

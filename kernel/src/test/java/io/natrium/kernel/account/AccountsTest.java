@@ -81,10 +81,21 @@ class AccountsTest {
   @Test
   void shouldCountClientsElsewhereBeforeAnAccountComes() {
     Accounts accounts = new Accounts();
-    accounts.connectedElsewhere("A", "one", 3);
-    accounts.connectedElsewhere("A", "two", 4);
-    accounts.put(AccountSpec.named("A"));
-    accounts.connectedElsewhere("A", "one", 0);
-    assertEquals(4, accounts.byName("A").orElseThrow().connectionsElsewhere());
+    accounts.connectedElsewhere("A", "one", 3, 0);
+    accounts.connectedElsewhere("A", "two", 4, 1);
+    accounts.put(
+        new AccountSpec(
+            "A",
+            "",
+            new AccountLimits(10, 10, -1, -1),
+            List.of(),
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty()));
+    accounts.connectedElsewhere("A", "one", 0, 0);
+    assertEquals(6, accounts.byName("A").orElseThrow().room(false));
+    assertEquals(9, accounts.byName("A").orElseThrow().room(true));
   }
 }

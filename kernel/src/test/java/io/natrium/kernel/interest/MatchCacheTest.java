@@ -159,7 +159,7 @@ class MatchCacheTest {
   @Test
   void shouldLeaveOutALostLinkBeforeItsInterestIsRemoved() {
     LinkReceiver link =
-        new LinkReceiver(LinkRole.ROUTE, "A", (account, subject, headers) -> subject);
+        new LinkReceiver(LinkRole.ROUTE, "A", (account, subject, headers) -> subject, null);
     List<SubscriptionEntry> behind = new ArrayList<>();
     for (String subject : List.of("far.one", "far.*")) {
       behind.add(

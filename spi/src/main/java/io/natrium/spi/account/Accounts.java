@@ -107,12 +107,13 @@ public interface Accounts {
   Registration lendSystemService(String subject, Predicate<String> accounts);
 
   /**
-   * Says how many clients of an account are connected to another server. They count towards its
-   * limit of connections.
+   * Says how many clients and leaf nodes of an account are connected to another server. They count
+   * towards its limits.
    *
    * @param makesRoom whether clients here have to go if the limit is exceeded, the latest first
    */
-  void connectedElsewhere(String account, String server, int connections, boolean makesRoom);
+  void connectedElsewhere(
+      String account, String server, int connections, int leafNodes, boolean makesRoom);
 
   /**
    * Watches whether messages on a subject find subscribers, here or at other servers.

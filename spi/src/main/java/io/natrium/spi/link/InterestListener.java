@@ -2,7 +2,11 @@ package io.natrium.spi.link;
 
 import io.natrium.spi.Preview;
 
-/** Learns what the clients of this server are subscribed to. Thread: the executor given. */
+/**
+ * Learns the interest that another server has to know. Thread: that of the subscriber, one call
+ * after another, while other subscriptions of the account wait. A listener writes to its link and
+ * does nothing else, so the interest in a reply goes ahead of the request.
+ */
 @Preview
 @FunctionalInterface
 public interface InterestListener {
@@ -15,6 +19,12 @@ public interface InterestListener {
    */
   void changed(String account, byte[] subject, byte[] queue, int weight);
 
-  /** Everything was told that there was when the listener came. */
-  default void snapshotDone() {}
+  /**
+   * The interest of the leaf nodes of one cluster changed. Only routes learn it apart from the
+   * interest of clients (RTE-04).
+   *
+   * @param origin name of that cluster, empty for all leaf nodes without one
+   */
+  default void changedAtLeaf(
+      String origin, String account, byte[] subject, byte[] queue, int weight) {}
 }

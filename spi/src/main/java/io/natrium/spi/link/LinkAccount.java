@@ -27,4 +27,13 @@ public interface LinkAccount {
    * @param queues the groups of which this server picks a member; it picks for no other
    */
   PublishResult publish(Message message, List<byte[]> queues);
+
+  /**
+   * The same account for the interest and the messages that a route passes on from leaf nodes.
+   * These never return to the cluster that they came from (RTE-04). The caller asks anew for each
+   * change of interest.
+   *
+   * @param origin name of the cluster of the leaf nodes, empty if they have none
+   */
+  LinkAccount ofLeaves(String origin);
 }

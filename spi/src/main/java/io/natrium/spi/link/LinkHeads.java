@@ -16,4 +16,11 @@ public interface LinkHeads {
    * @param headers whether the messages have headers
    */
   byte[] head(String account, byte[] subject, boolean headers);
+
+  /**
+   * Says whether the messages on a literal subject may cross. The answer is cached. Thread: any.
+   */
+  default boolean allows(byte[] subject) {
+    return true;
+  }
 }

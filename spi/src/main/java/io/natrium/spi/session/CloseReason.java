@@ -31,6 +31,10 @@ public enum CloseReason {
   INTERNAL_CLIENT("Internal Client"),
   MESSAGE_HEADER_VIOLATION("Message Header Violation"),
   NO_RESPONDERS_REQUIRES_HEADERS("No Responders Requires Headers"),
+  DUPLICATE_LEAF_NODE("Duplicate Remote LeafNode Connection"),
+  MINIMUM_VERSION_REQUIRED("Minimum Version Required"),
+  CLUSTER_NAMES_IDENTICAL("Cluster Names Identical"),
+  WRONG_GATEWAY("Wrong Gateway"),
   KICKED("Kicked"),
   PROXY_NOT_TRUSTED("Proxy Not Trusted"),
   PROXY_REQUIRED("Proxy Required");

@@ -174,8 +174,8 @@ public record HostedContext(
 
     @Override
     public void connectedElsewhere(
-        String account, String server, int connections, boolean makesRoom) {
-      target.connectedElsewhere(account, server, connections, makesRoom);
+        String account, String server, int connections, int leafNodes, boolean makesRoom) {
+      target.connectedElsewhere(account, server, connections, leafNodes, makesRoom);
     }
 
     @Override

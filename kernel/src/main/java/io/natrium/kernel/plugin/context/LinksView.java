@@ -4,15 +4,16 @@ import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.spi.Registration;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.link.InterestListener;
+import io.natrium.spi.link.LeafPort;
 import io.natrium.spi.link.LinkAccount;
 import io.natrium.spi.link.LinkPort;
+import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.link.LinkSpec;
 import io.natrium.spi.link.LinkTraffic;
 import io.natrium.spi.link.Links;
 import io.natrium.spi.session.WireSink;
 import io.natrium.spi.transport.Outbound;
 import io.natrium.spi.transport.StreamChannel;
-import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
@@ -28,11 +29,20 @@ record LinksView(Links links, RegistrationLedger ledger) implements Links {
     return new Port(links.open(spec, channel), entry);
   }
 
+  /** The kernel closes these with the sessions of the plugin's protocol. */
   @Override
-  public Registration observe(
-      Predicate<String> accounts, Executor executor, InterestListener listener) {
-    return ledger.enter(
-        Kind.SUBSCRIPTION, "interest", () -> links.observe(accounts, executor, listener));
+  public LeafPort openLeaf(LinkSpec spec, StreamChannel channel) {
+    return links.openLeaf(spec, channel);
+  }
+
+  @Override
+  public Advertisement advertised() {
+    return links.advertised();
+  }
+
+  @Override
+  public Registration observe(LinkRole to, Predicate<String> accounts, InterestListener listener) {
+    return ledger.enter(Kind.SUBSCRIPTION, "interest", () -> links.observe(to, accounts, listener));
   }
 
   @Override

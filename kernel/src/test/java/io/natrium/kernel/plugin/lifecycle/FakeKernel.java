@@ -16,7 +16,9 @@ import io.natrium.spi.intercept.InterceptorSpec;
 import io.natrium.spi.intercept.MessageInterceptor;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.link.InterestListener;
+import io.natrium.spi.link.LeafPort;
 import io.natrium.spi.link.LinkPort;
+import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.link.LinkSpec;
 import io.natrium.spi.link.Links;
 import io.natrium.spi.plugin.ServerIdentity;
@@ -176,7 +178,7 @@ public final class FakeKernel implements Sessions, InterceptorSlots {
 
     @Override
     public void connectedElsewhere(
-        String account, String server, int connections, boolean makesRoom) {
+        String account, String server, int connections, int leafNodes, boolean makesRoom) {
       // nobody is connected
     }
 
@@ -199,8 +201,18 @@ public final class FakeKernel implements Sessions, InterceptorSlots {
     }
 
     @Override
+    public LeafPort openLeaf(LinkSpec spec, StreamChannel channel) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Advertisement advertised() {
+      return Advertisement.cluster("");
+    }
+
+    @Override
     public Registration observe(
-        Predicate<String> accounts, Executor executor, InterestListener listener) {
+        LinkRole to, Predicate<String> accounts, InterestListener listener) {
       return () -> {};
     }
 

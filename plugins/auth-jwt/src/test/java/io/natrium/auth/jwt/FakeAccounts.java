@@ -73,7 +73,7 @@ final class FakeAccounts implements Accounts {
 
   @Override
   public void connectedElsewhere(
-      String account, String server, int connections, boolean makesRoom) {
+      String account, String server, int connections, int leafNodes, boolean makesRoom) {
     throw new UnsupportedOperationException("no other servers here");
   }
 

@@ -53,7 +53,8 @@ final class AccountConnections {
         // Of two servers that let in too many at once, one makes room.
         boolean makesRoom = ownId.compareTo(server) > 0;
         int count = (int) event.number("conns");
-        accounts.connectedElsewhere(account, server, count, makesRoom);
+        accounts.connectedElsewhere(
+            account, server, count, (int) event.number("leafnodes"), makesRoom);
       }
     } catch (JsonException wrong) {
       LOG.debug("A server has told its connections in a way that cannot be read", wrong);
@@ -69,7 +70,10 @@ final class AccountConnections {
                     name ->
                         accounts
                             .spec(name)
-                            .filter(spec -> spec.limits().connections() >= 0)
+                            .filter(
+                                spec ->
+                                    spec.limits().connections() >= 0
+                                        || spec.limits().leafNodes() >= 0)
                             .isPresent())
                 .forEach(this::ask));
   }
@@ -85,7 +89,7 @@ final class AccountConnections {
         () -> {
           Set<String> told = accountsByServer.remove(server);
           if (told != null) {
-            told.forEach(account -> accounts.connectedElsewhere(account, server, 0, false));
+            told.forEach(account -> accounts.connectedElsewhere(account, server, 0, 0, false));
           }
         });
   }

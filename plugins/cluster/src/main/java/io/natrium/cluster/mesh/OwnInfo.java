@@ -97,6 +97,7 @@ public final class OwnInfo implements Supplier<RouteInfo> {
     now.permissions().flatMap(Permissions::subscribe).ifPresent(it -> put(fields, "export", it));
     fields.put("lnoc", true);
     fields.put("lnocu", true);
+    fields.put("ln", true);
     if (now.poolSize() > 0) {
       fields.put("route_pool_size", now.poolSize());
     }

@@ -39,7 +39,7 @@ record RouteConnect(
     out.name("tls_required").value(encrypted).name("headers").value(true);
     out.name("name").value(id).name("cluster").value(cluster);
     out.optional("cluster_dynamic", dynamic).name("lnoc").value(true);
-    out.name("lnocu").value(true);
+    out.name("lnocu").value(true).name("ln").value(true);
     return ("CONNECT " + out.endObject().text() + "\r\n").getBytes(UTF_8);
   }
 

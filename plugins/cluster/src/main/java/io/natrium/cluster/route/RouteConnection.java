@@ -239,8 +239,8 @@ public final class RouteConnection extends LinkConnection {
     interest =
         mesh.links()
             .observe(
+                LinkRole.ROUTE,
                 admitted.accounts(),
-                channel().loop(),
                 new InterestWriter(link().wire(), wanted, dialect()));
     establish(dialect(), mesh.pings());
     LOG.info("{} - rid:{} - Route connection created", label(), id());
@@ -252,16 +252,19 @@ public final class RouteConnection extends LinkConnection {
       LOG.debug("{} - Can not export {}, ignoring remote subscription", label(), told);
       return;
     }
-    linked(told.account()).interest(told.subject(), told.queue(), told.weight());
+    linked(told.origin(), told.account()).interest(told.subject(), told.queue(), told.weight());
   }
 
   @Override
   public void message(String origin, String named, Message message, List<byte[]> queues) {
-    linked(named).publish(message, queues);
+    linked(origin, named).publish(message, queues);
   }
 
-  private LinkAccount linked(String named) {
-    return link().account(named.isEmpty() ? account : named);
+  private LinkAccount linked(String origin, String named) {
+    LinkAccount linked = link().account(named.isEmpty() ? account : named);
+    return origin.isEmpty()
+        ? linked
+        : linked.ofLeaves(origin.equals(InterestLine.NO_CLUSTER) ? "" : origin);
   }
 
   private Dialect dialect() {

@@ -13,6 +13,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public record InterestLine(
     String origin, String account, byte[] subject, byte[] queue, int weight) {
 
+  /** The origin of the interest of leaf nodes that have no cluster. */
+  public static final String NO_CLUSTER = "_";
+
   /** Reads {@code [origin] [account] subject [group weight]}. */
   static InterestLine read(Verb verb, Words words, Dialect dialect) {
     boolean leaf = verb == Verb.LS_PLUS || verb == Verb.LS_MINUS;

@@ -10,7 +10,7 @@ import java.util.Arrays;
 
 /**
  * Tells another server what the clients here are subscribed to, with {@code RS+} and {@code RS-},
- * or {@code LS+} and {@code LS-}. Owned by the connection's loop.
+ * or {@code LS+} and {@code LS-}. Thread: any, one call after another.
  */
 public final class InterestWriter implements InterestListener {
 
@@ -41,11 +41,25 @@ public final class InterestWriter implements InterestListener {
 
   @Override
   public void changed(String account, byte[] subject, byte[] queue, int weight) {
+    write(weight > 0 ? begins : ends, account, subject, queue, weight);
+  }
+
+  @Override
+  public void changedAtLeaf(
+      String origin, String account, byte[] subject, byte[] queue, int weight) {
+    String start =
+        (weight > 0 ? "LS+ " : "LS- ")
+            + (origin.isEmpty() ? InterestLine.NO_CLUSTER : origin)
+            + ' ';
+    write(start.getBytes(UTF_8), account, subject, queue, weight);
+  }
+
+  private void write(byte[] start, String account, byte[] subject, byte[] queue, int weight) {
     if (!wanted.allows(subject)) {
       return;
     }
     length = 0;
-    put(weight > 0 ? begins : ends);
+    put(start);
     if (withAccount) {
       if (!account.equals(lastAccount)) {
         lastAccount = account;

@@ -1,0 +1,145 @@
+package io.natrium.kernel.link;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.natrium.kernel.account.Account;
+import io.natrium.kernel.account.MappingTable;
+import io.natrium.kernel.account.StreamImport;
+import io.natrium.kernel.interest.ByteKey;
+import io.natrium.kernel.interest.SubscriptionEntry;
+import io.natrium.kernel.permission.PublishGuard;
+import io.natrium.kernel.route.Publication;
+import io.natrium.kernel.session.Session;
+import io.natrium.kernel.session.Shadows;
+import io.natrium.spi.link.LeafTerms;
+import io.natrium.spi.link.LinkAccount;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.PublishResult;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Applies to a leaf node connection what an account applies to its clients: permissions, limits,
+ * mappings and stream imports. Owned by the loop of the connection.
+ */
+final class LeafAccount implements LinkAccount {
+
+  private static final byte[] SERVICE_REPLY = "_R_.".getBytes(US_ASCII);
+  private static final byte[] GATEWAY_REPLY = "_GR_.".getBytes(US_ASCII);
+
+  /** The length of {@code _GR_.cluster.server.}, where each is a hash of six characters. */
+  private static final int GATEWAY_PREFIX = 19;
+
+  private final Session session;
+  private final Account account;
+  private final LinkedAccount linked;
+
+  /** Null if the other server may publish everything. */
+  private final PublishGuard guard;
+
+  private final Publication mapped = new Publication();
+  private final ByteKey probe = ByteKey.probe();
+  private Shadows shadows = new Shadows();
+  private List<StreamImport> imports;
+
+  LeafAccount(Session session, LinkSession link, LeafTerms terms) {
+    this.session = session;
+    this.account = session.account();
+    this.imports = account.streamImports();
+    this.guard = session.authorization().guard();
+
+    this.linked = link.bind(this, terms, account);
+  }
+
+  Session session() {
+    return session;
+  }
+
+  @Override
+  public void interest(byte[] subject, byte[] queue, int weight) {
+    if (weight > 0 && session.subscriptionsLeft() <= 0 && !linked.has(subject, queue)) {
+      session.sendError("maximum subscriptions exceeded");
+    } else {
+      linked.interest(subject, queue, weight);
+    }
+  }
+
+  /** An entry is about to take the place of another in the index; either may be null. */
+  void changed(SubscriptionEntry former, SubscriptionEntry entry, int subscriptions) {
+    session.subscribedBehind(subscriptions);
+    if (entry != null) {
+
+      entry.replies(guard == null ? null : guard.permits());
+      shadows.follow(entry, account);
+    }
+    if (former != null) {
+      shadows.leave(former);
+    }
+  }
+
+  /** Follows the stream imports that the account has now. */
+  void reviewImports() {
+    if (!imports.equals(account.streamImports())) {
+      imports = account.streamImports();
+      Shadows former = shadows;
+      shadows = new Shadows();
+      linked.entries().forEach(entry -> shadows.follow(entry, account));
+      former.withdraw();
+    }
+  }
+
+  @Override
+  public PublishResult publish(Message message, List<byte[]> queues) {
+    if (guard != null && !mayPublish(message)) {
+      return PublishResult.DENIED;
+    }
+    MappingTable mappings = account.mappings();
+    byte[] subject =
+        mappings == null
+            ? null
+            : mappings.map(
+                message.buffer(), message.subjectOffset(), message.subjectLength(), probe);
+    if (subject == null) {
+      return linked.publish(message, queues);
+    }
+    if (subject == MappingTable.DROPPED) {
+      return PublishResult.NO_INTEREST;
+    }
+    int start = message.replyOffset();
+    mapped.compose(
+        subject,
+        Arrays.copyOfRange(message.buffer(), start, start + message.replyLength()),
+        null,
+        message);
+    // The other server knows no queue groups of the new subject.
+    PublishResult result = linked.publish(mapped.message(), queues.isEmpty() ? null : queues);
+    mapped.letGo();
+    return result;
+  }
+
+  /** Replies of services pass, and a reply over gateways counts without its prefix (LEAF-17). */
+  private boolean mayPublish(Message message) {
+    byte[] buffer = message.buffer();
+    int start = message.subjectOffset();
+    int end = start + message.subjectLength();
+    if (end - start > GATEWAY_PREFIX && begins(buffer, start, end, GATEWAY_REPLY)) {
+      start += GATEWAY_PREFIX;
+    }
+    return begins(buffer, start, end, SERVICE_REPLY)
+        || guard.judge(buffer, start, end - start) != PublishGuard.DENIED;
+  }
+
+  private static boolean begins(byte[] buffer, int start, int end, byte[] prefix) {
+    return Arrays.mismatch(buffer, start, end, prefix, 0, prefix.length) == prefix.length;
+  }
+
+  /** All traffic of a leaf node connection has the origin of its handshake. */
+  @Override
+  public LinkAccount ofLeaves(String origin) {
+    return this;
+  }
+
+  void end() {
+    shadows.withdraw();
+  }
+}

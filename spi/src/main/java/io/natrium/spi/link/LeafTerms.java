@@ -1,0 +1,28 @@
+package io.natrium.spi.link;
+
+import io.natrium.spi.Preview;
+import java.util.Objects;
+
+/**
+ * What the handshake of a leaf node connection has settled. Immutable.
+ *
+ * @param role {@link LinkRole#LEAF} or {@link LinkRole#HUB}
+ * @param cluster the cluster of the other server, empty for none; neither its interest nor its
+ *     messages return there
+ * @param identity stands for a server without a cluster, and stays the same when it connects again;
+ *     not empty
+ * @param isolated true if it learns no interest that came over leaf node connections (LEAF-16)
+ * @param headers true if it takes messages with headers
+ */
+@Preview
+public record LeafTerms(
+    LinkRole role, String cluster, String identity, boolean isolated, boolean headers) {
+
+  public LeafTerms {
+    Objects.requireNonNull(cluster, "cluster");
+
+    if ((role != LinkRole.LEAF && role != LinkRole.HUB) || identity.isEmpty()) {
+      throw new IllegalArgumentException("a leaf node connection needs its role and an identity");
+    }
+  }
+}
