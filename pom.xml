@@ -53,6 +53,7 @@
     <pf4j.version>3.15.0</pf4j.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <microraft.version>0.9</microraft.version>
     <bouncycastle.version>1.84</bouncycastle.version>
     <slf4j.version>2.0.17</slf4j.version>
     <jackson.version>3.0.3</jackson.version>
@@ -184,6 +185,18 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.microraft</groupId>
+        <artifactId>microraft</artifactId>
+        <version>${microraft.version}</version>
+        <!-- The server provides slf4j; the rest are annotations for compilers. -->
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>

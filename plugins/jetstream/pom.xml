@@ -30,6 +30,10 @@
       <groupId>io.natrium</groupId>
       <artifactId>natrium-s2</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.microraft</groupId>
+      <artifactId>microraft</artifactId>
+    </dependency>
     <!-- Has the JSON parser. -->
     <dependency>
       <groupId>io.natrium</groupId>

@@ -20,6 +20,7 @@
       <unpackOptions>
         <includes>
           <include>io/natrium/**</include>
+          <include>io/microraft/**</include>
         </includes>
       </unpackOptions>
     </dependencySet>

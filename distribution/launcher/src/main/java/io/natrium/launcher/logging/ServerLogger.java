@@ -15,10 +15,14 @@ final class ServerLogger extends LegacyAbstractLogger {
   private final transient ServerLog log;
   private final boolean ours;
 
+  /** MicroRaft warns of every election and every late answer, so its warnings are debug lines. */
+  private final boolean isChatty;
+
   ServerLogger(String name, ServerLog log) {
     this.name = name;
     this.log = log;
     this.ours = name.startsWith("io.natrium.") || name.equals("io.natrium");
+    this.isChatty = name.startsWith("io.microraft.");
   }
 
   @Override
@@ -38,7 +42,7 @@ final class ServerLogger extends LegacyAbstractLogger {
 
   @Override
   public boolean isWarnEnabled() {
-    return true;
+    return !isChatty || log.debugEnabled();
   }
 
   @Override
@@ -67,7 +71,7 @@ final class ServerLogger extends LegacyAbstractLogger {
           marker != null && marker.contains(ServerLogProvider.FATAL)
               ? LogLevel.FATAL
               : LogLevel.ERROR;
-      case WARN -> LogLevel.WARN;
+      case WARN -> isChatty ? LogLevel.DEBUG : LogLevel.WARN;
       case INFO -> ours ? LogLevel.INFO : LogLevel.DEBUG;
       case DEBUG -> LogLevel.DEBUG;
       case TRACE -> LogLevel.TRACE;

@@ -7,6 +7,7 @@ package io.natrium.jetstream.config;
 public enum ErrorCode {
   ACCOUNT_RESOURCES_EXCEEDED(400, 10002, "resource limits exceeded for account"),
   BAD_REQUEST(400, 10003, "bad request"),
+  CLUSTER_NOT_AVAILABLE(503, 10008, "JetStream system temporarily unavailable"),
   CLUSTER_REQUIRED(503, 10010, "JetStream clustering support required"),
   CONSUMER_CREATE_FAILED(500, 10012, "{}"),
   CONSUMER_NAME_IN_USE(400, 10013, "consumer name already in use"),

@@ -42,7 +42,10 @@ public interface ConsensusGroup {
    */
   CompletionStage<Void> addMember(String peer);
 
-  /** Removes a member other than the leader. The group does not tell that member. Idempotent. */
+  /**
+   * Removes a member other than the leader, once a majority of the others is current. The group
+   * does not tell that member. Idempotent.
+   */
   CompletionStage<Void> removeMember(String peer);
 
   /**

@@ -11,8 +11,18 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class ConsumerDirectory {
 
-  /** The consumers of a stream, and where they are. */
-  record Place(StreamConsumers consumers, Shard shard) {}
+  /**
+   * The consumers of a stream, and where they are.
+   *
+   * @param replica null unless the stream is replicated
+   */
+  record Place(StreamConsumers consumers, Shard shard, ReplicatedConsumers replica) {
+
+    /** Whether this server runs the consumers. */
+    boolean isRunning() {
+      return replica == null || replica.isRunning();
+    }
+  }
 
   /** A consumer of an account. */
   public record Address(String account, String stream, String consumer) {}

@@ -1,7 +1,5 @@
 package io.natrium.jetstream.consumer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.jetstream.store.Packed;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordLog;
@@ -55,6 +53,7 @@ final class ConsumerLog {
 
   private long applied;
   private long due = NEVER;
+  private Runnable onDue = () -> {};
 
   ConsumerLog(RecordLog log) {
     this.log = log;
@@ -65,6 +64,11 @@ final class ConsumerLog {
     written = last;
     expected = last;
     applied = last;
+  }
+
+  /** Sets who is told when there is something to write. */
+  void onDue(Runnable listener) {
+    onDue = listener;
   }
 
   /** Number of the last record. */
@@ -80,6 +84,7 @@ final class ConsumerLog {
       consumer.changed = true;
       changed.add(consumer);
       due = Math.min(due, now + DELAY);
+      onDue.run();
     }
   }
 
@@ -87,6 +92,20 @@ final class ConsumerLog {
   void whenStored(Waiter waiter) {
     waiters.add(waiter);
     due = 0;
+    onDue.run();
+  }
+
+  /** Adds all that has happened to the open batch now. */
+  void flush(long now) {
+    due = 0;
+    write(now);
+  }
+
+  /** Fails everybody who waits, because the log is not used any more. */
+  void abandon(IOException cause) {
+    waiting.add(new Waiting(expected, waiters));
+    waiters = new ArrayList<>();
+    onRejected(List.of(), cause);
   }
 
   /** When there is something to write, in ns since 1970. */
@@ -159,11 +178,12 @@ final class ConsumerLog {
     }
   }
 
-  /** Adds a record with all of a consumer that was found and has no stream yet. */
-  void write(long stream, ConsumerRecord consumer, long now) {
+  /** Adds a record with all of a consumer that does not run, and returns it borrowed. */
+  Record write(long stream, ConsumerRecord consumer, long now) {
     packed.clear();
     ConsumerRecord.write(consumer.config(), consumer.created(), consumer.state(), packed);
     add(RecordType.CONSUMER, stream, consumer.name(), packed, now);
+    return record;
   }
 
   /** Adds a record that says that a consumer is gone. */
@@ -182,14 +202,8 @@ final class ConsumerLog {
   }
 
   private void add(RecordType type, long stream, String consumer, Packed payload, long now) {
-    byte[] name = consumer.getBytes(UTF_8);
-    byte[] all = new byte[name.length + payload.position()];
-    System.arraycopy(name, 0, all, 0, name.length);
-    System.arraycopy(payload.bytes(), 0, all, name.length, payload.position());
-    record.set(type, stream, ++written, now);
-    expected = written;
-    record.message().wrap(all).subject(0, name.length).payload(name.length, payload.position());
-    log.add(record);
+    expected = ++written;
+    log.add(ConsumerRecord.fill(record.set(type, stream, written, now), consumer, payload));
   }
 
   /** A record is stored. */

@@ -11,6 +11,7 @@ import io.natrium.jetstream.store.Record;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
+import java.util.Arrays;
 
 /**
  * A consumer as its record has it. The subject of the record is the consumer's name, its sequence
@@ -31,6 +32,15 @@ record ConsumerRecord(String name, ConsumerConfig config, long created, Consumer
     into.put(created);
     into.put(json.bytes());
     state.write(into);
+  }
+
+  /** Gives a record of a consumer its subject and payload. */
+  static Record fill(Record record, String consumer, Packed payload) {
+    byte[] name = consumer.getBytes(UTF_8);
+    byte[] all = Arrays.copyOf(name, name.length + payload.position());
+    System.arraycopy(payload.bytes(), 0, all, name.length, payload.position());
+    record.message().wrap(all).subject(0, name.length).payload(name.length, payload.position());
+    return record;
   }
 
   static ConsumerRecord read(Record record) {

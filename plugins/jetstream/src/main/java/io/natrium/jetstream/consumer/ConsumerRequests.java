@@ -33,6 +33,17 @@ public final class ConsumerRequests implements AccountConsumers {
   }
 
   private <T> CompletionStage<T> read(String stream, BiFunction<StreamConsumers, Long, T> body) {
+    return at(
+        stream,
+        place -> {
+          if (!place.isRunning()) {
+            throw ErrorCode.CLUSTER_NOT_AVAILABLE.exception();
+          }
+          return body.apply(place.consumers(), place.shard().now());
+        });
+  }
+
+  private <T> CompletionStage<T> at(String stream, Function<ConsumerDirectory.Place, T> body) {
     return streams.read(
         stream,
         messages -> {
@@ -40,7 +51,7 @@ public final class ConsumerRequests implements AccountConsumers {
           if (place == null) {
             throw ErrorCode.STREAM_NOT_FOUND.exception();
           }
-          return body.apply(place.consumers(), place.shard().now());
+          return body.apply(place);
         });
   }
 
@@ -107,7 +118,12 @@ public final class ConsumerRequests implements AccountConsumers {
 
   @Override
   public CompletionStage<List<ConsumerInfo>> list(String stream) {
-    return read(stream, StreamConsumers::list);
+    return at(
+        stream,
+        place -> {
+          long now = place.shard().now();
+          return place.isRunning() ? place.consumers().list(now) : place.replica().list(now);
+        });
   }
 
   @Override

@@ -20,6 +20,7 @@ final class ConsumerSubscriptions {
   private final String origin;
   private final ConsumerTraffic traffic;
   private final List<Subscription> subscriptions = new ArrayList<>();
+  private boolean isAllowed = true;
 
   ConsumerSubscriptions(
       Shard shard, AccountOutlet outlet, String domain, String stream, ConsumerTraffic traffic) {
@@ -32,7 +33,7 @@ final class ConsumerSubscriptions {
 
   /** Subscribes, unless it has. */
   void open() {
-    if (subscriptions.isEmpty() && outlet.outbox() != null) {
+    if (isAllowed && subscriptions.isEmpty() && outlet.outbox() != null) {
       subscribe("$JS.API.CONSUMER.MSG.NEXT." + stream + ".*", traffic::request);
       for (String from : List.of("", origin)) {
         subscribe("$JS.ACK." + from + stream + ".>", traffic::acknowledge);
@@ -44,6 +45,14 @@ final class ConsumerSubscriptions {
   private void subscribe(String subject, Receiver receiver) {
     InternalClient client = outlet.outbox().client();
     subscriptions.add(client.subscribe(subject, null, shard.sink(receiver)));
+  }
+
+  /** Sets whether it may subscribe; only the leader of a replicated stream does. */
+  void allow(boolean newAllowed) {
+    isAllowed = newAllowed;
+    if (!isAllowed) {
+      close();
+    }
   }
 
   void close() {

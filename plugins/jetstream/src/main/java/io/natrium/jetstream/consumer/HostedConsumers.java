@@ -5,6 +5,7 @@ import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.jetstream.stream.ConsumerReplica;
 import io.natrium.jetstream.stream.HostedStream;
 import io.natrium.jetstream.stream.Shard;
 import io.natrium.jetstream.stream.ShardConsumers;
@@ -12,8 +13,10 @@ import io.natrium.jetstream.stream.StreamListener;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
@@ -32,6 +35,11 @@ public final class HostedConsumers implements ShardConsumers {
   private final AddedHeader added = new AddedHeader();
   private final Map<Long, Hosted> streams = new ConcurrentHashMap<>();
   private final Map<String, AccountOutlet> accounts = new HashMap<>();
+  private final Map<Long, ReplicatedConsumers> replicas = new ConcurrentHashMap<>();
+
+  /** The logs of replicated streams that have something to write. */
+  private final Set<ConsumerLog> dueLogs = new LinkedHashSet<>();
+
   private RecoveredConsumers found = new RecoveredConsumers();
 
   /**
@@ -84,8 +92,37 @@ public final class HostedConsumers implements ShardConsumers {
     streams.put(
         number,
         new Hosted(consumers, new ConsumerSubscriptions(shard, outlet, domain, name, traffic)));
-    directory.streams().put(stream.messages(), new ConsumerDirectory.Place(consumers, shard));
+    directory.streams().put(stream.messages(), new ConsumerDirectory.Place(consumers, shard, null));
     return consumers;
+  }
+
+  @Override
+  public ConsumerReplica replicate(long stream) {
+    Hosted hosted = streams.get(stream);
+    StreamConsumers consumers = hosted.consumers();
+    RecoveredConsumers committed = found == null ? store(consumers) : found.split(stream);
+    ReplicatedConsumers replica =
+        new ReplicatedConsumers(shard, consumers, hosted.subscriptions(), dueLogs, committed);
+    replicas.put(stream, replica);
+    directory
+        .streams()
+        .put(consumers.messages(), new ConsumerDirectory.Place(consumers, shard, replica));
+    return replica;
+  }
+
+  /** Adds a record of each running consumer, from which the group of their stream begins. */
+  private RecoveredConsumers store(StreamConsumers consumers) {
+    RecoveredConsumers stored = new RecoveredConsumers();
+    log.flush(shard.now());
+    for (ScheduledConsumer each : consumers.all()) {
+      if (!each.config().direct()) {
+        Consumer consumer = each.consumer();
+        ConsumerRecord state =
+            new ConsumerRecord(each.name(), each.config(), consumer.created(), consumer.state());
+        stored.take(log.write(consumers.number(), state, shard.now()));
+      }
+    }
+    return stored;
   }
 
   private void subscribe(long stream) {
@@ -110,6 +147,7 @@ public final class HostedConsumers implements ShardConsumers {
       gone.subscriptions().close();
       gone.consumers().close(deleted ? Status.CONSUMER_DELETED : Status.SERVER_SHUTDOWN);
     }
+    replicas.remove(stream);
     if (found != null && deleted) {
       found.forget(stream);
     }
@@ -117,6 +155,10 @@ public final class HostedConsumers implements ShardConsumers {
 
   @Override
   public int count(long stream) {
+    ReplicatedConsumers replica = replicas.get(stream);
+    if (replica != null) {
+      return replica.count();
+    }
     Hosted hosted = streams.get(stream);
     return hosted == null ? 0 : hosted.consumers().count();
   }
@@ -140,17 +182,25 @@ public final class HostedConsumers implements ShardConsumers {
     RecoveredConsumers all = found;
     found = null;
     log.begin(all.written());
-    streams.values().forEach(each -> all.give(each.consumers(), now));
+    unreplicated().forEach(each -> all.give(each, now));
+  }
+
+  private List<StreamConsumers> unreplicated() {
+    return streams.values().stream()
+        .map(Hosted::consumers)
+        .filter(each -> !replicas.containsKey(each.number()))
+        .toList();
   }
 
   private List<ScheduledConsumer> all() {
     List<ScheduledConsumer> all = new ArrayList<>();
-    streams.values().forEach(each -> all.addAll(each.consumers().all()));
+    unreplicated().forEach(each -> all.addAll(each.all()));
     return all;
   }
 
   @Override
   public void checkpoint() {
+    replicas.values().forEach(each -> each.write(shard.log()::add));
     if (found == null) {
       log.checkpoint(all(), shard.now());
     } else {
@@ -167,18 +217,28 @@ public final class HostedConsumers implements ShardConsumers {
   public boolean run(long now) {
     boolean more = schedule.run(now);
     log.write(now);
+    if (!dueLogs.isEmpty()) {
+      dueLogs.forEach(each -> each.write(now));
+      dueLogs.removeIf(each -> each.due() == Long.MAX_VALUE);
+    }
     return more;
   }
 
   @Override
   public void end(long now) {
     streams.values().forEach(each -> each.consumers().close(Status.SERVER_SHUTDOWN));
-    log.whenStored(problem -> {});
-    log.write(now);
+    log.flush(now);
+    dueLogs.forEach(each -> each.flush(now));
   }
 
   @Override
   public long due() {
-    return Math.min(schedule.due(), log.due());
+    long due = Math.min(schedule.due(), log.due());
+    if (!dueLogs.isEmpty()) {
+      for (ConsumerLog each : dueLogs) {
+        due = Math.min(due, each.due());
+      }
+    }
+    return due;
   }
 }

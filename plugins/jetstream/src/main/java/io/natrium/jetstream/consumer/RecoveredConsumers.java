@@ -2,6 +2,7 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.store.Packed;
 import io.natrium.jetstream.store.Record;
+import io.natrium.jetstream.store.RecordType;
 import io.natrium.spi.session.Message;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,6 +28,7 @@ final class RecoveredConsumers {
 
   private final Map<Long, Map<String, Found>> streams = new HashMap<>();
   private long written;
+  private int count;
 
   /** Number of the last record. */
   long written() {
@@ -57,6 +59,40 @@ final class RecoveredConsumers {
         }
       }
       default -> throw new IllegalArgumentException("no record of a consumer: " + record.type());
+    }
+    count += weight(consumers.get(name)) - weight(known);
+  }
+
+  /** Consumers of mirrors and sources do not count. */
+  private static int weight(Found found) {
+    return found == null || found.consumer.config().sourcing() ? 0 : 1;
+  }
+
+  /** How many consumers the records have left. */
+  int count() {
+    return count;
+  }
+
+  /** Takes the consumers of one stream out. */
+  RecoveredConsumers split(long stream) {
+    RecoveredConsumers part = new RecoveredConsumers();
+    write(stream, part::take);
+    forget(stream);
+    return part;
+  }
+
+  /** Passes a record with all of each consumer, under the number of its last record. */
+  void write(java.util.function.Consumer<Record> to) {
+    streams.keySet().forEach(stream -> write(stream, to));
+  }
+
+  private void write(long stream, java.util.function.Consumer<Record> to) {
+    for (Found each : streams.getOrDefault(stream, Map.of()).values()) {
+      ConsumerRecord consumer = each.consumer;
+      Packed payload = new Packed();
+      ConsumerRecord.write(consumer.config(), consumer.created(), consumer.state(), payload);
+      Record record = new Record().set(RecordType.CONSUMER, stream, each.number, 0);
+      to.accept(ConsumerRecord.fill(record, consumer.name(), payload));
     }
   }
 

@@ -55,7 +55,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   /** Whether it is in the log. */
   boolean isStored() {
-    return home.isStored() && !config().memStorage() && !config().direct();
+    return (home.isReplicated() || home.isStored() && !config().memStorage()) && !config().direct();
   }
 
   /** A client sent something that it has taken. */

@@ -15,6 +15,7 @@ final class Status {
   static final String REQUESTS_PENDING = "408 Requests Pending";
   static final String CONSUMER_DELETED = "409 Consumer Deleted";
   static final String SERVER_SHUTDOWN = "409 Server Shutdown";
+  static final String LEADERSHIP_CHANGE = "409 Leadership Change";
   static final String TOO_LARGE = "409 Message Size Exceeds MaxBytes";
   static final String BATCH_COMPLETED = "409 Batch Completed";
   static final String EXCEEDED_MAX_WAITING = "409 Exceeded MaxWaiting";

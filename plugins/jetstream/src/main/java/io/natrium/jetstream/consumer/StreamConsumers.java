@@ -39,7 +39,7 @@ final class StreamConsumers implements StreamListener {
   private final long number;
   private final ConsumerContext context;
   private final ConsumerSchedule schedule;
-  private final ConsumerLog log;
+  private ConsumerLog log;
   private final Runnable firstComes;
   private final StoredMessages messages;
   private final ConsumerIndex index;
@@ -49,6 +49,7 @@ final class StreamConsumers implements StreamListener {
   private StreamConfig config;
   private long latest;
   private int shown;
+  private boolean isReplicated;
 
   /** The same for other threads. */
   private volatile int count;
@@ -102,6 +103,17 @@ final class StreamConsumers implements StreamListener {
   /** Whether the log has the consumers. */
   boolean isStored() {
     return config.storage() == Storage.FILE;
+  }
+
+  /** Whether the group of the stream has the consumers, whatever their storage is. */
+  boolean isReplicated() {
+    return isReplicated;
+  }
+
+  /** Writes to a log of the stream's group from now on. */
+  void replicate(ConsumerLog ofGroup) {
+    log = ofGroup;
+    isReplicated = true;
   }
 
   ConsumerSchedule schedule() {
@@ -359,17 +371,26 @@ final class StreamConsumers implements StreamListener {
 
   private void delete(ScheduledConsumer each, long now) {
     latest = now;
-    end(each, Status.CONSUMER_DELETED);
+    remove(each, Status.CONSUMER_DELETED);
+    log.writeDeleted(each, now);
+    if (config.retention() == Retention.INTEREST) {
+      retention.sweep();
+    }
+  }
+
+  /** Stops all consumers without deleting them, because another replica runs them. */
+  void release() {
+    List.copyOf(consumers.values()).forEach(each -> remove(each, Status.LEADERSHIP_CHANGE));
+  }
+
+  private void remove(ScheduledConsumer each, String status) {
+    end(each, status);
     consumers.remove(each.name());
     byte[] key = each.name().getBytes(UTF_8);
     byName.remove(new ByteKey(key, 0, key.length));
     count(each, -1);
     index.remove(each.consumer().upcoming().group(), each);
     each.consumer().upcoming().forget();
-    log.writeDeleted(each, now);
-    if (config.retention() == Retention.INTEREST) {
-      retention.sweep();
-    }
   }
 
   private void end(ScheduledConsumer each, String status) {

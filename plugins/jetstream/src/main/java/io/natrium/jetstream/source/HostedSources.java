@@ -64,9 +64,18 @@ public final class HostedSources implements ShardSources {
 
   @Override
   public void removed(CopyingStream stream) {
+    stop(stream, true);
+  }
+
+  @Override
+  public void paused(CopyingStream stream) {
+    stop(stream, false);
+  }
+
+  private void stop(CopyingStream stream, boolean isRemoved) {
     List<OriginConsumer> former = streams.remove(stream);
     if (former != null) {
-      former.forEach(each -> each.close(true));
+      former.forEach(each -> each.close(isRemoved));
     }
   }
 

@@ -1,5 +1,8 @@
 package io.natrium.jetstream.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.spi.session.Message;
 import java.util.Arrays;
 
 /**
@@ -90,6 +93,56 @@ public final class Packed {
   public long getSigned() {
     long folded = get();
     return folded >>> 1 ^ -(folded & 1);
+  }
+
+  /** Writes a text as a block in UTF-8. */
+  public void putText(String text) {
+    put(text.getBytes(UTF_8));
+  }
+
+  /** Writes 1 for true and 0 for false. */
+  public void putFlag(boolean flag) {
+    put(flag ? 1 : 0);
+  }
+
+  /** Reads a text. */
+  public String getText() {
+    return new String(getBlock(), UTF_8);
+  }
+
+  /** Reads a flag. */
+  public boolean getFlag() {
+    return get() != 0;
+  }
+
+  /**
+   * Reads a number from 0 to a limit.
+   *
+   * @throws IllegalArgumentException if the number is outside that range
+   */
+  public int getCount(int most) {
+    long count = get();
+    if (count < 0 || count > most) {
+      throw new IllegalArgumentException("The count " + count + " is over the limit of " + most);
+    }
+    return (int) count;
+  }
+
+  /** A copy of what was written. */
+  public byte[] toArray() {
+    return Arrays.copyOf(bytes, at);
+  }
+
+  /** Makes what was written the payload of a record, until more is written. */
+  public Record asPayload(Record record) {
+    record.message().wrap(bytes).subject(0, 0).headers(0, 0).payload(0, at);
+    return record;
+  }
+
+  /** Reads the payload of a record. */
+  public static Packed payloadOf(Record record) {
+    Message message = record.message();
+    return new Packed(message.buffer(), message.payloadOffset(), message.payloadLength());
   }
 
   /** Reads a block. */

@@ -33,6 +33,13 @@ public interface RecordLog extends AutoCloseable {
     void restore(Record record, long position);
 
     /**
+     * Says that the last checkpoint is restored, and the records since then follow.
+     *
+     * @param isWhole false if damage has taken states of the checkpoint
+     */
+    default void restored(boolean isWhole) {}
+
+    /**
      * Takes a record. Cannot fail, because the record is stored already. While the log recovers, it
      * gets the records since the last checkpoint again, and the payload of a message may be missing
      * as in {@link #restore}.

@@ -17,5 +17,9 @@ public enum RecordType {
   /** What a consumer delivered or was acknowledged since its last record. */
   CONSUMER_PROGRESS,
   /** A consumer was deleted. */
-  CONSUMER_DELETED
+  CONSUMER_DELETED,
+  /** A step of a Raft group, or its state; the payload says which. */
+  GROUP,
+  /** A command or a snapshot that a Raft group carries, and no stream applies. */
+  GROUP_DATA
 }

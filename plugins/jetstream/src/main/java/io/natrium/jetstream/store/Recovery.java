@@ -27,6 +27,8 @@ final class Recovery {
 
     void apply(Record stored, long position);
 
+    default void restored(boolean isWhole) {}
+
     default void lost() {}
 
     default void lost(long stream, long sequence) {}
@@ -102,6 +104,7 @@ final class Recovery {
   void apply(Receiver receiver) throws IOException {
     applier = receiver;
     restore();
+    applier.restored(checkpoint == null || checkpoint.isWhole());
     applyRecent();
     if (losses > 0) {
       LOG.error(
@@ -280,7 +283,10 @@ final class Recovery {
       if (!checkpoint.isWhole()) {
         lost();
       }
-      for (RecordType type : new RecordType[] {RecordType.STREAM, RecordType.CONSUMER}) {
+      for (RecordType type :
+          new RecordType[] {
+            RecordType.STREAM, RecordType.CONSUMER, RecordType.GROUP, RecordType.GROUP_DATA
+          }) {
         for (byte[] state : checkpoint.states(type)) {
           int length = RecordFormat.getInt(state, 0);
           applier.restore(RecordFormat.read(state, 0, length, record), -1);

@@ -110,6 +110,11 @@ final class Replay implements Recovery.Receiver {
   }
 
   @Override
+  public void restored(boolean isWhole) {
+    applier.restored(isWhole);
+  }
+
+  @Override
   public void lost() {
     isDamaged = true;
     applier.lost();

@@ -51,14 +51,22 @@ final class DirectGets implements Receiver {
     if (request.replyLength() == 0) {
       return;
     }
+    if (!mayAnswer()) {
+      stream.replica().turnAway(request);
+      return;
+    }
     byte[] reply = DirectAnswer.reply(request);
     String problem =
         Versions.suffice(HeaderBlock.of(request))
             ? answer(request, reply)
             : "412 Required Api Level";
-    if (problem != null) {
+    if (problem != null && mayAnswer()) { // "not found" may come from damage to this replica
       stream.outbox().send(answer.status(reply, problem));
     }
+  }
+
+  private boolean mayAnswer() {
+    return stream.isLatest() || stream.replica().takesGets() && stream.replica().sharesGets();
   }
 
   /** Answers; gives what is wrong with the request, or null. */

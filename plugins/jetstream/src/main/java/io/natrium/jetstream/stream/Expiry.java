@@ -130,6 +130,12 @@ final class Expiry {
     return isMore ? now : due();
   }
 
+  /** Forgets old ids, which is all that a follower does; gives the time at which to look again. */
+  long forgetIds(long now) {
+    ids.forgetBefore(now - window);
+    return ids.count() == 0 ? NEVER : Math.max(now + MILLISECOND, ids.oldest() + 2 * window);
+  }
+
   /** Those that say when. */
   private boolean expireByTime(long now, LongStream.Builder expired) {
     int left = EXPIRED_AT_ONCE;

@@ -53,6 +53,11 @@ final class LocalStreams implements AccountStreams {
         stream.name(), (name, place) -> place.stream() == stream ? null : place);
   }
 
+  /** A stream; other threads may read only what never changes, and its replica. */
+  Optional<Stream> find(String name) {
+    return Optional.ofNullable(places.get(name)).map(Place::stream);
+  }
+
   @Override
   public List<String> names() {
     return List.copyOf(places.keySet());
@@ -125,7 +130,9 @@ final class LocalStreams implements AccountStreams {
   private static CompletionStage<Long> write(Place place, Change change) {
     CompletableFuture<Long> result = new CompletableFuture<>();
     Shard shard = place.shard();
-    change.write(place.stream(), shard.table().ticket(result), shard.now());
+    StreamReplica replica = place.stream().replica();
+    long ticket = replica == null ? shard.table().ticket(result) : replica.ticket(result);
+    change.write(place.stream(), ticket, shard.now());
     return result;
   }
 
@@ -142,7 +149,7 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public CompletionStage<Void> delete(String name) {
-    return change(name, Stream::delete).thenAccept(ignored -> {});
+    return with(name, place -> place.shard().delete(place.stream())).thenAccept(ignored -> {});
   }
 
   @Override
@@ -200,11 +207,18 @@ final class LocalStreams implements AccountStreams {
     return with(
         name,
         place -> {
+          if (!place.stream().isLatest()) {
+            throw ErrorCode.CLUSTER_NOT_AVAILABLE.exception();
+          }
           Record record = new Record();
           StreamMessages messages = place.stream().messages();
           long sequence = find(messages, get);
           if (sequence == 0 || !messages.read(sequence, record)) {
-            throw ErrorCode.NO_MESSAGE_FOUND.exception();
+            // A replica that meets damage stops leading, and the next leader has the message.
+            throw (place.stream().isLatest()
+                    ? ErrorCode.NO_MESSAGE_FOUND
+                    : ErrorCode.CLUSTER_NOT_AVAILABLE)
+                .exception();
           }
           return CompletableFuture.completedStage(reader.apply(record));
         });

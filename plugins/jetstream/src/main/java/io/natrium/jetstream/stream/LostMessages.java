@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -20,14 +21,32 @@ final class LostMessages {
   /** From the first sequence to the last. */
   private final NavigableMap<Long, Long> ranges = new TreeMap<>();
 
+  private Runnable onLoss = () -> {};
+
   /** Adds sequences; true if they begin a range. */
   boolean add(long from, long to) {
+    onLoss.run();
     Map.Entry<Long, Long> before = ranges.floorEntry(from);
     if (before != null && before.getValue() >= from - 1) {
       ranges.put(before.getKey(), Math.max(before.getValue(), to));
       return false;
     }
     return ranges.size() < MOST_RANGES && ranges.put(from, to) == null;
+  }
+
+  /** Passes the first and the last sequence of each range. */
+  void forEach(BiConsumer<Long, Long> each) {
+    ranges.forEach(each);
+  }
+
+  /** Forgets all, because another replica supplies them. */
+  void clear() {
+    ranges.clear();
+  }
+
+  /** Sets who is told of each loss. */
+  void onLoss(Runnable listener) {
+    onLoss = listener;
   }
 
   boolean isEmpty() {

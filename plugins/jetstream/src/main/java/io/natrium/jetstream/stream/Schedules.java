@@ -205,6 +205,11 @@ final class Schedules {
     due.forEach(queue::add);
   }
 
+  /** Empties the queue on a follower, where nothing fires. A new leader fills it again. */
+  void tidy() {
+    queue.clear();
+  }
+
   /** Writes what {@link #read} needs. */
   byte[] state() {
     Packed packed = new Packed();
@@ -220,7 +225,10 @@ final class Schedules {
   void read(byte[] state) {
     Packed packed = new Packed(state, 0, state.length);
     while (packed.hasMore()) {
-      repeated.put(packed.get(), packed.get());
+      long sequence = packed.get();
+      long time = packed.get();
+      repeated.put(sequence, time);
+      due.replace(sequence, time);
     }
   }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,16 @@ public final class Shard implements Executor {
 
     /** Makes what learns of streams that come and go. */
     StreamTable.Listener listener(Shard shard);
+
+    /** Makes the replicas in front of the log; null if the server is in no cluster. */
+    default ShardReplicas replicas(Shard shard, RecordLog journal) {
+      return null;
+    }
+
+    /** Makes the clock, in ns since 1970. */
+    default LongSupplier clock() {
+      return new SteadyClock();
+    }
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
@@ -78,7 +89,7 @@ public final class Shard implements Executor {
   private final AtomicInteger asked = new AtomicInteger(1);
 
   private final Answers answers = new Answers();
-  private final SteadyClock clock = new SteadyClock();
+  private final LongSupplier clock;
   private final Message message = new Message();
   private final Map<String, Outbox> outboxes = new HashMap<>();
   private final List<Outbox> allOutboxes = new ArrayList<>();
@@ -88,6 +99,10 @@ public final class Shard implements Executor {
   private StreamTable table;
   private ShardConsumers consumers = ShardConsumers.NONE;
   private ShardSources sources = ShardSources.NONE;
+
+  /** Null unless the server is in a cluster. */
+  private ShardReplicas replicas;
+
   private Parcel parcel;
   private int nextMessage;
 
@@ -111,16 +126,22 @@ public final class Shard implements Executor {
   Shard(Setting setting, boolean takesGuests, ThreadFactory threads) {
     this.setting = setting;
     this.takesGuests = takesGuests;
+    clock = setting.clock();
     thread = threads.newThread(this::live);
   }
 
   /** Opens the log and recovers what it has. Blocks; the first call. */
   void open() throws IOException {
     log = setting.open(this);
+    replicas = setting.replicas(this, log);
+    log = replicas == null ? log : replicas.log();
     table = new StreamTable(log, answers, setting.listener(this));
     consumers = setting.consumers(this);
     sources = setting.sources(this);
     table.consumers(consumers);
+    if (replicas != null) {
+      table.onAdded(replicas::added);
+    }
     try {
       log.recover(table);
     } catch (IOException | RuntimeException e) {
@@ -175,6 +196,20 @@ public final class Shard implements Executor {
     isHeld = true;
   }
 
+  ShardReplicas replicas() {
+    return replicas;
+  }
+
+  /** Deletes a stream on this server, without its group having a say. */
+  CompletionStage<Long> delete(Stream stream) {
+    CompletableFuture<Long> result = new CompletableFuture<>();
+    if (stream.replica() != null) {
+      stream.replica().deleting();
+    }
+    stream.delete(table.ticket(result), now);
+    return result;
+  }
+
   StreamTable table() {
     return table;
   }
@@ -214,7 +249,11 @@ public final class Shard implements Executor {
 
     @Override
     public void receive(Message publish, long time) {
-      isHeld = !stream.publish(publish, time, answers);
+      StreamReplica replica = stream.replica();
+      isHeld =
+          !(replica == null
+              ? stream.publish(publish, time, answers)
+              : replica.publish(publish, time));
     }
 
     @Override
@@ -339,13 +378,16 @@ public final class Shard implements Executor {
   }
 
   /** Does what there is to do; gives whether there is more to do at once. */
-  private boolean round(boolean isGuest) {
+  boolean round(boolean isGuest) {
     now = clock.getAsLong();
     if (!isGuest) {
       tasks.run();
       if (!isOpen) {
         return false;
       }
+    }
+    if (replicas != null) {
+      replicas.log().run();
     }
     boolean isMore = receive();
     while (!alarms.isEmpty() && alarms.peek().time() <= now) {
@@ -364,7 +406,7 @@ public final class Shard implements Executor {
     for (int i = 0; i < allOutboxes.size(); i++) {
       allOutboxes.get(i).flush();
     }
-    return isMore || isBusy;
+    return isMore || isBusy || replicas != null && !log.isEmpty() && replicas.log().delay() == 0;
   }
 
   /** Runs consumers and commits; gives whether they have more to do at once. */
@@ -440,11 +482,17 @@ public final class Shard implements Executor {
     }
   }
 
-  /** Sees to it that the thread wakes up when there is something to do by then. */
-  private void schedule(boolean isGuest) {
+  /** The ns from the last round until there is something to do. */
+  long delay() {
     long due = Math.min(alarms.isEmpty() ? NEVER : alarms.peek().time(), consumers.due());
     due = Math.min(due, Math.min(settledBy, sources.due()));
-    long wake = System.nanoTime() + Math.min(Math.max(0, due - now), 1L << 40);
+    long delay = Math.min(Math.max(0, due - now), 1L << 40);
+    return replicas == null ? delay : Math.min(delay, replicas.log().delay());
+  }
+
+  /** Sees to it that the thread wakes up when there is something to do by then. */
+  private void schedule(boolean isGuest) {
+    long wake = System.nanoTime() + delay();
     boolean isEarlier = wake - sleepsUntil < 0;
     sleepsUntil = wake;
     if (isGuest && isEarlier) {

@@ -27,6 +27,11 @@ public interface ShardConsumers {
    */
   StreamListener add(HostedStream stream);
 
+  /** Takes the consumers of a stream out of the shard's records, because the stream has a group. */
+  default ConsumerReplica replicate(long stream) {
+    throw new UnsupportedOperationException("A shard without consumers replicates nothing");
+  }
+
   /** The configuration of a stream was changed. */
   default void configure(long stream, StreamConfig changed) {}
 

@@ -33,6 +33,9 @@ public interface ShardSources {
   /** A stream is gone. */
   void removed(CopyingStream stream);
 
+  /** Another replica of the stream goes on copying. */
+  default void paused(CopyingStream stream) {}
+
   /** The origins of a stream, in the order of its configuration. */
   List<SourceInfo> info(CopyingStream stream);
 

@@ -57,6 +57,9 @@ final class Stream {
   /** What publishes messages again, null if nothing does. */
   private Republisher republisher;
 
+  /** Null unless the stream has a group. */
+  private volatile StreamReplica replica;
+
   private byte[] acknowledgement;
   private byte[] lastId = {};
   private StreamState found;
@@ -97,6 +100,7 @@ final class Stream {
     found = state;
     lastId = state.lastId();
     ids.read(state.ids());
+    ids.forgetBehind(state.last()); // they were in flight, and other messages may get the sequences
     sources.read(state.sources());
     String middle = domain.isEmpty() ? "" : "\",\"domain\":\"" + domain;
     acknowledgement = ("{\"stream\":\"" + config.name() + middle + "\",\"seq\":").getBytes(UTF_8);
@@ -125,6 +129,35 @@ final class Stream {
 
   StreamMessages messages() {
     return messages;
+  }
+
+  /** Its part in a group, null if it has none. Thread: any. */
+  StreamReplica replica() {
+    return replica;
+  }
+
+  void replica(StreamReplica newReplica) {
+    replica = newReplica;
+  }
+
+  /** Whether it may add records. */
+  boolean decides() {
+    return replica == null || replica.decides();
+  }
+
+  /** Whether no other replica can have a later state. */
+  boolean isLatest() {
+    return replica == null || replica.isLatest();
+  }
+
+  /** Whether its deletion is in flight or in effect. */
+  boolean isEnding() {
+    return upcoming == null;
+  }
+
+  /** Whether the records that it applies were decided by another server, or before a restart. */
+  private boolean isReplaying() {
+    return isRecovering || replica != null && !replica.leads();
   }
 
   /** What stores copies of other streams. */
@@ -207,6 +240,10 @@ final class Stream {
 
   /** Adds records of what became too old; gives the time at which to look again. */
   long expire(long now) {
+    if (!decides()) {
+      schedules.tidy();
+      return isDeleted ? NEVER : expiry.forgetIds(now);
+    }
     return isDeleted || config.isRestoring()
         ? NEVER
         : Math.min(expiry.expire(now), Math.min(ingest.expire(now), schedules.fire(now)));
@@ -214,6 +251,10 @@ final class Stream {
 
   /** A consumer says that nobody needs a message any more. */
   private void settle(long sequence) {
+    if (replica != null && config.retention() != Retention.LIMITS) {
+      replica.settle(sequence);
+      return;
+    }
     long position = config.retention() == Retention.LIMITS ? -1 : messages.detach(sequence);
     if (position >= 0) {
       settling.add(sequence, position);
@@ -243,7 +284,7 @@ final class Stream {
   }
 
   /** All that was there at the last checkpoint is restored. */
-  private void restored() {
+  void restored() {
     if (found != null) {
       messages.restored(found.messages(), found.last(), found.lastTime(), found.lost());
       found = null;
@@ -259,7 +300,8 @@ final class Stream {
     count();
   }
 
-  private void count() {
+  /** Brings the usage of its account up to date. */
+  void count() {
     usage.add(config.storage(), messages.bytes() - counted);
     counted = messages.bytes();
   }
@@ -296,7 +338,7 @@ final class Stream {
       messages.withhold(stored.sequence());
     }
     messages.add(stored, position, subject);
-    if (republisher != null && outbox != null && !isRecovering) {
+    if (republisher != null && outbox != null && !isReplaying()) {
       republisher.publish(stored, last, outbox);
     }
     if (message.headerLength() > 0) {
@@ -315,7 +357,7 @@ final class Stream {
     int from = headers.offset(PublishHeader.MSG_ID);
     int length = headers.length(PublishHeader.MSG_ID);
     lastId = length == 0 ? new byte[0] : Arrays.copyOfRange(headers.bytes(), from, from + length);
-    if (isRecovering && length > 0) {
+    if (length > 0 && isReplaying() && !config.duplicateWindow().isZero()) {
       ids.add(lastId, 0, length, stored.sequence(), stored.time());
     }
     if (length > 0) {
@@ -338,7 +380,7 @@ final class Stream {
       schedules.follow(headers);
     }
     if (config.retention() == Retention.INTEREST
-        && !isRecovering
+        && !isReplaying()
         && !schedules.withholds(headers)
         && !messages.isWanted(stored)) {
       settle(stored.sequence()); // it had to be stored for what its headers do
@@ -463,6 +505,22 @@ final class Stream {
     expiry.rejected();
     schedules.rejected();
     ingest.rejected(messages.lastSequence());
+  }
+
+  /** Forgets what it has decided and its open batches, because another replica leads. */
+  void follow() {
+    rejected();
+    ingest.close();
+  }
+
+  /** Takes the state of another replica, whose messages it has. */
+  void install(StreamState state) {
+    messages.restored(0, state.last(), state.lastTime(), 0);
+    lastId = state.lastId();
+    ids.read(state.ids());
+    sources.read(state.sources());
+    schedules.read(state.schedules());
+    publishing.reset(lastId);
   }
 
   /** A message has moved within the log. */

@@ -3,6 +3,7 @@ package io.natrium.jetstream.stream;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.consensus.LocalPeer;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.store.FileJournals;
 import io.natrium.jetstream.store.JournalLog;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,6 +61,10 @@ public final class StreamHost {
   private JournalLog journal;
   private ScheduledExecutorService workers;
   private Shard files;
+
+  /** Null unless the server is in a cluster. */
+  private HostedReplicas replicas;
+
   private boolean isClosed;
 
   /**
@@ -112,9 +118,25 @@ public final class StreamHost {
     } catch (IOException e) {
       throw new IOException("could not create storage directory: " + e, e);
     }
-    if (Files.isDirectory(directory)) {
+    if (replicas != null || Files.isDirectory(directory)) {
       files = openFiles();
     }
+  }
+
+  /** Lets the streams have Raft groups. Call it before {@link #open}, and use the result after. */
+  public synchronized Replicas replicate(LocalPeer peer, Replicas.Listener listener) {
+    replicas = new HostedReplicas(this, peer, listener);
+    return replicas;
+  }
+
+  /** The shard of the store, which a server in a cluster always has. */
+  synchronized Shard files() {
+    return files;
+  }
+
+  /** The accounts that may have streams. */
+  Set<String> accounts() {
+    return accounts.keySet();
   }
 
   private Shard openFiles() throws IOException {
@@ -132,7 +154,7 @@ public final class StreamHost {
     return local(account);
   }
 
-  private LocalStreams local(String account) {
+  LocalStreams local(String account) {
     return accounts.computeIfAbsent(
         account,
         name ->
@@ -159,7 +181,7 @@ public final class StreamHost {
     return limits.apply(account).map(each -> each.max(kind)).orElse(-1L);
   }
 
-  private synchronized Shard shard(String account, StreamConfig config) {
+  synchronized Shard shard(String account, StreamConfig config) {
     if (isClosed) {
       throw new IllegalStateException("JetStream is ending");
     }
@@ -219,6 +241,11 @@ public final class StreamHost {
     @Override
     public ShardConsumers consumers(Shard shard) {
       return consumers.of(shard, StreamHost.this::streams);
+    }
+
+    @Override
+    public ShardReplicas replicas(Shard shard, RecordLog journal) {
+      return replicas == null ? null : replicas.of(shard, journal);
     }
 
     @Override

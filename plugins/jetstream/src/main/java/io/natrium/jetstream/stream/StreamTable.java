@@ -7,6 +7,7 @@ import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordLog;
 import io.natrium.jetstream.store.RecordType;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +62,7 @@ final class StreamTable implements RecordLog.Applier {
   private final Set<Stream> settled = new LinkedHashSet<>();
 
   private ShardConsumers consumers = ShardConsumers.NONE;
+  private Consumer<Stream> onAdded = stream -> {};
   private Stream[] streams = new Stream[8];
   private int end = 1;
   private long ticketsGiven;
@@ -73,6 +76,15 @@ final class StreamTable implements RecordLog.Applier {
 
   void consumers(ShardConsumers newConsumers) {
     consumers = newConsumers;
+  }
+
+  ShardConsumers consumers() {
+    return consumers;
+  }
+
+  /** Sets who is told of a new stream before the listener is. */
+  void onAdded(Consumer<Stream> newListener) {
+    onAdded = newListener;
   }
 
   /** All streams. */
@@ -92,14 +104,14 @@ final class StreamTable implements RecordLog.Applier {
     return ticketsGiven;
   }
 
-  /** Adds a record of a new stream, whose number will be the result. */
-  void create(StreamState state, CompletableFuture<Long> result, long now) {
+  /** Adds a record of a new stream, and returns its number, which will be the result too. */
+  long create(StreamState state, CompletableFuture<Long> result, long now) {
     log.add(state.write(record, end, ticket(result), now));
     if (state.config().storage() == Storage.FILE) {
       // Until the next checkpoint, one flipped bit would take the whole stream.
       log.add(state.write(record, end, 0, now));
     }
-    end++;
+    return end++;
   }
 
   /** The stream with a number. */
@@ -134,7 +146,7 @@ final class StreamTable implements RecordLog.Applier {
       if (!stream.messages().losses().isEmpty()) {
         reportLosses(stream);
       }
-      if (stream.config().isRestoring()) {
+      if (stream.config().isRestoring() && stream.replica() == null) {
         LOG.warn("Stream {} is deleted: the server ended while it was restored", stream.name());
         stream.delete(0, now);
       }
@@ -155,13 +167,14 @@ final class StreamTable implements RecordLog.Applier {
     stream.listener(
         consumers.add(
             new HostedStream(stream.account(), number, stream.config(), stream.messages())));
+    onAdded.accept(stream);
     if (!isRecovering) {
       stream.recovered();
       listener.changed(stream);
     }
   }
 
-  private static boolean isOfConsumer(RecordType type) {
+  static boolean isOfConsumer(RecordType type) {
     return type == RecordType.CONSUMER
         || type == RecordType.CONSUMER_PROGRESS
         || type == RecordType.CONSUMER_DELETED;
@@ -169,6 +182,7 @@ final class StreamTable implements RecordLog.Applier {
 
   @Override
   public void restore(Record stored, long position) {
+    refuseGroups(stored);
     if (stored.type() == RecordType.STREAM) {
       add(stored.stream(), StreamState.read(stored));
     } else if (isOfConsumer(stored.type())) {
@@ -183,12 +197,28 @@ final class StreamTable implements RecordLog.Applier {
     }
   }
 
-  private Stream find(long number) {
+  /** Without their groups, entries that were never committed would take effect. */
+  private static void refuseGroups(Record stored) {
+    if (stored.type() == RecordType.GROUP) {
+      throw new UncheckedIOException(
+          new IOException(
+              "The store belongs to a member of a cluster. Start the server with its cluster block, or use another store_dir"));
+    }
+  }
+
+  @Override
+  public void restored(boolean isWhole) {
+    all().forEach(Stream::restored);
+  }
+
+  /** The stream with a number, null if there is none. */
+  Stream find(long number) {
     return number < streams.length ? streams[(int) number] : null;
   }
 
   @Override
   public void apply(Record stored, long position) {
+    refuseGroups(stored);
     try {
       put(stored, position);
     } catch (RuntimeException e) {
@@ -223,9 +253,7 @@ final class StreamTable implements RecordLog.Applier {
     long ticket = stored.sequence();
     long result = at;
     if (stream != null) {
-      result = stream.apply(stored, position);
-      follow(stream, type);
-      alarm(stream);
+      result = put(stream, stored, position);
     } else if (type == RecordType.STREAM) {
       add(at, StreamState.read(stored));
     }
@@ -233,6 +261,14 @@ final class StreamTable implements RecordLog.Applier {
     if (waiting != null) {
       done.add(new Done(waiting, result));
     }
+  }
+
+  /** Puts a record of a stream into effect, and returns its result. */
+  long put(Stream stream, Record stored, long position) {
+    long result = stream.apply(stored, position);
+    follow(stream, stored.type());
+    alarm(stream);
+    return result;
   }
 
   private void alarm(Stream stream) {
@@ -273,8 +309,10 @@ final class StreamTable implements RecordLog.Applier {
         lost ? "JetStream cannot store anything any more: {}" : "JetStream cannot store: {}",
         cause.getMessage());
     for (Stream stream : all()) {
-      stream.rejected();
-      alarm(stream);
+      if (stream.replica() == null || stream.replica().rejected()) {
+        stream.rejected();
+        alarm(stream);
+      }
     }
     consumers.rejected(cause);
     listener.rejected();

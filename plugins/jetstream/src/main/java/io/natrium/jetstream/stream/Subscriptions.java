@@ -16,6 +16,10 @@ import java.util.function.Supplier;
 final class Subscriptions implements StreamTable.Listener {
 
   private static final String DIRECT_GET = "$JS.API.DIRECT.GET.";
+
+  /** The queue group of the replicas that answer direct gets. */
+  private static final String READERS = "_sys_";
+
   private static final long SECOND = 1_000_000_000;
   private static final int MOST_MESSAGES = 100_000;
   private static final long MOST_BYTES = 128 << 20;
@@ -24,11 +28,15 @@ final class Subscriptions implements StreamTable.Listener {
   private record Interest(
       MessageSink publishes, MessageSink gets, Map<String, Subscription> bySubject) {
 
-    /** What is to be subscribed to with a configuration. */
-    Map<String, MessageSink> wanted(StreamConfig config) {
+    /** What is to be subscribed to with the configuration and the role of a stream. */
+    Map<String, MessageSink> wanted(Stream stream) {
+      StreamConfig config = stream.config();
+      StreamReplica replica = stream.replica();
       Map<String, MessageSink> wanted = new LinkedHashMap<>();
-      config.subjects().forEach(subject -> wanted.put(subject, publishes));
-      if (config.allowDirect()) {
+      if (replica == null || replica.takesPublishes()) {
+        config.subjects().forEach(subject -> wanted.put(subject, publishes));
+      }
+      if (config.allowDirect() && (replica == null || replica.takesGets())) {
         wanted.put(DIRECT_GET + config.name(), gets);
         wanted.put(DIRECT_GET + config.name() + ".>", gets);
       }
@@ -67,15 +75,20 @@ final class Subscriptions implements StreamTable.Listener {
       shard.alarm(stream, shard.now() + SECOND); // its account may come with a reload
     } else {
       stream.outbox(outbox);
-      subscribe(outbox.client(), stream.config(), interest);
-      shard.sources().changed(stream.copying());
+      subscribe(outbox.client(), stream, interest);
+      if (stream.decides()) {
+        shard.sources().changed(stream.copying());
+      } else {
+        shard.sources().paused(stream.copying());
+      }
     }
     accounts.apply(stream.account()).put(shard, stream, interest.publishes());
   }
 
-  private static void subscribe(InternalClient client, StreamConfig config, Interest interest) {
+  private void subscribe(InternalClient client, Stream stream, Interest interest) {
     Map<String, Subscription> present = interest.bySubject();
-    Map<String, MessageSink> wanted = interest.wanted(config);
+    Map<String, MessageSink> wanted = interest.wanted(stream);
+    String readers = shard.replicas() == null ? null : READERS;
     for (String subject : List.copyOf(present.keySet())) {
       if (!wanted.containsKey(subject)) {
         client.unsubscribe(present.remove(subject));
@@ -83,7 +96,9 @@ final class Subscriptions implements StreamTable.Listener {
     }
     wanted.forEach(
         (subject, sink) ->
-            present.computeIfAbsent(subject, any -> client.subscribe(subject, null, sink)));
+            present.computeIfAbsent(
+                subject,
+                any -> client.subscribe(subject, sink == interest.gets() ? readers : null, sink)));
   }
 
   private Interest interest(Stream stream) {

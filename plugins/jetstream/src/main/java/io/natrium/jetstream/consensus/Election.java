@@ -1,0 +1,217 @@
+package io.natrium.jetstream.consensus;
+
+import io.natrium.jetstream.consensus.PeerMessage.Ballot;
+import io.natrium.jetstream.consensus.PeerMessage.Probe;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides in which elections a member takes part. Raft assumes that no disk forgets, so a member
+ * that has lost something neither stands nor votes for a log that may lack it.
+ *
+ * <p>If too few voters are left for that, they wait until every voter has said what it has. Then
+ * they follow the one that has the most. Owner: the shard.
+ */
+final class Election {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Election.class);
+
+  private final Group group;
+  private final GroupHost host;
+  private final GroupLog log;
+
+  /** What the other voters have answered since this member last heard a leader. */
+  private final Map<String, Probe> census = new HashMap<>();
+
+  /** The probe with the longest log since then, null for none. */
+  private Probe furthest;
+
+  private String lastLeader = "";
+  private long heardAt;
+
+  /** Until then a leader's lease may rest on this member, so it helps to elect nobody else. */
+  private long loyalUntil;
+
+  private long standsFrom;
+
+  /** The last request for votes, for members that were not there yet. */
+  private Ballot request;
+
+  Election(Group group) {
+    this.group = group;
+    host = group.host();
+    log = group.log();
+    heardAt = host.now();
+    loyalUntil = host.started() + host.timeout();
+  }
+
+  /** The group is new, so it has had no leader. The preferred founder has the first try. */
+  void founding(boolean isPreferred) {
+    loyalUntil = 0;
+    standBack(isPreferred ? 0 : 2 * host.heartbeat());
+  }
+
+  /** Leaves the leadership to others for some ns. */
+  void standBack(long time) {
+    standsFrom = host.now() + time;
+  }
+
+  /** When a leader was last heard. */
+  long heardAt() {
+    return heardAt;
+  }
+
+  void heard(String leader) {
+    lastLeader = leader;
+    heardAt = host.now();
+    loyalUntil = leader.equals(host.self()) ? 0 : heardAt + host.timeout();
+    request = null;
+    furthest = null;
+    census.clear();
+  }
+
+  /**
+   * Whether the member has lost its log a moment ago. It may have helped to replace a leader whose
+   * lease still runs, and must not give that leader a majority again.
+   */
+  boolean distrustsLeaders() {
+    return lastLeader.isEmpty()
+        && host.now() < loyalUntil
+        && log.promise().equals(LogPosition.UNKNOWN);
+  }
+
+  /** The members of the group. A member that has lost its log learns them from the others. */
+  private Members members() {
+    boolean isBehind = !log.canLead() && furthest != null && !log.last().reaches(furthest.last());
+    return isBehind ? furthest.members() : group.members();
+  }
+
+  private boolean mayStand() {
+    return log.canLead() && !group.isFetching() && group.members().voters().contains(host.self());
+  }
+
+  /**
+   * Sends a message of the library, unless it makes this member a candidate when it must not be.
+   */
+  void send(String peer, Ballot ballot) {
+    if (ballot.isRequest()) {
+      request = ballot;
+      if (!mayStand() || ballot.flag() && host.now() < Math.max(loyalUntil, standsFrom)) {
+        return;
+      }
+    }
+    group.sendWhenStored(peer, ballot);
+  }
+
+  void take(String sender, Ballot ballot) {
+    if (ballot.isRequest()) {
+      consider(sender, ballot);
+    } else if (mayStand()) {
+      group.engine().vote(sender, ballot);
+    }
+  }
+
+  private void consider(String candidate, Ballot ballot) {
+    if (ballot.flag() && host.now() < loyalUntil && !candidate.equals(lastLeader)) {
+      return;
+    }
+    if (!log.canLead() && isStuck() && best().equals(candidate) && isNewTerm(candidate, ballot)) {
+      // The library must not compare the candidate's log with this damaged one.
+      Ballot best = new Ballot(ballot.term(), ballot.step(), LogPosition.UNKNOWN, ballot.flag());
+      group.engine().vote(candidate, best);
+    } else if (ballot.last().reaches(log.promise().max(log.last()))) {
+      group.engine().vote(candidate, ballot);
+    }
+  }
+
+  private boolean isNewTerm(String candidate, Ballot ballot) {
+    return census.entrySet().stream()
+        .allMatch(
+            each -> each.getKey().equals(candidate) || each.getValue().term() < ballot.term());
+  }
+
+  /** Asks the other voters what they have. A leader answers with a heartbeat. */
+  void probe() {
+    Probe own = own(host.now(), 0);
+    for (String peer : members().voters()) {
+      if (!peer.equals(host.self())) {
+        group.sendWhenStored(peer, own);
+      }
+    }
+    rescueIfBest();
+  }
+
+  private Probe own(long stamp, long echo) {
+    return new Probe(
+        log.term(), log.canLead(), log.committed(), log.last(), group.members(), stamp, echo);
+  }
+
+  /** Takes a probe while this member knows no leader. */
+  void take(String sender, Probe probe) {
+    if (furthest == null || probe.last().reaches(furthest.last())) {
+      furthest = probe;
+    }
+    if (probe.term() > log.term()) {
+      // The library learns no term from a refused pre-vote, so the longest log could never win.
+      group.engine().advance(sender, probe.term());
+    }
+    if (probe.stamp() != 0) {
+      group.sendWhenStored(sender, own(probe.echo() == 0 ? host.now() : 0, probe.stamp()));
+    }
+    if (probe.echo() >= heardAt && probe.echo() <= host.now()) {
+      census.put(sender, probe);
+    }
+    boolean isComplete = isComplete();
+    if (isComplete) {
+      loyalUntil = 0;
+    }
+    if (request != null && (log.term() == 0 || isComplete && best().equals(host.self()))) {
+      send(sender, request);
+    }
+    rescueIfBest();
+  }
+
+  private void rescueIfBest() {
+    if (!log.canLead() && isStuck() && best().equals(host.self())) {
+      if (log.last().term() > 0) {
+        LOG.error(
+            "No member of group {} is intact. This server has the most and goes on with it",
+            group.name());
+      }
+      group.rescue(null);
+    }
+  }
+
+  /** Whether every voter has just said that it has no leader. */
+  private boolean isComplete() {
+    List<String> voters = members().voters();
+    long oldest = host.now() - 2 * host.heartbeat();
+    census
+        .entrySet()
+        .removeIf(each -> each.getValue().echo() < oldest || !voters.contains(each.getKey()));
+    return voters.contains(host.self()) && census.size() == voters.size() - 1;
+  }
+
+  /** Whether all voters are there, and too few of them are intact to elect a leader. */
+  private boolean isStuck() {
+    return isComplete()
+        && census.values().stream().filter(Probe::canLead).count() < members().majority();
+  }
+
+  /** Of the voters that have all committed entries an intact one, and of those the longest log. */
+  private String best() {
+    Map<String, Probe> all = new TreeMap<>(census);
+    all.put(host.self(), own(0, 0));
+    long committed = all.values().stream().mapToLong(Probe::committed).max().orElseThrow();
+    Comparator<Probe> order =
+        Comparator.comparing((Probe each) -> each.canLead() && each.last().index() >= committed)
+            .thenComparing(Probe::last);
+    return Collections.max(all.entrySet(), Map.Entry.comparingByValue(order)).getKey();
+  }
+}

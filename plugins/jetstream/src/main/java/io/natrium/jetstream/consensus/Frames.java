@@ -1,0 +1,73 @@
+package io.natrium.jetstream.consensus;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.jetstream.store.Packed;
+import io.natrium.spi.session.Message;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Gathers what the groups of a shard send to each peer. Owner: the shard. */
+final class Frames {
+
+  /** Bytes at which a frame is sent without waiting for the end of the round. */
+  private static final int FULL = 256 << 10;
+
+  /** A larger buffer is freed after use. */
+  private static final int KEPT = 4 << 20;
+
+  /** A frame behind its subject, since the parts of a message lie in one array. */
+  private final class Frame {
+    private final byte[] subject;
+    private Packed packed = new Packed();
+    private int payload;
+
+    Frame(String peer) {
+      subject = exchange.subject(peer).getBytes(UTF_8);
+    }
+
+    void add(String group, PeerMessage next) {
+      if (packed.position() == 0) {
+        packed.put(subject);
+        payload = packed.position();
+        packed.put(WireFormat.VERSION);
+        packed.putText(exchange.local().id());
+        begun.add(this);
+      }
+      packed.putText(group);
+      WireFormat.write(next, packed);
+      if (packed.position() >= FULL) {
+        send();
+      }
+    }
+
+    void send() {
+      if (packed.position() > 0) {
+        message.wrap(packed.bytes()).subject(payload - subject.length, subject.length);
+        exchange.local().system().publish(message.payload(payload, packed.position() - payload));
+        packed = packed.bytes().length > KEPT ? new Packed() : packed;
+        packed.clear();
+      }
+    }
+  }
+
+  private final PeerExchange exchange;
+  private final Map<String, Frame> byPeer = new HashMap<>();
+  private final ArrayDeque<Frame> begun = new ArrayDeque<>();
+  private final Message message = new Message();
+
+  Frames(PeerExchange exchange) {
+    this.exchange = exchange;
+  }
+
+  void add(String peer, String group, PeerMessage next) {
+    byPeer.computeIfAbsent(peer, Frame::new).add(group, next);
+  }
+
+  void flush() {
+    while (!begun.isEmpty()) {
+      begun.poll().send();
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package io.natrium.jetstream.consensus;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the groups of one shard share: thread, clock, timers, frames, and limits on heap and
+ * catch-up. Times are in ns on a clock that never jumps. Owner: the shard.
+ */
+public final class GroupHost {
+
+  /**
+   * Limits for all groups of a shard.
+   *
+   * @param retained bytes of entries on the heap over which applied ones are dropped; a follower
+   *     that lacks those needs a snapshot
+   * @param piece bytes at which a piece of a snapshot is full
+   */
+  public record Limits(long retained, int piece) {
+
+    /** The limits for the heap of this JVM. */
+    public static Limits ofHeap() {
+      return new Limits(Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16), 2 << 20);
+    }
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
+
+  /** Timers fire on a grid of so many steps in a heartbeat, so that idle groups share frames. */
+  private static final int GRID = 16;
+
+  /** Pieces of snapshots that may be on their way to the shard. */
+  private static final int MOST_FETCHES = 4;
+
+  /** Messages that may wait for the shard; later ones are dropped. */
+  private static final int MOST_WAITING = 100_000;
+
+  private record Timer(Group group, Runnable task) {}
+
+  private final PeerExchange exchange;
+  private final Executor owner;
+  private final LongSupplier clock;
+  private final Random random;
+  private final Limits limits;
+  private final Frames frames;
+  private final long heartbeat;
+  private final long started;
+
+  private final TreeMap<Long, List<Timer>> timers = new TreeMap<>();
+  private final ArrayDeque<Group> awake = new ArrayDeque<>();
+  private final Set<Group> fetching = new HashSet<>();
+  private final Set<Group> waitingToFetch = new LinkedHashSet<>();
+  private final AtomicInteger waiting = new AtomicInteger();
+  private long retained;
+  private long proposed;
+
+  /**
+   * Makes the host of a shard.
+   *
+   * @param owner runs tasks on the thread of the shard
+   * @param uptime ns since the server began to replicate
+   */
+  public GroupHost(
+      PeerExchange exchange, Executor owner, LongSupplier uptime, Random random, Limits limits) {
+    this.exchange = exchange;
+    this.owner = owner;
+    this.clock = uptime;
+    this.random = random;
+    this.limits = limits;
+    frames = new Frames(exchange);
+    heartbeat = exchange.local().heartbeat().toNanos();
+    // A late answer to the former process must not pass for one to this process.
+    started = random.nextLong(1L << 50, 1L << 55);
+  }
+
+  /** The limits of the shard. */
+  public Limits limits() {
+    return limits;
+  }
+
+  String self() {
+    return exchange.local().id();
+  }
+
+  PeerExchange exchange() {
+    return exchange;
+  }
+
+  Executor owner() {
+    return owner;
+  }
+
+  Random random() {
+    return random;
+  }
+
+  Frames frames() {
+    return frames;
+  }
+
+  long now() {
+    return started + clock.getAsLong();
+  }
+
+  long started() {
+    return started;
+  }
+
+  long heartbeat() {
+    return heartbeat;
+  }
+
+  /** How long a follower stays with a silent leader. */
+  long timeout() {
+    return RaftEngine.TIMEOUT * heartbeat;
+  }
+
+  /** Counts bytes of entries on the heap. */
+  void retain(long bytes) {
+    retained += bytes;
+  }
+
+  boolean retainsTooMuch() {
+    return retained > limits.retained();
+  }
+
+  /** Counts bytes that leaders have taken and not applied. */
+  void propose(long bytes) {
+    proposed += bytes;
+  }
+
+  long proposed() {
+    return proposed;
+  }
+
+  /** Whether a group may ask for a piece now. If not, it is woken when it is its turn. */
+  boolean beginFetch(Group group) {
+    if (!fetching.contains(group)) {
+      (fetching.size() < MOST_FETCHES ? fetching : waitingToFetch).add(group);
+    }
+    return fetching.contains(group);
+  }
+
+  void endFetch(Group group) {
+    waitingToFetch.remove(group);
+    if (fetching.remove(group) && !waitingToFetch.isEmpty()) {
+      Group next = waitingToFetch.iterator().next();
+      waitingToFetch.remove(next);
+      fetching.add(next);
+      wake(next);
+    }
+  }
+
+  /** Passes a message to a group. Thread: any. */
+  void deliver(Group group, String sender, PeerMessage message) {
+    if (waiting.get() < MOST_WAITING) {
+      waiting.incrementAndGet();
+      owner.execute(
+          () -> {
+            waiting.decrementAndGet();
+            guard(group, () -> group.receive(sender, message));
+            wake(group);
+          });
+    }
+  }
+
+  /** Runs a task, and then its group, at the point of the grid that is nearest to a delay. */
+  void schedule(Group group, long delay, Runnable task) {
+    long step = heartbeat / GRID;
+    long due = (now() + Math.max(step, delay + step / 2)) / step * step;
+    timers.computeIfAbsent(due, any -> new ArrayList<>()).add(new Timer(group, task));
+  }
+
+  void wake(Group group) {
+    if (!group.isAwake) {
+      group.isAwake = true;
+      awake.add(group);
+    }
+  }
+
+  boolean isIdle() {
+    return awake.isEmpty();
+  }
+
+  /** The ns until there is something to do. */
+  long delay() {
+    if (!isIdle()) {
+      return 0;
+    }
+    return timers.isEmpty() ? Long.MAX_VALUE : Math.max(0, timers.firstKey() - now());
+  }
+
+  void fireTimers() {
+    long now = now();
+    while (!timers.isEmpty() && timers.firstKey() <= now) {
+      for (Timer timer : timers.pollFirstEntry().getValue()) {
+        guard(timer.group(), timer.task());
+        wake(timer.group());
+      }
+    }
+  }
+
+  /** Runs the groups that are awake, and sends their messages. */
+  void run() {
+    for (int left = awake.size(); left > 0; left--) {
+      Group group = awake.poll();
+      group.isAwake = false;
+      guard(group, group::run);
+    }
+    frames.flush();
+  }
+
+  /** A fault in one group must not stop the others. */
+  private static void guard(Group group, Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException e) {
+      LOG.error("Group {} failed and starts again", group.name(), e);
+      group.pause();
+    }
+  }
+}

@@ -1,0 +1,321 @@
+package io.natrium.jetstream.consensus;
+
+import io.natrium.jetstream.store.Packed;
+import io.natrium.jetstream.store.Record;
+import io.natrium.jetstream.store.RecordLog;
+import io.natrium.jetstream.store.RecordType;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+
+/**
+ * Writes a member's log to the journal of its shard, and takes the records when the journal has
+ * stored them. An entry is a head record and then its records as a single server would write them.
+ * So a message is written once, and the stream later takes it where it lies. The sequence of each
+ * record of the group is the committed index at that time. Owner: the shard.
+ */
+final class GroupJournal {
+
+  /** The version of these records. A server does not start on a later one. */
+  static final int VERSION = 1;
+
+  /** What a record of a group says. The order is part of the file format: add at the end. */
+  enum Kind {
+    /** The whole {@link GroupLog}, when the member is created and in checkpoints. */
+    STATE,
+    /** Term and vote. */
+    VOTE,
+    /** The head of an entry, which replaces the entries from its index on. */
+    ENTRY,
+    /** The head of a piece of a snapshot. */
+    PIECE,
+    /** Only the committed index. */
+    COMMIT,
+    /** See {@link GroupLog#rescue}. */
+    RESCUE,
+    /** The member of the meta group is deleted. */
+    END;
+
+    private static final Kind[] ALL = values();
+
+    static Kind read(Packed from) {
+      long version = from.get();
+      if (version > VERSION) {
+        throw new UncheckedIOException(
+            new IOException(
+                "The store has Raft groups of version "
+                    + version
+                    + ", and this server reads version "
+                    + VERSION
+                    + ". Start the release that wrote the store"));
+      }
+      return ALL[from.getCount(ALL.length - 1)];
+    }
+  }
+
+  private final Group group;
+  private final GroupLog log;
+  private final RecordLog journal;
+  private final Packed packed = new Packed();
+  private final Record head = new Record();
+
+  /** Entries that are written and not stored yet. */
+  private final ArrayDeque<Entry> flying = new ArrayDeque<>();
+
+  private long written;
+  private long landed;
+  private long voteTicket;
+  private long noted;
+  private boolean isFounded;
+
+  /** The entry or piece whose records come now, null between them. */
+  private Arrival arrival;
+
+  /** The records behind a head. */
+  private static final class Arrival {
+    /** Null for a piece. */
+    Entry entry;
+
+    /** Rebuilds the body in a recovery, else null. */
+    Records body;
+
+    int expected;
+    int count;
+    long lastSequence;
+    long lastTime;
+    boolean isBroken;
+
+    /** Behind damage, records of a later entry may follow whose head is lost. */
+    boolean has(Record record) {
+      return !isBroken
+          || record.type() == RecordType.MESSAGE
+              && record.sequence() <= lastSequence
+              && record.time() <= lastTime;
+    }
+  }
+
+  GroupJournal(Group group, GroupLog log, RecordLog journal) {
+    this.group = group;
+    this.log = log;
+    this.journal = journal;
+  }
+
+  /** Stands for all that was written until now. */
+  long ticket() {
+    return written;
+  }
+
+  boolean isStored(long ticket) {
+    return landed >= ticket;
+  }
+
+  boolean isSettled() {
+    return isStored(written);
+  }
+
+  boolean isVoteStored() {
+    return isStored(voteTicket);
+  }
+
+  /** Whether the journal has the member. */
+  boolean isFounded() {
+    return isFounded;
+  }
+
+  private Packed begin(Kind kind) {
+    packed.clear();
+    packed.put(VERSION);
+    packed.put(kind.ordinal());
+    return packed;
+  }
+
+  private void add() {
+    noted = log.committed();
+    journal.add(packed.asPayload(head.set(RecordType.GROUP, group.number(), noted, 0)));
+    written++;
+  }
+
+  /** Writes a new member; twice, because its later records are useless without this one. */
+  void writeState() {
+    packState();
+    add();
+    add();
+  }
+
+  void checkpoint() {
+    if (isFounded) {
+      packState();
+      journal.add(packed.asPayload(head.set(RecordType.GROUP, group.number(), 0, 0)));
+    }
+  }
+
+  private void packState() {
+    begin(Kind.STATE).putText(group.name());
+    log.write(packed);
+  }
+
+  void writeVote(int term, String peer) {
+    log.vote(term, peer);
+    begin(Kind.VOTE).put(term);
+    packed.putText(peer);
+    add();
+    voteTicket = written;
+  }
+
+  void writeEntry(Entry entry) {
+    log.recent().add(entry);
+    flying.add(entry);
+    entry.write(begin(Kind.ENTRY), Records.NONE);
+    addWith(entry.body);
+  }
+
+  void writePiece(Entry piece, LogPosition promise) {
+    writeVote(log.term(), log.vote()); // damage may have taken the former record
+    piece.write(begin(Kind.PIECE), Records.NONE);
+    promise.write(packed);
+    addWith(piece.body);
+  }
+
+  private void addWith(byte[] body) {
+    long lastSequence = 0;
+    long lastTime = 0;
+    Records.Cursor at = new Records.Cursor(body, group.number());
+    while (at.next()) {
+      if (at.isMessage()) {
+        lastSequence = at.record().sequence();
+        lastTime = at.record().time();
+      }
+    }
+    packed.put(at.ordinal() + 1L);
+    packed.put(lastSequence);
+    packed.put(lastTime);
+    add();
+    for (at = new Records.Cursor(body, group.number()); at.next(); ) {
+      group.state().prepare(at.record());
+      journal.add(at.record());
+    }
+  }
+
+  /** Writes the committed index unless a record has it, so that a restart applies as much. */
+  void writeCommitted() {
+    if (isFounded && log.committed() > noted) {
+      begin(Kind.COMMIT);
+      add();
+    }
+  }
+
+  void writeRescue(Members forced) {
+    begin(Kind.RESCUE).putFlag(forced != null);
+    if (forced != null) {
+      forced.write(packed);
+    }
+    add();
+  }
+
+  void writeEnd() {
+    begin(Kind.END);
+    add();
+  }
+
+  /** Takes a stored record of the group. */
+  void take(Kind kind, long committed, Packed from) {
+    endArrival();
+    landed = Math.min(written, landed + 1);
+    if (kind == Kind.ENTRY) {
+      beginEntry(from);
+    }
+    log.commit(committed);
+    switch (kind) {
+      case STATE -> isFounded = true;
+      case VOTE -> log.vote((int) from.get(), from.getText());
+      case PIECE -> {
+        log.beginPiece(Entry.read(from), LogPosition.read(from));
+        expect(from);
+      }
+      case RESCUE -> log.rescue(from.getFlag() ? Members.read(from) : null);
+      default -> {}
+    }
+    if (arrival != null && arrival.expected == 0) {
+      endArrival();
+    }
+  }
+
+  private void beginEntry(Packed from) {
+    Entry entry = Entry.read(from);
+    log.vote(entry.position.term(), "");
+    log.stored().settleDoubts(entry.position.term());
+    log.stored().truncate(entry.index());
+    expect(from);
+    arrival.body = flying.isEmpty() ? new Records() : null;
+    arrival.entry = flying.isEmpty() ? entry : flying.poll();
+    arrival.entry.places = new long[arrival.expected];
+    Arrays.fill(arrival.entry.places, -1);
+    arrival.entry.firstSequence = Long.MAX_VALUE;
+  }
+
+  private void expect(Packed from) {
+    arrival = new Arrival();
+    arrival.expected = (int) from.get();
+    arrival.lastSequence = from.get();
+    arrival.lastTime = from.get();
+  }
+
+  /** Takes a stored record of an entry or a piece. */
+  void take(Record record, long position) {
+    boolean isMessage = record.type() == RecordType.MESSAGE;
+    Arrival to = arrival;
+    if (to == null || !to.has(record)) { // damage has taken its head
+      if (isMessage) {
+        journal.release(position);
+      }
+      return;
+    }
+    if (to.entry == null) {
+      group.state().install(record, position);
+    } else if (isMessage) {
+      to.entry.places[to.count] = position;
+      to.entry.firstSequence = Math.min(to.entry.firstSequence, record.sequence());
+    }
+    if (to.body != null) {
+      to.body.add(record);
+    }
+    if (++to.count == to.expected) {
+      endArrival();
+    }
+  }
+
+  /** Ends the entry or piece whose records came last. */
+  void endArrival() {
+    Arrival ended = arrival;
+    if (ended == null) {
+      return;
+    }
+    arrival = null;
+    if (ended.entry == null) {
+      log.partial(!group.state().installed() || ended.isBroken);
+    } else {
+      ended.entry.body = ended.body == null ? ended.entry.body : ended.body.take();
+      ended.entry.isDoubtful = ended.isBroken;
+      log.stored().queue().add(ended.entry);
+    }
+    if (ended.count < ended.expected) {
+      log.lost();
+    }
+  }
+
+  /** Damage has taken records of unknown streams at this point of the recovery. */
+  void lost() {
+    log.lost();
+    if (arrival != null) {
+      arrival.isBroken = true;
+    }
+  }
+
+  /** The journal has stored nothing of what was in flight. */
+  void rejected() {
+    flying.clear();
+    landed = written;
+    log.reload();
+  }
+}

@@ -1,0 +1,280 @@
+package io.natrium.jetstream.consensus;
+
+import io.natrium.jetstream.consensus.PeerMessage.Appended;
+import io.natrium.jetstream.consensus.PeerMessage.Fetch;
+import io.natrium.jetstream.consensus.PeerMessage.Piece;
+import io.natrium.jetstream.consensus.PeerMessage.Probe;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
+
+/**
+ * One term of a member as the leader. The leader has a lease: a majority has answered it so
+ * recently that they elect nobody else yet. Without the lease it steps down, so it can answer reads
+ * without asking the others. Owner: the shard.
+ */
+final class Leadership {
+
+  private enum Phase {
+    /** The entries of former leaders are not applied yet. */
+    ELECTED,
+    SERVING,
+    /** A transfer has begun; the state deals with the work that it has taken. */
+    WITHDRAWN,
+    /** The state has added its last records. */
+    FINISHED,
+    /** The successor has been asked to begin an election. */
+    HANDED_OVER
+  }
+
+  private final Group group;
+  private final GroupHost host;
+  private final GroupLog log;
+  private final Proposals proposals;
+  private final MemberChanges changes;
+  private final Map<String, Feed> feeds = new LinkedHashMap<>();
+  private final LogPosition first;
+  private final long electedAt;
+
+  private Phase phase = Phase.ELECTED;
+  private Members members;
+  private long leaseEnd;
+  private long everywhere;
+  private long announced;
+  private boolean isAnnouncing;
+
+  /** The voters that may take over; the first one that has the whole log does. */
+  private List<String> successors;
+
+  private CompletableFuture<Object> drained;
+  private long transferEnd = Long.MAX_VALUE;
+
+  Leadership(Group group) {
+    this.group = group;
+    host = group.host();
+    log = group.log();
+    proposals = new Proposals(group);
+    changes = new MemberChanges(group);
+    first = log.last();
+    electedAt = host.now();
+    followMembers();
+  }
+
+  int term() {
+    return first.term();
+  }
+
+  /** Whether the state may add records. */
+  boolean isServing() {
+    return phase != Phase.ELECTED && phase != Phase.HANDED_OVER;
+  }
+
+  /** When the leader has to step down unless followers answer or a transfer ends. */
+  long deadline() {
+    return Math.min(leaseEnd, transferEnd);
+  }
+
+  /** The index up to which every member has stored the log. */
+  long everywhere() {
+    return everywhere;
+  }
+
+  Proposals proposals() {
+    return proposals;
+  }
+
+  MemberChanges changes() {
+    return changes;
+  }
+
+  /** The feed of a follower, null for any other peer. */
+  Feed feed(String peer) {
+    return feeds.get(peer);
+  }
+
+  private void followMembers() {
+    if (!group.members().equals(members)) {
+      members = group.members();
+      feeds.keySet().retainAll(members.all());
+      for (String peer : members.all()) {
+        if (!peer.equals(host.self())) {
+          feeds.computeIfAbsent(peer, any -> new Feed(group, peer));
+        }
+      }
+      renewLease();
+    }
+  }
+
+  private void renewLease() {
+    long confirmed = Math.max(electedAt, ofMajority(Feed::confirmedAt, Long.MAX_VALUE / 2));
+    leaseEnd = confirmed + host.timeout() - host.heartbeat() / 2;
+  }
+
+  /** The highest value that a majority of the voters reaches. */
+  private long ofMajority(ToLongFunction<Feed> value, long own) {
+    long[] values = new long[members.voters().size()];
+    for (int i = 0; i < values.length; i++) {
+      Feed feed = feeds.get(members.voters().get(i));
+      values[i] = feed == null ? own : value.applyAsLong(feed);
+    }
+    Arrays.sort(values);
+    return values[values.length - members.majority()];
+  }
+
+  /**
+   * The index up to which the library may commit. It counts the leader's log before that is stored,
+   * and takes half of an even number of voters for enough.
+   */
+  private long commitLimit() {
+    long durable = log.durable();
+    return Math.min(durable, ofMajority(Feed::stored, durable));
+  }
+
+  void take(String sender, PeerMessage message) {
+    Feed feed = feeds.get(sender);
+    if (feed == null) {
+      return;
+    }
+    if (message instanceof Probe) {
+      feed.heartbeat();
+    } else if (message.term() > term()) {
+      group.engine().advance(sender, message.term());
+    } else if (message.term() == term() && message instanceof Appended answer) {
+      feed.take(answer);
+      feed.count(commitLimit(), true);
+      renewLease();
+    } else if (message.term() == term() && message instanceof Fetch fetch) {
+      serve(sender, fetch);
+    }
+  }
+
+  private void serve(String follower, Fetch fetch) {
+    // A new leader may need this very follower to commit anything, so it takes its word.
+    log.commit(Math.min(fetch.committed(), log.last().index()));
+    if (log.applied().index() >= fetch.committed()) {
+      Records records = new Records();
+      group.state().serve(fetch.wish(), records);
+      if (!log.isPartial()) {
+        Entry content = new Entry(log.applied(), log.members(), records.take());
+        group.send(follower, new Piece(term(), fetch.id(), log.last(), content));
+      }
+    }
+  }
+
+  void heartbeat() {
+    feeds.values().forEach(Feed::heartbeat);
+    proposals.trim();
+  }
+
+  void applied(long index, Object result) {
+    if (proposals.applied(index, result)) {
+      feeds.values().forEach(feed -> feed.tell(index));
+    }
+  }
+
+  /** Commits, applies, appends and sends what it can. */
+  void run() {
+    long limit = commitLimit();
+    for (Feed feed : feeds.values()) {
+      feed.count(limit, false);
+    }
+    log.commit(group.engine().committed());
+    if (phase == Phase.ELECTED && log.applied().reaches(first)) {
+      phase = Phase.SERVING;
+      group.state().lead();
+    }
+    if (phase == Phase.SERVING) {
+      changes.run(feeds);
+      followMembers();
+    } else if (phase == Phase.WITHDRAWN && drained.isDone()) {
+      phase = Phase.FINISHED;
+      group.state().finish();
+    }
+    // What the state has decided after it met damage must not get into the log.
+    if (isServing() && !log.isPartial()) {
+      group.state().flush();
+      proposals.append();
+    }
+    if (group.journal().isVoteStored()) {
+      send();
+    }
+    if (phase == Phase.FINISHED) {
+      handOver();
+    }
+  }
+
+  private void send() {
+    long committed = log.applied().index();
+    everywhere = committed;
+    for (Feed feed : feeds.values()) {
+      everywhere = Math.min(everywhere, feed.stored());
+    }
+    for (Feed feed : feeds.values()) {
+      feed.send(committed, everywhere);
+    }
+    if (announced < committed && !isAnnouncing) {
+      // Under load the next entries carry the committed index before this timer does.
+      isAnnouncing = true;
+      host.schedule(group, 1, this::announce);
+    }
+  }
+
+  private void announce() {
+    isAnnouncing = false;
+    announced = log.applied().index();
+    feeds.values().forEach(feed -> feed.tell(announced));
+  }
+
+  /**
+   * Begins a transfer, unless one runs.
+   *
+   * @param peer empty for the voter that has the most entries
+   * @throws IllegalStateException if no such voter is current
+   */
+  void transfer(String peer) {
+    if (phase != Phase.SERVING) {
+      return;
+    }
+    successors = new ArrayList<>(members.voters());
+    successors.removeIf(each -> !peer.isEmpty() && !each.equals(peer));
+    successors.removeIf(each -> !feeds.containsKey(each) || !feeds.get(each).isCurrent());
+    if (successors.isEmpty()) {
+      throw new IllegalStateException("No current voter can take over " + group.name());
+    }
+    Collections.shuffle(successors, host.random()); // spreads the groups of a server that stops
+    phase = Phase.WITHDRAWN;
+    transferEnd = host.now() + host.timeout();
+    group.state().withdraw();
+    drained = new CompletableFuture<>();
+    proposals.add(Records.NONE, drained);
+  }
+
+  private void handOver() {
+    if (!proposals.isEmpty() || !log.applied().equals(log.last())) {
+      return;
+    }
+    for (String peer : successors) {
+      if (feeds.get(peer).stored() == log.last().index()) {
+        phase = Phase.HANDED_OVER;
+        group.state().follow();
+        group.engine().handOver(peer);
+        return;
+      }
+    }
+  }
+
+  /** The member does not lead any more. */
+  void end() {
+    if (isServing()) {
+      group.state().follow();
+    }
+    NotLeaderException cause = new NotLeaderException(group.name());
+    proposals.fail(cause);
+    changes.fail(cause);
+  }
+}

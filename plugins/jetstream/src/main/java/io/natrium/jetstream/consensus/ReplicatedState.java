@@ -1,0 +1,64 @@
+package io.natrium.jetstream.consensus;
+
+import io.natrium.jetstream.store.Record;
+
+/**
+ * What a group replicates, as records. The state writes its own checkpoints; the group notes beside
+ * them which entries they include. Owner: the shard.
+ */
+public interface ReplicatedState {
+
+  /**
+   * Applies a record of a committed entry.
+   *
+   * @param index of the entry
+   * @param record borrowed for the call
+   * @param position where the journal has it, if it is a message
+   * @return the result for who proposed it; may be null
+   */
+  Object apply(long index, Record record, long position);
+
+  /** The entries that could be applied are applied. */
+  default void applied() {}
+
+  /** Sets how the journal stores a record of an entry. */
+  default void prepare(Record record) {}
+
+  /** This member leads, and all entries of former leaders are applied. It may add records now. */
+  default void lead() {}
+
+  /** Adds the records that it has held back, because the leader is about to make an entry. */
+  default void flush() {}
+
+  /** The first step of a transfer of leadership: stops taking new work. */
+  default void withdraw() {}
+
+  /** The second step of a transfer of leadership: adds its last records. */
+  default void finish() {}
+
+  /** This member has stopped leading. Records in flight may still come to {@link #apply}. */
+  default void follow() {}
+
+  /** The leader or the members have changed, or this member has caught up. */
+  void changed(GroupStatus status);
+
+  /** False if the recovery has found that parts of the state are missing. */
+  default boolean isWhole() {
+    return true;
+  }
+
+  /** Goes on without the parts that are missing, because no member can supply them. */
+  default void acceptLoss() {}
+
+  /** Says which parts of a snapshot this member needs next. */
+  byte[] wish();
+
+  /** Adds the next piece of a snapshot of the applied state, for a member with a wish. */
+  void serve(byte[] wish, Records piece);
+
+  /** Takes a record of a piece, which is in the journal. */
+  void install(Record record, long position);
+
+  /** Ends a piece; returns true if the state now equals that of the member that served it. */
+  boolean installed();
+}

@@ -1,0 +1,126 @@
+package io.natrium.jetstream.consumer;
+
+import io.natrium.jetstream.store.Record;
+import io.natrium.jetstream.stream.ConsumerReplica;
+import io.natrium.jetstream.stream.Shard;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The consumers of a replicated stream. Running consumers are ahead of their records, so the
+ * committed state is kept beside them, on the leader too. Owner: the shard.
+ */
+final class ReplicatedConsumers implements ConsumerReplica {
+
+  private final Shard shard;
+  private final StreamConsumers running;
+  private final ConsumerSubscriptions subscriptions;
+
+  /** The logs of the shard that have something to write. */
+  private final Set<ConsumerLog> dueLogs;
+
+  private RecoveredConsumers committed;
+  private ConsumerLog log;
+  private volatile boolean isRunning;
+  private volatile int count;
+
+  ReplicatedConsumers(
+      Shard shard,
+      StreamConsumers running,
+      ConsumerSubscriptions subscriptions,
+      Set<ConsumerLog> dueLogs,
+      RecoveredConsumers committed) {
+    this.shard = shard;
+    this.running = running;
+    this.subscriptions = subscriptions;
+    this.dueLogs = dueLogs;
+    this.committed = committed;
+    log = new ConsumerLog(shard.log());
+    follow();
+  }
+
+  /** Thread: any. */
+  boolean isRunning() {
+    return isRunning;
+  }
+
+  /** How many consumers the stream has. Thread: any; a snapshot. */
+  int count() {
+    return isRunning ? running.count() : count;
+  }
+
+  /** The consumers as they are committed, while they do not run. */
+  List<ConsumerInfo> list(long now) {
+    ConsumerLog own = log;
+    running.replicate(new ConsumerLog(shard.log())); // nothing writes it
+    try {
+      write(record -> running.restore(ConsumerRecord.read(record), now));
+      return running.list(now);
+    } finally {
+      running.release();
+      running.replicate(own);
+    }
+  }
+
+  @Override
+  public void apply(Record record) {
+    committed.take(record);
+    count = committed.count();
+    log.onApplied(record.sequence());
+  }
+
+  @Override
+  public void write(java.util.function.Consumer<Record> to) {
+    committed.write(to);
+  }
+
+  @Override
+  public void clear() {
+    committed = new RecoveredConsumers();
+    count = 0;
+  }
+
+  @Override
+  public void lead() {
+    ConsumerLog own = new ConsumerLog(shard.log());
+    own.begin(committed.written());
+    own.onDue(() -> dueLogs.add(own));
+    log = own;
+    running.replicate(own);
+    subscriptions.allow(true);
+    write(record -> running.restore(ConsumerRecord.read(record), shard.now()));
+    running.retention().sweep();
+    isRunning = true;
+  }
+
+  @Override
+  public void withdraw() {
+    subscriptions.allow(false);
+  }
+
+  @Override
+  public void finish() {
+    log.flush(shard.now());
+    stop();
+  }
+
+  @Override
+  public void follow() {
+    stop();
+    log.abandon(new IOException("the leader of the stream has changed"));
+    dueLogs.remove(log);
+  }
+
+  @Override
+  public void deleting() {
+    running.close(Status.CONSUMER_DELETED);
+  }
+
+  private void stop() {
+    count = committed.count();
+    isRunning = false;
+    withdraw();
+    running.release();
+  }
+}

@@ -1,0 +1,35 @@
+package io.natrium.jetstream.stream;
+
+import io.natrium.jetstream.store.Record;
+import java.util.function.Consumer;
+
+/**
+ * The consumers of a replicated stream. Every replica keeps what their committed records say, and
+ * the leader runs consumers that go on from there. Owner: the shard.
+ */
+public interface ConsumerReplica {
+
+  /** Takes a committed record of a consumer, or one of a snapshot. */
+  void apply(Record record);
+
+  /** Passes a record with the committed state of each consumer; borrowed for the call. */
+  void write(Consumer<Record> to);
+
+  /** Forgets all consumers, because those of a snapshot follow. */
+  void clear();
+
+  /** Runs the consumers. */
+  void lead();
+
+  /** Takes no more pull requests and acknowledgements. */
+  void withdraw();
+
+  /** Adds the last records of the consumers and stops them. */
+  void finish();
+
+  /** Stops the consumers, and fails requests that wait for records. */
+  void follow();
+
+  /** Stops the consumers and tells their clients that they are deleted. */
+  void deleting();
+}

@@ -1,0 +1,119 @@
+package io.natrium.jetstream.stream;
+
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.consensus.ConsensusGroup;
+import io.natrium.jetstream.consensus.GroupHost;
+import io.natrium.jetstream.consensus.GroupSpec;
+import io.natrium.jetstream.consensus.LocalPeer;
+import io.natrium.jetstream.consensus.PeerExchange;
+import io.natrium.jetstream.consensus.StateMachine;
+import io.natrium.jetstream.store.RecordLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Brings requests about replicas to their shards. Thread: any. */
+final class HostedReplicas implements Replicas {
+
+  private final StreamHost streams;
+  private final PeerExchange exchange;
+  private final Listener listener;
+  private final long started = System.nanoTime();
+
+  HostedReplicas(StreamHost streams, LocalPeer peer, Listener listener) {
+    this.streams = streams;
+    this.listener = listener;
+    exchange = new PeerExchange(peer);
+  }
+
+  /** Makes the replicas of a shard that is being opened. */
+  ShardReplicas of(Shard shard, RecordLog journal) {
+    GroupHost host =
+        new GroupHost(
+            exchange,
+            shard,
+            () -> System.nanoTime() - started,
+            new Random(),
+            GroupHost.Limits.ofHeap());
+    return new ShardReplicas(shard, journal, host, listener);
+  }
+
+  private static <T> CompletionStage<T> on(
+      Shard shard, Function<ShardReplicas, CompletionStage<T>> call) {
+    return CompletableFuture.supplyAsync(() -> call.apply(shard.replicas()), shard)
+        .thenCompose(Function.identity());
+  }
+
+  @Override
+  public boolean hasMeta() {
+    return streams.files().replicas().log().hasMeta();
+  }
+
+  @Override
+  public CompletionStage<ConsensusGroup> openMeta(GroupSpec spec, StateMachine machine) {
+    return on(streams.files(), replicas -> replicas.log().openMeta(spec, machine));
+  }
+
+  @Override
+  public CompletionStage<Void> deleteMeta() {
+    return on(streams.files(), replicas -> replicas.log().deleteMeta());
+  }
+
+  @Override
+  public CompletionStage<Void> create(String account, StreamConfig config, long created) {
+    StreamState state = StreamState.of(account, created, config);
+    return on(streams.shard(account, config), replicas -> stream(replicas, state, null))
+        .thenRun(() -> {});
+  }
+
+  @Override
+  public CompletionStage<ConsensusGroup> open(
+      String account, StreamConfig config, long created, GroupSpec spec) {
+    StreamState state = StreamState.of(account, created, config);
+    return on(
+        streams.shard(account, config),
+        replicas ->
+            stream(replicas, state, spec).thenCompose(stream -> replicas.group(stream, spec)));
+  }
+
+  private CompletionStage<Stream> stream(
+      ShardReplicas replicas, StreamState state, GroupSpec spec) {
+    Optional<Stream> known = streams.local(state.account()).find(state.config().name());
+    if (known.isEmpty()) {
+      return replicas.create(state, spec);
+    }
+    if (known.get().created() != state.created()) {
+      throw ErrorCode.STREAM_NAME_IN_USE.exception();
+    }
+    return CompletableFuture.completedStage(known.get());
+  }
+
+  @Override
+  public Optional<Local> find(String account, String name) {
+    return streams
+        .local(account)
+        .find(name)
+        .map(
+            stream ->
+                new Local(
+                    account,
+                    name,
+                    stream.created(),
+                    Optional.ofNullable(stream.replica())
+                        .map(replica -> replica.group().handle())));
+  }
+
+  @Override
+  public List<Local> all() {
+    List<Local> all = new ArrayList<>();
+    for (String account : streams.accounts()) {
+      streams.local(account).names().forEach(name -> find(account, name).ifPresent(all::add));
+    }
+    return all;
+  }
+}

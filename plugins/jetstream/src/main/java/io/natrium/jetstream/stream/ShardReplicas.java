@@ -1,0 +1,105 @@
+package io.natrium.jetstream.stream;
+
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.consensus.ConsensusGroup;
+import io.natrium.jetstream.consensus.Group;
+import io.natrium.jetstream.consensus.GroupHost;
+import io.natrium.jetstream.consensus.GroupSpec;
+import io.natrium.jetstream.consensus.ReplicatedLog;
+import io.natrium.jetstream.store.RecordLog;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Creates the replicas of a shard, and joins each stream with its group. Owner: the shard. */
+final class ShardReplicas {
+
+  private record Name(String account, String stream) {}
+
+  private final Shard shard;
+  private final GroupHost host;
+  private final ReplicatedLog log;
+  private final Replicas.Listener listener;
+
+  /** Streams whose first record is in flight. */
+  private final Map<Name, CompletableFuture<Stream>> creating = new HashMap<>();
+
+  /** The replicas of those streams by number; null until the group has asked for its state. */
+  private final Map<Long, StreamReplica> expected = new HashMap<>();
+
+  ShardReplicas(Shard shard, RecordLog journal, GroupHost host, Replicas.Listener listener) {
+    this.shard = shard;
+    this.host = host;
+    this.listener = listener;
+    log = new ReplicatedLog(journal, host, this::replica);
+  }
+
+  ReplicatedLog log() {
+    return log;
+  }
+
+  private StreamReplica replica(Group group) {
+    StreamReplica replica = new StreamReplica(shard, group, listener, host.limits().piece());
+    Stream stream = shard.table().find(group.number());
+    if (stream != null) {
+      replica.attach(stream, shard.table().consumers().replicate(stream.number()));
+      return replica;
+    }
+    expected.replace(group.number(), replica);
+    return expected.get(group.number());
+  }
+
+  /** A stream was made from its first record and is not subscribed yet. */
+  void added(Stream stream) {
+    StreamReplica replica = expected.remove(stream.number());
+    if (replica != null) {
+      replica.attach(stream, shard.table().consumers().replicate(stream.number()));
+    }
+  }
+
+  /**
+   * Creates a stream, unless that is under way.
+   *
+   * @param spec null for a stream without a group
+   */
+  CompletionStage<Stream> create(StreamState state, GroupSpec spec) {
+    Name name = new Name(state.account(), state.config().name());
+    if (!creating.containsKey(name)) {
+      CompletableFuture<Long> stored = new CompletableFuture<>();
+      long number = shard.table().create(state, stored, shard.now());
+      if (spec != null) {
+        expected.put(number, null);
+        log.open(number, spec, false);
+      }
+      creating.put(
+          name,
+          stored
+              .whenComplete((done, failure) -> created(name, number))
+              .thenApply(shard.table()::get));
+    }
+    return creating.get(name);
+  }
+
+  private void created(Name name, long number) {
+    creating.remove(name);
+    StreamReplica rejected = expected.remove(number);
+    if (rejected != null) {
+      log.remove(rejected.group());
+    }
+  }
+
+  /** The group of a stream. A stream without one gets one, and keeps what it has. */
+  CompletionStage<ConsensusGroup> group(Stream stream, GroupSpec spec) {
+    if (stream.isEnding()) {
+      throw ErrorCode.STREAM_NOT_FOUND.exception();
+    }
+    if (stream.replica() == null) {
+      stream.writeSettled(shard.now());
+      log.open(stream.number(), spec, true);
+      stream.replica().adopt(spec.isFounder() && spec.peers().size() == 1);
+    }
+    Group group = stream.replica().group();
+    return group.whenRunning().thenApply(running -> group.handle());
+  }
+}

@@ -1,0 +1,296 @@
+package io.natrium.jetstream.stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.jetstream.config.Compression;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.consensus.Group;
+import io.natrium.jetstream.consensus.GroupStatus;
+import io.natrium.jetstream.consensus.Records;
+import io.natrium.jetstream.consensus.ReplicatedState;
+import io.natrium.jetstream.store.Record;
+import io.natrium.jetstream.store.RecordType;
+import io.natrium.spi.session.Message;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A stream as the state of its group. Every replica applies the same records. Only the leader
+ * decides: it takes publishes and requests, and runs timers, sources and consumers. Owner: the
+ * shard.
+ */
+final class StreamReplica implements ReplicatedState {
+
+  /** With the value {@code any} in the metadata of a stream, followers answer direct gets too. */
+  private static final String DIRECT_GET = "natrium.direct_get";
+
+  private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\n\r\n".getBytes(UTF_8);
+
+  private enum Role {
+    FOLLOWER,
+    /** The stream is getting a group of one; publishes wait until that leads. */
+    FOUNDER,
+    LEADER,
+    /** A leader that has unsubscribed for a transfer. */
+    LEAVING,
+    /** A leader that adds no more records. */
+    FINISHED
+  }
+
+  private final Shard shard;
+  private final Group group;
+  private final Replicas.Listener listener;
+  private final int pieceBytes;
+
+  /** Its own, so that a group without a majority holds up no acknowledgement of another stream. */
+  private Answers answers = new Answers();
+
+  private final Map<Long, CompletableFuture<Long>> tickets = new HashMap<>();
+  private final NavigableSet<Long> settled = new TreeSet<>();
+  private Stream stream;
+  private ConsumerReplica consumers;
+  private StreamSnapshot snapshot;
+  private Role role = Role.FOLLOWER;
+  private boolean hasHandedOver;
+  private long ticketsGiven;
+
+  StreamReplica(Shard shard, Group group, Replicas.Listener listener, int pieceBytes) {
+    this.shard = shard;
+    this.group = group;
+    this.listener = listener;
+    this.pieceBytes = pieceBytes;
+  }
+
+  /** Takes the stream, as a follower. */
+  void attach(Stream given, ConsumerReplica ofStream) {
+    stream = given;
+    consumers = ofStream;
+    snapshot = new StreamSnapshot(given, shard.table(), ofStream, shard.log());
+    given.replica(this);
+    given.messages().losses().onLoss(group::damaged);
+  }
+
+  /** The stream was running without a group. If it is the only founder it stays subscribed. */
+  void adopt(boolean isOnlyFounder) {
+    become(isOnlyFounder ? Role.FOUNDER : Role.FOLLOWER);
+  }
+
+  /** Thread: any. */
+  Group group() {
+    return group;
+  }
+
+  /** Whether the records that are applied were decided here. */
+  boolean leads() {
+    return role != Role.FOLLOWER;
+  }
+
+  /** Whether the stream may add records. */
+  boolean decides() {
+    return role == Role.LEADER || role == Role.LEAVING;
+  }
+
+  boolean takesPublishes() {
+    return role == Role.LEADER || role == Role.FOUNDER;
+  }
+
+  boolean takesGets() {
+    return takesPublishes() || sharesGets() && group.isInTouch();
+  }
+
+  /** Whether any replica answers direct gets, as in nats-server, even if it is behind. */
+  boolean sharesGets() {
+    return "any".equals(stream.config().metadata().get(DIRECT_GET));
+  }
+
+  /** Whether no other replica can have a later state. */
+  boolean isLatest() {
+    return role == Role.FOUNDER || group.hasLease();
+  }
+
+  /** Takes a publish; false if it has to come again once what is in flight is applied. */
+  boolean publish(Message message, long now) {
+    if (!decides()) {
+      turnAway(message);
+      return role != Role.FOUNDER;
+    }
+    boolean isTaken = stream.publish(message, now, answers);
+    group.boundary();
+    group.wake();
+    return isTaken;
+  }
+
+  /**
+   * Tells a client to try again, after a transfer. After any other change of leader the new leader
+   * may have got the same request, so the client hears nothing from here.
+   */
+  void turnAway(Message request) {
+    if (hasHandedOver && request.replyLength() > 0 && stream.outbox() != null) {
+      stream.outbox().send(Message.of(request.reply(), null, NO_RESPONDERS, new byte[0]));
+    }
+  }
+
+  /** A ticket for the result of a record that is about to be added. */
+  long ticket(CompletableFuture<Long> result) {
+    if (!decides()) {
+      throw ErrorCode.CLUSTER_NOT_AVAILABLE.exception();
+    }
+    tickets.put(++ticketsGiven, result);
+    return ticketsGiven;
+  }
+
+  /** No consumer needs a message any more. It stays until its removal is committed. */
+  void settle(long sequence) {
+    if (decides() && stream.messages().contains(sequence)) {
+      settled.add(sequence);
+      group.wake();
+    }
+  }
+
+  @Override
+  public void flush() {
+    if (!settled.isEmpty()) {
+      Removal removal = new Removal().begin();
+      settled.forEach(sequence -> removal.add(sequence, sequence));
+      settled.clear();
+      shard.log().add(removal.finish(new Record(), stream.number(), 0, shard.now()));
+    }
+    applied(); // rejections wait for no entry
+  }
+
+  @Override
+  public void prepare(Record record) {
+    record.compress(
+        record.type() == RecordType.MESSAGE && stream.config().compression() == Compression.S2);
+  }
+
+  @Override
+  public Object apply(long index, Record record, long position) {
+    if (StreamTable.isOfConsumer(record.type())) {
+      consumers.apply(record);
+    } else if (record.type() != RecordType.MESSAGE) {
+      CompletableFuture<Long> waiting = tickets.remove(record.sequence());
+      long result = shard.table().put(stream, record, position);
+      if (waiting != null) {
+        waiting.complete(result);
+      }
+    } else if (stream.hasApplied(record.sequence())) { // the replica has diverged
+      shard.log().release(position);
+      group.damaged();
+    } else {
+      shard.table().put(stream, record, position);
+    }
+    return null;
+  }
+
+  @Override
+  public void applied() {
+    if (group.hasLease()) {
+      answers.send();
+    }
+  }
+
+  /** Tells the consumers and sources of a leader that the stream ends, and does not just move. */
+  void deleting() {
+    consumers.deleting();
+    shard.sources().removed(stream.copying());
+  }
+
+  /** The journal has rejected records; false if the replica still leads, so none was its own. */
+  boolean rejected() {
+    if (role == Role.FOUNDER) {
+      become(Role.FOLLOWER);
+    }
+    return !leads();
+  }
+
+  @Override
+  public void lead() {
+    stream.rejected();
+    hasHandedOver = false;
+    role = Role.LEADER;
+    consumers.lead();
+    become(Role.LEADER);
+  }
+
+  @Override
+  public void withdraw() {
+    consumers.withdraw();
+    become(Role.LEAVING);
+  }
+
+  @Override
+  public void finish() {
+    consumers.finish();
+    hasHandedOver = true;
+    become(Role.FINISHED);
+  }
+
+  @Override
+  public void follow() {
+    // Nobody knows yet what becomes of the publishes in flight, so they get no answer.
+    answers = new Answers();
+    settled.clear();
+    become(Role.FOLLOWER);
+    consumers.follow();
+    stream.follow();
+    List<CompletableFuture<Long>> failed = List.copyOf(tickets.values());
+    tickets.clear();
+    failed.forEach(each -> each.completeExceptionally(ErrorCode.CLUSTER_NOT_AVAILABLE.exception()));
+  }
+
+  private void become(Role next) {
+    role = next;
+    shard.table().announce(stream);
+    shard.alarm(stream, shard.now());
+  }
+
+  @Override
+  public void changed(GroupStatus status) {
+    if (stream != null) {
+      if (sharesGets()) {
+        shard.table().announce(stream);
+      }
+      listener.changed(stream.account(), stream.name(), status);
+    }
+  }
+
+  @Override
+  public boolean isWhole() {
+    return stream.messages().lost() == 0;
+  }
+
+  @Override
+  public void acceptLoss() {
+    stream.restored();
+    snapshot.dropUnreadable();
+    StreamMessages messages = stream.messages();
+    messages.restored(0, messages.lastSequence(), messages.lastTime(), 0);
+    stream.count();
+  }
+
+  @Override
+  public byte[] wish() {
+    return snapshot.wish();
+  }
+
+  @Override
+  public void serve(byte[] wish, Records piece) {
+    snapshot.serve(wish, piece, pieceBytes);
+  }
+
+  @Override
+  public void install(Record record, long position) {
+    snapshot.install(record, position);
+  }
+
+  @Override
+  public boolean installed() {
+    stream.count();
+    return snapshot.installed();
+  }
+}

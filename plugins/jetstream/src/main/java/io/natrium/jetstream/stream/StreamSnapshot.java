@@ -1,0 +1,145 @@
+package io.natrium.jetstream.stream;
+
+import io.natrium.jetstream.consensus.Records;
+import io.natrium.jetstream.store.Packed;
+import io.natrium.jetstream.store.Record;
+import io.natrium.jetstream.store.RecordLog;
+import io.natrium.jetstream.store.RecordType;
+
+/**
+ * Makes one replica of a stream equal to another one, and moves only the messages that it lacks.
+ *
+ * <p>A piece has the configuration and then messages. The piece with the last message that was
+ * asked for goes on with a manifest: the sequences of all messages, the state of the stream, and
+ * its consumers. The receiver removes what the manifest does not list, and asks again for what it
+ * still lacks. So the leader keeps nothing for a transfer, and its stream goes on changing. Owner:
+ * the shard.
+ */
+final class StreamSnapshot {
+
+  private final Stream stream;
+  private final StreamMessages messages;
+  private final StreamTable table;
+  private final ConsumerReplica consumers;
+  private final RecordLog log;
+  private final Record record = new Record();
+  private final MessageIndex.Entry entry = new MessageIndex.Entry();
+
+  /** What the last manifest has shown to be missing. */
+  private Ranges missing = new Ranges();
+
+  /** The last message of the present piece, 0 for none. */
+  private long received;
+
+  private long receivedTime;
+  private boolean hasManifest;
+
+  StreamSnapshot(Stream stream, StreamTable table, ConsumerReplica consumers, RecordLog log) {
+    this.stream = stream;
+    this.table = table;
+    this.consumers = consumers;
+    this.log = log;
+    messages = stream.messages();
+  }
+
+  /** The sequences that this replica asks for. */
+  byte[] wish() {
+    dropUnreadable();
+    messages.losses().clear();
+    Ranges wanted = missing.without(new Ranges());
+    return wanted.add(messages.lastSequence() + 1, Long.MAX_VALUE).write().toArray();
+  }
+
+  /** Removes the messages that damage has taken and the index still has. */
+  void dropUnreadable() {
+    messages.losses().forEach(this::remove);
+  }
+
+  private void remove(long first, long last) {
+    while (messages.next(first, entry) && entry.sequence <= last) {
+      messages.remove(entry.sequence, false);
+    }
+  }
+
+  /** Adds the piece for a wish; it takes no more messages once it has {@code full} bytes. */
+  void serve(byte[] wish, Records piece, int full) {
+    piece.add(
+        StreamState.of(stream.account(), stream.created(), stream.config()).write(record, 0, 0, 0));
+    int end = piece.size() + full;
+    Ranges wanted = Ranges.read(new Packed(wish, 0, wish.length));
+    for (int range = 0; range < wanted.count(); range++) {
+      long from = wanted.first(range);
+      while (messages.next(from, entry) && entry.sequence <= wanted.last(range)) {
+        if (piece.size() >= end || !messages.read(entry.sequence, record)) {
+          return;
+        }
+        piece.add(record);
+        from = entry.sequence + 1;
+      }
+    }
+    piece.add(Ranges.of(messages).write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
+    piece.add(stream.state(record));
+    consumers.write(piece::add);
+  }
+
+  /** Takes a record of a piece. */
+  void install(Record stored, long position) {
+    if (stored.type() == RecordType.MESSAGE) {
+      insert(stored, position);
+      return;
+    }
+    endMessages();
+    if (stored.type() == RecordType.GROUP_DATA) {
+      compare(Ranges.read(Packed.payloadOf(stored)));
+    } else if (stored.type() != RecordType.STREAM) {
+      consumers.apply(stored);
+    } else if (hasManifest) {
+      stream.install(StreamState.read(stored));
+    } else {
+      table.put(stream, stored, position);
+    }
+  }
+
+  private void insert(Record stored, long position) {
+    if (messages.find(stored.sequence(), entry)) { // a recovery has restored the damaged copy
+      log.release(entry.position);
+      messages.move(stored.sequence(), position);
+    } else {
+      stream.restore(stored, position);
+    }
+    received = stored.sequence();
+    receivedTime = stored.time();
+  }
+
+  private void endMessages() {
+    if (received > 0) {
+      messages.restored(
+          0,
+          Math.max(received, messages.lastSequence()),
+          Math.max(receivedTime, messages.lastTime()),
+          0);
+      missing = missing.without(new Ranges().add(0, received));
+      received = 0;
+    }
+  }
+
+  private void compare(Ranges listed) {
+    Ranges own = Ranges.of(messages);
+    Ranges gone = own.without(listed);
+    for (int range = 0; range < gone.count(); range++) {
+      remove(gone.first(range), gone.last(range));
+    }
+    missing = listed.without(own);
+    messages.losses().clear();
+    consumers.clear();
+    hasManifest = true;
+  }
+
+  /** Ends a piece; returns whether the replica is complete. */
+  boolean installed() {
+    endMessages();
+    boolean isComplete = hasManifest && missing.count() == 0;
+    hasManifest = false;
+    return isComplete;
+  }
+}

@@ -1,0 +1,47 @@
+package io.natrium.jetstream.stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Replicated streams under random faults of network, disk, process and membership, with the real
+ * streams, consumers and Raft library. {@code -Dnatrium.test.seed} repeats a failure.
+ */
+class ReplicationSimulationTest {
+
+  private static final int SEEDS = Integer.getInteger("natrium.test.seeds", 200);
+  private static final long FIRST = Long.getLong("natrium.test.seed", 1);
+
+  @Test
+  void losesDoublesAndReordersNothing() {
+    long stored = LongStream.range(FIRST, FIRST + SEEDS).map(ReplicationSimulationTest::run).sum();
+    assertTrue(stored > SEEDS * 20L, "too little happened: " + stored);
+  }
+
+  @Test
+  @Tag("long")
+  void losesNothingInTenThousandRuns() {
+    LongStream.rangeClosed(1, 10_000).forEach(ReplicationSimulationTest::run);
+  }
+
+  @Test
+  void repeatsTheRunOfASeed() {
+    List<SimulatedWorld> worlds = List.of(new SimulatedWorld(7), new SimulatedWorld(7));
+    worlds.forEach(world -> new ReplicationSimulation(world).run());
+    assertEquals(worlds.get(0).history(), worlds.get(1).history());
+  }
+
+  private static long run(long seed) {
+    SimulatedWorld world = new SimulatedWorld(seed);
+    try {
+      return new ReplicationSimulation(world).run();
+    } catch (AssertionError | RuntimeException e) {
+      throw new AssertionError("seed " + seed + "\n" + world.history(), e);
+    }
+  }
+}
