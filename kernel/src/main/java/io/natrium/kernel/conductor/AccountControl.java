@@ -16,6 +16,7 @@ import io.natrium.kernel.session.InterestWatch;
 import io.natrium.kernel.session.ServiceOffer;
 import io.natrium.kernel.session.Session;
 import io.natrium.spi.Registration;
+import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.ConfiguredUsers;
 import io.natrium.spi.account.OperatorMode;
@@ -28,11 +29,13 @@ import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +49,8 @@ import org.slf4j.LoggerFactory;
  * Applies the accounts of the configuration and of plugins, and authenticates the connected clients
  * again. Owned by the conductor, except what it offers to plugins.
  */
-final class AccountControl implements ConfiguredUsers, io.natrium.spi.account.Accounts {
+final class AccountControl
+    implements ConfiguredUsers, AccountChanges, io.natrium.spi.account.Accounts {
 
   private static final Logger LOG = LoggerFactory.getLogger(AccountControl.class);
 
@@ -56,6 +60,7 @@ final class AccountControl implements ConfiguredUsers, io.natrium.spi.account.Ac
   private final ServiceBinder services;
   private final Executor conductor;
   private final AccountsSection section = new AccountsSection(this::apply);
+  private final List<Consumer<String>> observers = new CopyOnWriteArrayList<>();
 
   /** The system account that an operator names, empty for none. */
   private String operated = "";
@@ -105,8 +110,27 @@ final class AccountControl implements ConfiguredUsers, io.natrium.spi.account.Ac
   }
 
   void apply(AccountOptions options) {
+    Set<String> names = new HashSet<>(configured());
     accounts.apply(operated.isEmpty() ? options : options.withSystem(operated));
     services.bind();
+    names.addAll(configured());
+    names.forEach(this::tell);
+  }
+
+  @Override
+  public Registration observe(Consumer<String> listener) {
+    observers.add(listener);
+    return () -> observers.remove(listener);
+  }
+
+  private void tell(String name) {
+    for (Consumer<String> observer : observers) {
+      try {
+        observer.accept(name);
+      } catch (RuntimeException e) {
+        LOG.error("A plugin cannot follow the account {}", name, e);
+      }
+    }
   }
 
   @Override
@@ -167,6 +191,7 @@ final class AccountControl implements ConfiguredUsers, io.natrium.spi.account.Ac
                 "account \"" + name + "\" is the configuration file's");
           }
           step.run();
+          tell(name);
         },
         conductor);
   }

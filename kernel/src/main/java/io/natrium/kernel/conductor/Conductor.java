@@ -41,6 +41,7 @@ import io.natrium.kernel.session.ServerSessions;
 import io.natrium.kernel.session.SessionEnvironment;
 import io.natrium.kernel.transport.TransportRegistry;
 import io.natrium.spi.Registration;
+import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.account.ConfiguredUsers;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
@@ -48,6 +49,7 @@ import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.monitor.SystemEvents;
 import io.natrium.spi.plugin.DrainReason;
+import io.natrium.spi.plugin.FeatureFlags;
 import io.natrium.spi.plugin.ServerControl;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.plugin.ServerKeys;
@@ -159,6 +161,10 @@ public final class Conductor {
     this.pluginAccess = new PluginAccess(plugins, setup.sources(), setup.watchingPlugins());
     protocols.register(protocol);
     plugins.offer(ConfiguredUsers.class, accountControl);
+    plugins.offer(AccountChanges.class, accountControl);
+    plugins.offer(
+        FeatureFlags.class,
+        flag -> current.options().features().featureFlags().getOrDefault(flag, false));
     plugins.offer(ServerKeys.class, keys);
     plugins.offer(ServerProfile.class, new Profile(current, configuration));
     plugins.offer(ServerControl.class, this::end);

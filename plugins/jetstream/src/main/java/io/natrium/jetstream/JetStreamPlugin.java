@@ -2,6 +2,7 @@ package io.natrium.jetstream;
 
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.options.JetStreamSection;
+import io.natrium.jetstream.options.MachineLimits;
 import io.natrium.jetstream.store.FileJournals;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
@@ -31,6 +32,7 @@ public final class JetStreamPlugin implements ServerPlugin {
   /** A store that is recovered after a crash may take so long. */
   private static final Duration LONGEST_START = Duration.ofHours(1);
 
+  private final KernelServices kernel = new KernelServices();
   private ConfigHandle<JetStreamOptions> configured;
   private volatile JetStreamOptions options = JetStreamOptions.DISABLED;
   private volatile Optional<ServerProfile> profile = Optional.empty();
@@ -40,6 +42,9 @@ public final class JetStreamPlugin implements ServerPlugin {
 
   /** Null while JetStream is switched off. */
   private RunningJetStream running;
+
+  /** Null unless JetStream runs without {@code store_dir}. */
+  private TemporaryStore temporary;
 
   private boolean isEnding;
 
@@ -51,6 +56,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     configured = declaration.section(new JetStreamSection(this::reloaded));
     declaration.uses(ServerProfile.class, true);
     declaration.uses(JournalProvider.class, false);
+    KernelServices.declare(declaration);
     declaration.startWithin(LONGEST_START);
   }
 
@@ -60,6 +66,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     switching = given.executors().serial("switch");
     given.whenAvailable(ServerProfile.class, found -> profile = found);
     given.whenAvailable(JournalProvider.class, this::use);
+    kernel.follow(given);
     context = given;
     synchronized (this) {
       isEnding = false; // one object may live several times
@@ -92,7 +99,8 @@ public final class JetStreamPlugin implements ServerPlugin {
   /** Switches JetStream on or off, as the options say. Blocks until the store is open or closed. */
   private synchronized void follow() throws IOException {
     if (options.enabled() && running == null && !isEnding) {
-      running = new RunningJetStream(context, () -> options, directory(), journals);
+      MachineLimits bounded = new MachineLimits(() -> options, directory());
+      running = new RunningJetStream(context, bounded, directory(), journals, kernel);
     } else if (!options.enabled() && running != null && !isEnding) {
       RunningJetStream former = running;
       running = null;
@@ -101,15 +109,19 @@ public final class JetStreamPlugin implements ServerPlugin {
     }
   }
 
-  private Path directory() {
+  private Path directory() throws IOException {
     String store = options.storeDir();
-    Path root =
-        !store.isEmpty()
-            ? Path.of(store)
-            : profile
-                .flatMap(ServerProfile::storeDirectory)
-                .orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir"), "nats"));
-    return root.resolve("jetstream").resolve("natrium");
+    Optional<Path> named =
+        store.isEmpty()
+            ? profile.flatMap(ServerProfile::storeDirectory)
+            : Optional.of(Path.of(store));
+    if (named.isEmpty() && temporary == null) {
+      temporary =
+          TemporaryStore.claim(
+              Path.of(System.getProperty("java.io.tmpdir")), context.server().id());
+      LOG.warn("Temporary storage directory used, data could be lost on system reboot");
+    }
+    return named.orElseGet(() -> temporary.root()).resolve("jetstream").resolve("natrium");
   }
 
   @Override
@@ -134,6 +146,10 @@ public final class JetStreamPlugin implements ServerPlugin {
                   LOG.error("The store was not closed in order", failure);
                 }
               });
+    }
+    if (temporary != null) {
+      temporary.close();
+      temporary = null;
     }
   }
 }

@@ -34,6 +34,7 @@ final class RunningJetStream {
   private final StreamHost streams;
   private final JetStreamApi api;
   private final Registration service;
+  private final Registration accounts;
 
   /**
    * Recovers the streams, and serves clients. Blocks.
@@ -45,10 +46,12 @@ final class RunningJetStream {
       PluginContext context,
       Supplier<JetStreamOptions> options,
       Path directory,
-      JournalProvider journals)
+      JournalProvider journals,
+      KernelServices kernel)
       throws IOException {
     EntitledAccounts entitled = new EntitledAccounts(context.accounts());
     ConsumerDirectory consumers = new ConsumerDirectory();
+    boolean longAcks = kernel.flags().isSet("js_ack_fc_v2");
     streams =
         new StreamHost(
             options,
@@ -57,10 +60,17 @@ final class RunningJetStream {
             context.executors(),
             entitled::limits,
             (shard, accountStreams) ->
-                new HostedConsumers(shard, accountStreams, consumers, options.get().domain()),
+                new HostedConsumers(
+                    shard, accountStreams, consumers, options.get().domain(), longAcks),
             shard -> new HostedSources(shard, options.get().domain()));
+    accounts = kernel.accounts().observe(streams::onAccountChanged);
     streams.use(journals);
-    streams.open();
+    try {
+      streams.open();
+    } catch (IOException | RuntimeException e) {
+      accounts.close();
+      throw e;
+    }
     LOG.info("JetStream keeps streams in {}", directory);
     if (options.get().encryption().isOn()) {
       LOG.info("Streams in files are encrypted with {}", options.get().encryption());
@@ -102,6 +112,7 @@ final class RunningJetStream {
    */
   CompletionStage<Void> close() {
     service.close();
+    accounts.close();
     return streams.close().whenComplete((closed, failure) -> api.close());
   }
 }

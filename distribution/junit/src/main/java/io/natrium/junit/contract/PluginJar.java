@@ -98,6 +98,12 @@ public final class PluginJar {
     return this;
   }
 
+  /** Adds the library that has a class: its folder or its jar. */
+  public PluginJar libraryOf(Class<?> member) throws IOException {
+    addAll(placeOf(member));
+    return this;
+  }
+
   private void addAll(Path place) throws IOException {
     if (Files.isDirectory(place)) {
       addFolder(place);

@@ -8,6 +8,7 @@ import io.natrium.junit.contract.ConfigCase;
 import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
+import io.natrium.shared.s2.S2InputStream;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
@@ -20,7 +21,7 @@ class JetStreamPluginContractTest extends PluginContractTest {
   @Override
   protected Path jar() throws IOException {
     return PluginJar.of("jetstream", JetStreamPlugin.class)
-        .libraries("natrium-s2")
+        .libraryOf(S2InputStream.class)
         .write(folder(), "jetstream.jar");
   }
 

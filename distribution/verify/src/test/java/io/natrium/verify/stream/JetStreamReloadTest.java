@@ -8,6 +8,7 @@ import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
+import io.natrium.shared.s2.S2InputStream;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import java.io.IOException;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,13 +37,19 @@ class JetStreamReloadTest {
   @TempDir Path directory;
 
   private final Map<Long, String> acknowledged = new ConcurrentHashMap<>();
+  private final Semaphore acknowledgements = new Semaphore(0);
   private volatile boolean isPublishing = true;
 
   @BeforeEach
   void writeJar() throws IOException {
     PluginJar.of("jetstream", JetStreamPlugin.class)
-        .libraries("natrium-s2")
+        .libraryOf(S2InputStream.class)
         .write(directory, "jetstream.jar");
+  }
+
+  @AfterEach
+  void stopPublishing() {
+    isPublishing = false;
   }
 
   private static String ask(InternalClient client, String subject, String body) throws Exception {
@@ -62,6 +71,7 @@ class JetStreamReloadTest {
           JsonObject answer = JsonObject.read(ask(client, "orders.new", body));
           if (answer.has("seq") && !answer.has("error")) {
             acknowledged.put(answer.number("seq"), body);
+            acknowledgements.release();
           }
         } catch (ExecutionException nobody) {
           Thread.onSpinWait();
@@ -72,10 +82,9 @@ class JetStreamReloadTest {
     }
   }
 
-  private void awaitMoreThan(int count) {
-    while (acknowledged.size() <= count) {
-      Thread.onSpinWait();
-    }
+  private void awaitMore() throws InterruptedException {
+    acknowledgements.drainPermits();
+    acknowledgements.acquire(20);
   }
 
   @Test
@@ -90,7 +99,8 @@ class JetStreamReloadTest {
                 .start();
         InternalClient client = server.client("$G")) {
       String stream = "{\"name\":\"ORDERS\",\"subjects\":[\"orders.>\"],\"allow_direct\":true}";
-      ask(client, "$JS.API.STREAM.CREATE.ORDERS", stream);
+      String created = ask(client, "$JS.API.STREAM.CREATE.ORDERS", stream);
+      assertTrue(created.contains("did_create"), created);
       List<Thread> publishers = new ArrayList<>();
       for (int i = 0; i < PUBLISHERS; i++) {
         int number = i;
@@ -98,11 +108,11 @@ class JetStreamReloadTest {
       }
       publishers.forEach(Thread::start);
       for (int i = 0; i < RELOADS; i++) {
-        awaitMoreThan(acknowledged.size() + 20);
+        awaitMore();
         PluginResult result = server.reloadPlugin("jetstream", PATIENCE).join();
         assertEquals(PluginResult.Outcome.DONE, result.outcome(), result.reason());
       }
-      awaitMoreThan(acknowledged.size() + 20);
+      awaitMore();
       isPublishing = false;
       for (Thread publisher : publishers) {
         publisher.join();

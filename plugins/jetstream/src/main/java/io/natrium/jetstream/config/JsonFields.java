@@ -25,6 +25,9 @@ public final class JsonFields {
   /** What the API writes where there is no time. */
   public static final Instant NO_TIME = Instant.parse("0001-01-01T00:00:00Z");
 
+  /** Sequences that begin here do not overflow. */
+  private static final long LARGEST_UNSIGNED = 1L << 62;
+
   private final JsonObject object;
   private final Set<String> known = new HashSet<>();
   private final List<JsonFields> inner = new ArrayList<>();
@@ -80,8 +83,14 @@ public final class JsonFields {
     return (int) value;
   }
 
-  /** A whole number that is not negative. */
+  /**
+   * A whole number that is not negative. Clients have 64 bits for it; over 2^62 it reads as 2^62.
+   */
   public long unsigned(String name) {
+    if (field(name).members().get(name) instanceof Number large
+        && large.doubleValue() > LARGEST_UNSIGNED) {
+      return LARGEST_UNSIGNED;
+    }
     long value = number(name);
     if (value < 0) {
       throw wrong(name);

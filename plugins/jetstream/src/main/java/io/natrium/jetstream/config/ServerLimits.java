@@ -30,4 +30,16 @@ public record ServerLimits(
   public long max(Storage storage) {
     return storage == Storage.MEMORY ? maxMemory : maxStorage;
   }
+
+  /** These limits, with numbers of bytes where there are none. */
+  public ServerLimits orElse(long memory, long storage) {
+    return new ServerLimits(
+        maxMemory < 0 ? memory : maxMemory,
+        maxStorage < 0 ? storage : maxStorage,
+        duplicateWindow,
+        maxAckPending,
+        maxRequestBatch,
+        defaultMaxConsumers,
+        batches);
+  }
 }

@@ -5,6 +5,7 @@ import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.Outbox;
 import io.natrium.jetstream.stream.Shard;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.AccountHash;
 
 /**
  * What consumers of a shard send to the clients of one account. The account may come later than its
@@ -28,6 +29,11 @@ final class AccountOutlet implements Outlet {
 
   String account() {
     return account;
+  }
+
+  /** The domain and the account as long subjects of acknowledgements have them, each with a dot. */
+  String origin() {
+    return (domain.isEmpty() ? "_" : domain) + '.' + AccountHash.of(account) + '.';
   }
 
   /** What the shard has for the account, null while there is no such account. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.config.DeliverPolicy;
 import io.natrium.jetstream.config.ReplayPolicy;
 import io.natrium.jetstream.consumer.Progress.Step;
 import io.natrium.jetstream.store.Record;
@@ -348,6 +349,9 @@ final class Consumer {
     redeliveries.clear();
     upcoming.forget();
     state.startAt(sequence);
+    if (config.deliverPolicy() == DeliverPolicy.LAST_PER_SUBJECT) {
+      state.skipUntil(messages.lastSequence());
+    }
   }
 
   /** Does what is due. */
@@ -373,7 +377,7 @@ final class Consumer {
 
   /** When it is deleted if nobody uses it, in ns since 1970. */
   long abandonedAt(long now) {
-    long threshold = config.inactiveThreshold().toNanos();
+    long threshold = Timestamp.span(config.inactiveThreshold());
     if (threshold <= 0) {
       return NEVER;
     }
@@ -387,7 +391,7 @@ final class Consumer {
       return now + threshold;
     }
     long busy = requests.activeAt();
-    for (int slot = 0; slot < pending.slots(); slot++) {
+    for (int slot = 0; slot < pending.slots() && busy + threshold <= now; slot++) {
       if (!pending.isHole(slot)) {
         long wait = redeliveries.ackWait(pending.deliveries(slot));
         busy = Math.max(busy, wait == NEVER ? 0 : pending.time(slot) + wait);

@@ -93,7 +93,7 @@ final class ConsumerAddress {
   private long number(int token) {
     long value = 0;
     int from = from(token);
-    if (ends[token] - from > 18) {
+    if (ends[token] - from > 19) {
       return 0;
     }
     for (int at = from; at < ends[token]; at++) {
@@ -103,6 +103,6 @@ final class ConsumerAddress {
       }
       value = value * 10 + digit;
     }
-    return value;
+    return Math.max(0, value); // 19 digits may overflow
   }
 }

@@ -41,6 +41,6 @@ interface ConsumerEvents {
   /** The consumer was paused, or goes on. */
   default void paused(Consumer consumer, boolean paused) {}
 
-  /** The consumer was deleted because nobody used it. */
+  /** The consumer was deleted because nobody used it, or with its stream. */
   default void abandoned(Consumer consumer) {}
 }

@@ -259,6 +259,13 @@ final class ConsumerState implements Progress.Player {
     next = Math.max(next, sequence);
   }
 
+  /**
+   * Delivers only the last message of each subject up to a sequence. Not recorded: write the state.
+   */
+  void skipUntil(long last) {
+    resume = last;
+  }
+
   /** Ends the part where only the last message of each subject is delivered. */
   void endSkipping() {
     next = Math.max(next, resume + 1);

@@ -4,7 +4,6 @@ import io.natrium.jetstream.stream.Receiver;
 import io.natrium.jetstream.stream.Shard;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Subscription;
-import io.natrium.spi.subject.AccountHash;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,25 +16,22 @@ final class ConsumerSubscriptions {
   private final Shard shard;
   private final AccountOutlet outlet;
   private final String stream;
-  private final String origin;
   private final ConsumerTraffic traffic;
   private final List<Subscription> subscriptions = new ArrayList<>();
   private boolean isAllowed = true;
 
-  ConsumerSubscriptions(
-      Shard shard, AccountOutlet outlet, String domain, String stream, ConsumerTraffic traffic) {
+  ConsumerSubscriptions(Shard shard, AccountOutlet outlet, String stream, ConsumerTraffic traffic) {
     this.shard = shard;
     this.outlet = outlet;
     this.stream = stream;
     this.traffic = traffic;
-    origin = (domain.isEmpty() ? "_" : domain) + '.' + AccountHash.of(outlet.account()) + '.';
   }
 
   /** Subscribes, unless it has. */
   void open() {
     if (isAllowed && subscriptions.isEmpty() && outlet.outbox() != null) {
       subscribe("$JS.API.CONSUMER.MSG.NEXT." + stream + ".*", traffic::request);
-      for (String from : List.of("", origin)) {
+      for (String from : List.of("", outlet.origin())) {
         subscribe("$JS.ACK." + from + stream + ".>", traffic::acknowledge);
         subscribe("$JS.FC." + from + stream + ".>", traffic::flowControl);
       }

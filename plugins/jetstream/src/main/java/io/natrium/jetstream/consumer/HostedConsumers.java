@@ -29,6 +29,7 @@ public final class HostedConsumers implements ShardConsumers {
   private final Function<String, AccountStreams> accountStreams;
   private final ConsumerDirectory directory;
   private final String domain;
+  private final boolean longAcks;
   private final ConsumerSchedule schedule = new ConsumerSchedule();
   private final ConsumerLog log;
   private final Record record = new Record();
@@ -48,16 +49,19 @@ public final class HostedConsumers implements ShardConsumers {
    * @param accountStreams gives the streams of an account
    * @param directory is told of them
    * @param domain JetStream domain of the server, empty for none
+   * @param longAcks whether the subjects of acknowledgements name the domain and the account
    */
   public HostedConsumers(
       Shard shard,
       Function<String, AccountStreams> accountStreams,
       ConsumerDirectory directory,
-      String domain) {
+      String domain,
+      boolean longAcks) {
     this.shard = shard;
     this.accountStreams = accountStreams;
     this.directory = directory;
     this.domain = domain;
+    this.longAcks = longAcks;
     log = new ConsumerLog(shard.log());
   }
 
@@ -71,6 +75,7 @@ public final class HostedConsumers implements ShardConsumers {
         accounts.computeIfAbsent(
             stream.account(),
             account -> new AccountOutlet(shard, account, domain, accountStreams.apply(account)));
+    String origin = longAcks ? outlet.origin() : "";
     ConsumerContext context =
         new ConsumerContext(
             name,
@@ -79,8 +84,8 @@ public final class HostedConsumers implements ShardConsumers {
             retention::settled,
             new ConsumerAdvisories(name, outlet, directory.problems()),
             Advisories::id,
-            "$JS.ACK.",
-            "$JS.FC.",
+            "$JS.ACK." + origin,
+            "$JS.FC." + origin,
             config.maxMsgSize() > 0 ? config.maxMsgSize() : 1 << 20,
             record,
             added);
@@ -90,8 +95,7 @@ public final class HostedConsumers implements ShardConsumers {
             config, number, context, index, retention, schedule, log, () -> subscribe(number));
     ConsumerTraffic traffic = new ConsumerTraffic(consumers, outlet);
     streams.put(
-        number,
-        new Hosted(consumers, new ConsumerSubscriptions(shard, outlet, domain, name, traffic)));
+        number, new Hosted(consumers, new ConsumerSubscriptions(shard, outlet, name, traffic)));
     directory.streams().put(stream.messages(), new ConsumerDirectory.Place(consumers, shard, null));
     return consumers;
   }

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.PriorityPolicy;
+import io.natrium.jetstream.stream.Timestamp;
 import io.natrium.spi.session.Message;
 import java.util.function.Supplier;
 
@@ -49,7 +50,7 @@ final class PriorityGroup {
       return true;
     }
     if (request.id.equals(id)) {
-      until = now + consumer.config().priorityTimeout().toNanos();
+      until = now + Timestamp.span(consumer.config().priorityTimeout());
       return true;
     }
     return false;
@@ -80,7 +81,7 @@ final class PriorityGroup {
       id = offered;
       group = request.group;
       since = now;
-      until = now + consumer.config().priorityTimeout().toNanos();
+      until = now + Timestamp.span(consumer.config().priorityTimeout());
       request.id = id;
       events.pinned(consumer, group, id);
     }

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.stream.Timestamp;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
@@ -11,7 +12,6 @@ final class PullRequest {
 
   static final long NEVER = Long.MAX_VALUE;
 
-  private static final long LONGEST = Long.MAX_VALUE / 4;
   private static final JsonObject NO_WISHES = new JsonObject(Map.of());
 
   final byte[] reply;
@@ -53,15 +53,15 @@ final class PullRequest {
     bytes = Math.max(0, wishes.number("max_bytes"));
     noWait = wishes.flag("no_wait");
     long wait = wishes.number("expires");
-    expires = wait == 0 ? NEVER : now + Math.min(LONGEST, wait);
-    heartbeat = Math.min(LONGEST, Math.max(0, wishes.number("idle_heartbeat")));
+    expires = wait == 0 ? NEVER : now + Timestamp.span(wait);
+    heartbeat = Timestamp.span(wishes.number("idle_heartbeat"));
     heartbeatAt = heartbeat == 0 ? NEVER : now + heartbeat;
     group = wishes.text("group");
     id = wishes.text("id");
     priority = (int) Math.max(-1, Math.min(10, wishes.number("priority")));
     minPending = wishes.number("min_pending");
     minAckPending = wishes.number("min_ack_pending");
-    if (heartbeat > wait / 2) {
+    if (heartbeat > 0 && heartbeat > wait / 2) {
       throw new JsonException("heartbeat value too large");
     }
   }
@@ -75,7 +75,7 @@ final class PullRequest {
   static PullRequest read(byte[] reply, String body, long now) {
     String text = body.strip();
     if (text.startsWith("{")) {
-      return new PullRequest(reply, JsonObject.read(text), now);
+      return new PullRequest(reply, JsonObject.read(text).withNamesInLowerCase(), now);
     }
     boolean number = text.length() < 10 && text.matches("[+-]?[0-9]+");
     return new PullRequest(reply, number ? Integer.parseInt(text) : 1);

@@ -2,6 +2,7 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.PriorityPolicy;
+import io.natrium.jetstream.stream.Timestamp;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
@@ -95,7 +96,7 @@ final class PullRequests implements Receivers {
     Duration longest = config.maxExpires();
     if (request.expires != NEVER
         && !longest.isZero()
-        && request.expires > now + longest.toNanos()) {
+        && request.expires > now + Timestamp.span(longest)) {
       return "409 Exceeded MaxRequestExpires of " + PullRequest.text(longest);
     }
     if (config.maxBytes() > 0 && request.bytes > config.maxBytes()) {

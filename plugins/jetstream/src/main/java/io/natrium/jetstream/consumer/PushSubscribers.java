@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.stream.Timestamp;
 import io.natrium.spi.session.Message;
 
 /**
@@ -79,7 +80,7 @@ final class PushSubscribers implements Receivers {
     if (!active) {
       return Math.max(SHORTEST_LOOK, Math.min(LONGEST_LOOK, (now - inactiveSince) / 16));
     }
-    long threshold = config.inactiveThreshold().toNanos();
+    long threshold = Timestamp.span(config.inactiveThreshold());
     return threshold == 0
         ? NEVER - now
         : Math.max(LONGEST_LOOK, Math.min(LONGEST_LOOK_WHILE_ACTIVE, threshold / 4));
@@ -151,7 +152,7 @@ final class PushSubscribers implements Receivers {
   }
 
   private void restartHeartbeat(long now) {
-    long every = config.idleHeartbeat().toNanos();
+    long every = Timestamp.span(config.idleHeartbeat());
     heartbeatAt = active && every > 0 ? now + every : NEVER;
   }
 

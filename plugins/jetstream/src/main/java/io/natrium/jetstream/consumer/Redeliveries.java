@@ -1,7 +1,7 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
-import java.time.Duration;
+import io.natrium.jetstream.stream.Timestamp;
 
 /**
  * The messages that are to be delivered again, in the order in which they get their turn. Times are
@@ -37,10 +37,10 @@ final class Redeliveries {
   void configure(ConsumerConfig config, int changedMost) {
     most = changedMost;
     if (config.backoff().isEmpty()) {
-      long wait = config.ackWait().toNanos();
+      long wait = Timestamp.span(config.ackWait());
       waits = wait > 0 ? new long[] {wait} : new long[0];
     } else {
-      waits = config.backoff().stream().mapToLong(Duration::toNanos).toArray();
+      waits = config.backoff().stream().mapToLong(Timestamp::span).toArray();
     }
     due = 0;
   }

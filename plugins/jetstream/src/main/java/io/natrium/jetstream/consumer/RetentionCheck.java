@@ -29,12 +29,13 @@ final class RetentionCheck {
 
   /** A consumer has settled a message. */
   void settled(long sequence) {
-    if (retention != Retention.LIMITS && !isNeeded(sequence)) {
+    if (retention != Retention.LIMITS && !isNeeded(sequence, false)) {
       messages.settled(sequence);
     }
   }
 
-  private boolean isNeeded(long sequence) {
+  /** Whether a message has to stay; {@code unmatched} is the answer if no filter matches it. */
+  private boolean isNeeded(long sequence, boolean unmatched) {
     FilterGroup lone = index.lone();
     if (lone != null && lone.subjects().isEmpty()) {
       return lone.needs(sequence);
@@ -48,7 +49,7 @@ final class RetentionCheck {
         return true;
       }
     }
-    return count == 0 && retention == Retention.WORKQUEUE;
+    return count == 0 && unmatched;
   }
 
   /**
@@ -72,9 +73,18 @@ final class RetentionCheck {
     for (long sequence = messages.next(messages.firstSequence(), all);
         sequence != 0 && sequence < end;
         sequence = messages.next(sequence + 1, all)) {
-      if (!isNeeded(sequence)) {
+      if (!isNeeded(sequence, retention == Retention.WORKQUEUE)) {
         messages.settled(sequence);
       }
+    }
+  }
+
+  /**
+   * A consumer passes over messages. A work queue keeps them, since nobody has acknowledged them.
+   */
+  void sweepInterest() {
+    if (retention == Retention.INTEREST) {
+      sweep();
     }
   }
 }

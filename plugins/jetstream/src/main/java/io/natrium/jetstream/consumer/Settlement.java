@@ -3,6 +3,7 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.consumer.Progress.Step;
+import io.natrium.jetstream.stream.Timestamp;
 
 /**
  * Decides what becomes of messages that a consumer delivered: whether they are acknowledged,
@@ -117,9 +118,13 @@ final class Settlement {
     }
     SequenceQueue covered = new SequenceQueue();
     for (int slot = 0; slot < pending.slots(); slot++) {
-      if (!pending.isHole(slot) && pending.sequence(slot) <= sequence) {
-        covered.add(pending.sequence(slot));
+      if (pending.isHole(slot)) {
+        continue;
       }
+      if (pending.sequence(slot) > sequence) {
+        break;
+      }
+      covered.add(pending.sequence(slot));
     }
     for (int i = 0; i < givenUp.size() && givenUp.get(i) <= sequence; i++) {
       covered.add(givenUp.get(i));
@@ -153,7 +158,7 @@ final class Settlement {
       return;
     }
     context.events().refused(consumer, sequence, number, deliveries);
-    long delay = Acknowledgement.delay(argument);
+    long delay = Timestamp.span(Acknowledgement.delay(argument));
     if (delay > 0) {
       state.take(Step.EXTENDED, sequence, redeliveries.postpone(slot, now + delay));
     } else {

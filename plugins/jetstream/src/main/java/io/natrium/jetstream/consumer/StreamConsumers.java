@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The consumers of one stream. They change at once and write down how afterwards, so that a
@@ -34,6 +36,7 @@ import java.util.TreeMap;
  */
 final class StreamConsumers implements StreamListener {
 
+  private static final Logger LOG = LoggerFactory.getLogger(StreamConsumers.class);
   private static final Duration EPHEMERAL_THRESHOLD = Duration.ofSeconds(5);
 
   private final long number;
@@ -190,6 +193,9 @@ final class StreamConsumers implements StreamListener {
     ScheduledConsumer known = consumers.get(name);
     if (known != null) {
       ConsumerConfig old = known.config();
+      // nats-server compares the request before it adds the threshold, and clients expect that.
+      ErrorCode.CONSUMER_ALREADY_EXISTS.when(
+          action == Action.CREATE && !wanted.inactiveThreshold().equals(old.inactiveThreshold()));
       ConsumerConfig changed = wanted.sourcing() ? withStart(wanted, old) : wanted;
       change(known, ConsumerRules.pause(complete(changed), old.pauseUntil()), action, now);
       if (wanted.sourcing()) {
@@ -214,6 +220,9 @@ final class StreamConsumers implements StreamListener {
     ConsumerState state = new ConsumerState(complete.ackPolicy(), start);
     ScheduledConsumer created = add(name, complete, now, state, now);
     log.writeAll(created, now);
+    if (created.consumer().pausedUntil() > now) {
+      context.events().paused(created.consumer(), true);
+    }
     return created.info(true, now);
   }
 
@@ -265,7 +274,7 @@ final class StreamConsumers implements StreamListener {
   /** Adds a consumer that was found in the log. */
   void restore(ConsumerRecord record, long now) {
     latest = now;
-    record.state().rollBack(messages.lastSequence());
+    record.state().rollBack(Math.max(messages.lastSequence(), record.config().optStartSeq() - 1));
     ScheduledConsumer restored =
         add(record.name(), record.config(), record.created(), record.state(), now);
     restored.consumer().dropGone(now);
@@ -297,6 +306,13 @@ final class StreamConsumers implements StreamListener {
         && consumer.subscribers().isActive()) {
       throw ErrorCode.CONSUMER_NAME_IN_USE.exception();
     }
+    if (!old.priorityGroups().isEmpty() && changed.priorityGroups().isEmpty()) {
+      LOG.warn(
+          "{} > {}: an update removes the priority groups {}; its client may not know the field",
+          name(),
+          known.name(),
+          old.priorityGroups());
+    }
     consumer.configure(changed, now);
     if (!changed.pauseUntil().equals(old.pauseUntil())) {
       context.events().paused(consumer, consumer.pausedUntil() > now);
@@ -304,7 +320,7 @@ final class StreamConsumers implements StreamListener {
     FilterGroup group = index.group(filters);
     if (group != consumer.upcoming().group()) {
       known.join(index, group);
-      retention.sweep();
+      retention.sweepInterest();
     }
     log.writeAll(known, now);
     schedule.wake(known);
@@ -400,7 +416,12 @@ final class StreamConsumers implements StreamListener {
 
   /** Ends all, because the stream or the server does. */
   void close(String status) {
-    consumers.values().forEach(each -> end(each, status));
+    for (ScheduledConsumer each : consumers.values()) {
+      end(each, status);
+      if (status.equals(Status.CONSUMER_DELETED)) {
+        context.events().abandoned(each.consumer());
+      }
+    }
   }
 
   /** A consumer at this moment. */
@@ -447,7 +468,7 @@ final class StreamConsumers implements StreamListener {
       }
     }
     consumer.reset(first);
-    retention.sweep();
+    retention.sweepInterest();
     log.writeAll(known, now);
     schedule.wake(known);
     return new AccountConsumers.Reset(known.info(false, now), first);

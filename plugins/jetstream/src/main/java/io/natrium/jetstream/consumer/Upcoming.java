@@ -123,6 +123,9 @@ final class Upcoming {
   long size() {
     unasked = 0;
     if (place < 0) {
+      if (state.next() > messages.lastSequence() + 1) {
+        return 0; // the group counts messages before the start of this consumer too
+      }
       end = group.stored() - count();
       group.count(this);
     }

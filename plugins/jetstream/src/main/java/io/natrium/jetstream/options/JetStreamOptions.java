@@ -56,4 +56,20 @@ public record JetStreamOptions(
         0,
         ServerLimits.DEFAULT);
   }
+
+  JetStreamOptions with(ServerLimits changed) {
+    return new JetStreamOptions(
+        enabled,
+        storeDir,
+        syncInterval,
+        scrubInterval,
+        encryption,
+        domain,
+        strict,
+        requestQueueLimit,
+        infoQueueLimit,
+        maxBufferedMsgs,
+        maxBufferedSize,
+        changed);
+  }
 }

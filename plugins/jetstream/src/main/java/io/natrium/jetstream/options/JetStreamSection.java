@@ -144,6 +144,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
     }
     ConfigFields limits = block.get();
     limits.skip("max_ha_assets");
+    int consumers = limits.smallInteger("default_max_consumers").orElse(0);
     ServerLimits read =
         new ServerLimits(
             memory,
@@ -151,7 +152,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
             limits.duration("duplicate_window").orElse(Duration.ZERO),
             limits.smallInteger("max_ack_pending").orElse(0),
             limits.smallInteger("max_request_batch").orElse(0),
-            limit(limits, "default_max_consumers", standard.defaultMaxConsumers()),
+            consumers == 0 ? standard.defaultMaxConsumers() : consumers,
             limits.fields("batch").map(JetStreamSection::batches).orElse(standard.batches()));
     limits.finish();
     return read;

@@ -95,6 +95,13 @@ final class Answer {
     return error;
   }
 
+  /** What the acknowledgements of a stream begin with, up to the sequence. */
+  static byte[] start(String stream, String domain) {
+    JsonOut out = new JsonOut().beginObject().name("stream").value(stream);
+    byte[] whole = out.optional("domain", domain).name("seq").value(0).endObject().bytes();
+    return Arrays.copyOf(whole, whole.length - "0}".length());
+  }
+
   /** The answer as JSON. */
   byte[] body(Stream stream) {
     if (whole != null) {

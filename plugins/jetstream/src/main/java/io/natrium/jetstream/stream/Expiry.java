@@ -223,7 +223,7 @@ final class Expiry {
   void noteLife(Record stored, PublishHeaders of) {
     long ttl = config.allowMsgTtl() ? of.ttl() : 0;
     if (ttl > 0) {
-      long end = stored.time() + TimeUnit.SECONDS.toNanos(ttl);
+      long end = stored.time() + Timestamp.span(TimeUnit.SECONDS.toNanos(ttl));
       expiries.add(stored.sequence(), end);
       wanted = Math.min(wanted, end);
       expiries.tidy(messages);
@@ -237,8 +237,8 @@ final class Expiry {
 
   private void take(StreamConfig changed) {
     config = changed;
-    maxAge = changed.maxAge().toNanos();
-    window = changed.duplicateWindow().toNanos();
+    maxAge = Timestamp.span(changed.maxAge());
+    window = Timestamp.span(changed.duplicateWindow());
   }
 
   void configure(StreamConfig changed) {

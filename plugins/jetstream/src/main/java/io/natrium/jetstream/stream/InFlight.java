@@ -13,6 +13,7 @@ final class InFlight {
   private final StreamMessages messages;
   private final SubjectIndex subjects;
   private long next = 1;
+  private long time;
 
   /** Subjects of the messages, in order, as a ring. */
   private int[] flying = new int[8];
@@ -39,6 +40,12 @@ final class InFlight {
   /** Gives the next sequence away. */
   long take() {
     return next++;
+  }
+
+  /** Gives a time away. No two messages have the same, since clients start at the time of one. */
+  long time(long now) {
+    time = Math.max(now, Math.max(time, messages.lastTime()) + 1);
+    return time;
   }
 
   /** Goes on behind a sequence that was skipped. */

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
@@ -172,13 +173,24 @@ final class LocalStreams implements AccountStreams {
                     ? write(
                         place,
                         (stream, ticket, now) -> stream.deleteMessage(sequence, erase, ticket, now))
-                    : CompletableFuture.completedStage(0L))
+                    : CompletableFuture.<Long>failedStage(notThere(place.stream(), sequence)))
         .thenAccept(
             count -> {
               if (count == 0) {
                 throw ErrorCode.SEQUENCE_NOT_FOUND.exception(sequence);
               }
             });
+  }
+
+  /** Why a message cannot be deleted, in the words of nats-server for each kind of storage. */
+  private static ApiException notThere(Stream stream, long sequence) {
+    boolean isFile = stream.config().storage() == Storage.FILE;
+    if (isFile && sequence > stream.messages().lastSequence()) {
+      return ErrorCode.MESSAGE_DELETE_FAILED.exception("stream store EOF");
+    }
+    return isFile && sequence < stream.messages().firstSequence()
+        ? ErrorCode.MESSAGE_DELETE_FAILED.exception("no message found")
+        : ErrorCode.SEQUENCE_NOT_FOUND.exception(sequence);
   }
 
   @Override

@@ -44,6 +44,11 @@ final class MessageIds {
     return count;
   }
 
+  /** Bytes of heap that so many ids take while the arrays double. */
+  long memory() {
+    return 3L * count * (ENTRY * Long.BYTES + 2 * Integer.BYTES);
+  }
+
   /** The sequence of the message with an id, 0 if there was none. */
   long find(byte[] bytes, int offset, int length) {
     hash(bytes, offset, length);

@@ -32,6 +32,7 @@ final class PublishCheck {
 
   private static final int MOST_HEADERS = 0xffff;
   private static final int MOST_SUBJECT = 0xffff;
+  private static final int MOST_MARKER_HEADERS = 512;
 
   /** Stands for no error: what is in flight has to be applied first. */
   private static final ApiError LATER = new ApiError(0, 0, "");
@@ -150,6 +151,9 @@ final class PublishCheck {
   }
 
   private Outcome checkRoom(PublishHeaders headers, long now, BatchCheck batch, Answer answer) {
+    if (deletesKey(headers)) {
+      return Outcome.STORE;
+    }
     long size = messages.size(passed);
     ApiError error = usage.problem(config.storage(), size + inFlight.bytes() + batch.bytes(), now);
     if (error != null) {
@@ -164,6 +168,19 @@ final class PublishCheck {
       }
     }
     return Outcome.STORE;
+  }
+
+  /**
+   * Whether the message is a marker that deletes a key of a bucket, which must work in a full one
+   * too. The history of the key bounds how many such markers there are.
+   */
+  private boolean deletesKey(PublishHeaders headers) {
+    return headers.deletesKey()
+        && config.maxMsgsPerSubject() > 0
+        && !config.discardNewPerSubject()
+        && passed.payloadLength() == 0
+        && passed.headerLength() <= MOST_MARKER_HEADERS
+        && find(passed) != SubjectIndex.NONE;
   }
 
   private static Outcome reject(Answer answer, ApiError error) {

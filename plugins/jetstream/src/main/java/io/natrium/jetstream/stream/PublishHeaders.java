@@ -25,6 +25,7 @@ final class PublishHeaders {
   private static final byte[] VERSION = Wire.HEADER_VERSION.getBytes(US_ASCII);
   private static final byte[] SUBJECT_ONLY = "sub".getBytes(US_ASCII);
   private static final byte[] EVERYTHING = "all".getBytes(US_ASCII);
+  private static final byte[] DELETE = "DEL".getBytes(US_ASCII);
   private static final byte[] PURGE = "PURGE".getBytes(US_ASCII);
 
   private final int[] offsets = new int[ALL.length];
@@ -170,7 +171,7 @@ final class PublishHeaders {
   long number(PublishHeader header) {
     int from = offset(header);
     int length = length(header);
-    if (length == 0 || length > 18) {
+    if (length == 0 || length > 19) {
       return -1;
     }
     long number = 0;
@@ -180,7 +181,7 @@ final class PublishHeaders {
       }
       number = number * 10 + bytes[at] - '0';
     }
-    return number;
+    return Math.max(-1, number); // 19 digits may overflow
   }
 
   /** True if the message replaces those of its subject. */
@@ -196,6 +197,11 @@ final class PublishHeaders {
   /** True if the message says that there is nothing on its subject any more. */
   boolean isMarker() {
     return has(PublishHeader.MARKER_REASON) || is(PublishHeader.KV_OPERATION, PURGE);
+  }
+
+  /** True if clients take the message for the end of a key, with its history or without. */
+  boolean deletesKey() {
+    return isMarker() || is(PublishHeader.KV_OPERATION, DELETE);
   }
 
   /**

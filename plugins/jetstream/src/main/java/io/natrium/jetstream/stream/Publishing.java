@@ -109,7 +109,7 @@ final class Publishing {
   /** Gives a message that has passed its sequence, and makes the record to store. */
   long number(Message message, PublishHeaders headers, long now, Record into) {
     long sequence = inFlight.take();
-    into.set(RecordType.MESSAGE, stream, sequence, Math.max(now, messages.lastTime()));
+    into.set(RecordType.MESSAGE, stream, sequence, inFlight.time(now));
     into.async(config.persistMode() == PersistMode.ASYNC);
     into.compress(config.compression() == Compression.S2);
     into.message()

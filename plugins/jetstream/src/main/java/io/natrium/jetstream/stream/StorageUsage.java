@@ -13,6 +13,7 @@ final class StorageUsage {
 
   private final StorageUsage server;
   private final ToLongFunction<Storage> limits;
+  private final HeapBudget heap;
   private final AtomicLong memory = new AtomicLong();
   private final AtomicLong storage = new AtomicLong();
   private volatile long mostMemory;
@@ -28,6 +29,12 @@ final class StorageUsage {
   StorageUsage(StorageUsage server, ToLongFunction<Storage> limits) {
     this.server = server;
     this.limits = limits;
+    heap = server == null ? new HeapBudget(Runtime.getRuntime().maxMemory()) : server.heap;
+  }
+
+  /** The heap of all accounts. */
+  HeapBudget heap() {
+    return heap;
   }
 
   private AtomicLong of(Storage kind) {
@@ -55,7 +62,7 @@ final class StorageUsage {
    * @param now ns since 1970
    */
   ApiError problem(Storage kind, long bytes, long now) {
-    if (server != null && server.isOver(kind, 0, now)) {
+    if (heap.isSpent(kind) || server != null && server.isOver(kind, 0, now)) {
       return ErrorCode.INSUFFICIENT_RESOURCES.with();
     }
     return isOver(kind, bytes, now) ? ErrorCode.ACCOUNT_RESOURCES_EXCEEDED.with() : null;

@@ -1,7 +1,5 @@
 package io.natrium.jetstream.stream;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.Retention;
@@ -72,6 +70,8 @@ final class Stream {
   /** Bytes that are counted as in use. */
   private long counted;
 
+  private long countedHeap;
+
   /** Makes a stream from its state, behind which its messages are restored. */
   Stream(
       long number,
@@ -102,8 +102,7 @@ final class Stream {
     ids.read(state.ids());
     ids.forgetBehind(state.last()); // they were in flight, and other messages may get the sequences
     sources.read(state.sources());
-    String middle = domain.isEmpty() ? "" : "\",\"domain\":\"" + domain;
-    acknowledgement = ("{\"stream\":\"" + config.name() + middle + "\",\"seq\":").getBytes(UTF_8);
+    acknowledgement = Answer.start(config.name(), domain);
   }
 
   long number() {
@@ -244,23 +243,40 @@ final class Stream {
       schedules.tidy();
       return isDeleted ? NEVER : expiry.forgetIds(now);
     }
-    return isDeleted || config.isRestoring()
-        ? NEVER
-        : Math.min(expiry.expire(now), Math.min(ingest.expire(now), schedules.fire(now)));
+    if (isDeleted || config.isRestoring()) {
+      return NEVER;
+    }
+    long due = Math.min(expiry.expire(now), Math.min(ingest.expire(now), schedules.fire(now)));
+    count(); // ids are forgotten without a record
+    return due;
   }
 
   /** A consumer says that nobody needs a message any more. */
   private void settle(long sequence) {
-    if (replica != null && config.retention() != Retention.LIMITS) {
+    if (config.retention() == Retention.LIMITS) {
+      return;
+    }
+    if (replica != null) {
       replica.settle(sequence);
       return;
     }
-    long position = config.retention() == Retention.LIMITS ? -1 : messages.detach(sequence);
+    if (displaces()) {
+      // Gone ahead of its record, it would make room that a recovery does not have.
+      deleteMessage(sequence, false, 0, messages.lastTime());
+      return;
+    }
+    long position = messages.detach(sequence);
     if (position >= 0) {
       settling.add(sequence, position);
       onSettled.accept(this);
       count();
     }
+  }
+
+  /** Whether a new message may remove an old one, depending on how many there are. */
+  private boolean displaces() {
+    return config.maxMsgsPerSubject() > 0
+        || config.discard() == Discard.OLD && (config.maxMsgs() > 0 || config.maxBytes() > 0);
   }
 
   /** Adds a record of the messages that consumers have settled since the last one. */
@@ -304,6 +320,8 @@ final class Stream {
   void count() {
     usage.add(config.storage(), messages.bytes() - counted);
     counted = messages.bytes();
+    countedHeap =
+        usage.heap().follow(countedHeap, isDeleted ? 0 : messages.memory() + ids.memory());
   }
 
   /** Puts a record into effect. For a purge or a deletion it gives the number of messages. */
@@ -432,6 +450,7 @@ final class Stream {
 
   /** Adds a record of a purge, whose result has the ticket. */
   void purge(AccountStreams.Purge purge, long ticket, long now) {
+    writeSettled(now);
     log.add(PurgeRecord.write(purge, record, number, ticket, now));
     if (PurgeRecord.isAll(purge.subject())) {
       inFlight.skipTo(purge.before() - 1);
@@ -451,6 +470,7 @@ final class Stream {
 
   /** Adds a record of another configuration, whose result has the ticket. */
   void update(StreamConfig changed, long ticket, long now) {
+    writeSettled(now);
     upcoming = changed;
     log.add(StreamState.of(account, created, changed).write(record, number, ticket, now));
   }

@@ -48,7 +48,7 @@ public final class StreamHost {
 
   private final Supplier<JetStreamOptions> options;
   private final Path directory;
-  private final Sessions sessions;
+  private final AccountClients clients;
   private final PluginExecutors executors;
   private final Function<String, Optional<AccountLimits>> limits;
   private final Consumers consumers;
@@ -85,7 +85,7 @@ public final class StreamHost {
       Function<Shard, ShardSources> sources) {
     this.options = options;
     this.directory = directory;
-    this.sessions = sessions;
+    clients = new AccountClients(sessions, account -> limits.apply(account).isPresent());
     this.executors = executors;
     this.limits = limits;
     this.consumers = consumers;
@@ -149,6 +149,13 @@ public final class StreamHost {
     return executors.threads(name);
   }
 
+  /**
+   * Lets the streams of an account rest while it is gone or may not use JetStream, and go on then.
+   */
+  public void onAccountChanged(String account) {
+    clients.follow(account);
+  }
+
   /** The streams of an account. */
   public AccountStreams streams(String account) {
     return local(account);
@@ -209,6 +216,7 @@ public final class StreamHost {
    */
   public synchronized CompletionStage<Void> close() {
     isClosed = true;
+    clients.unsubscribeAll();
     List<CompletableFuture<Void>> closed = new ArrayList<>();
     for (Shard shard : memory) {
       if (shard != null) {
@@ -231,11 +239,7 @@ public final class StreamHost {
 
     @Override
     public InternalClient client(String account) {
-      try {
-        return sessions.internal(account, "JetStream");
-      } catch (IllegalArgumentException e) {
-        return null; // it may come with the next reload
-      }
+      return clients.open(account);
     }
 
     @Override

@@ -1,11 +1,14 @@
 package io.natrium.jetstream.stream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordLog;
 import io.natrium.jetstream.store.RecordType;
 import io.natrium.jetstream.stream.MessageIndex.Entry;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.Subjects;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +25,12 @@ final class StreamMessages implements StoredMessages {
 
   private static final Logger LOG = LoggerFactory.getLogger(StreamMessages.class);
   private static final int MOST_DELETED = 1_000_000;
+
+  /** Bytes of a message in the index. */
+  private static final int INDEXED = 8;
+
+  /** Bytes of a record in memory beyond what the limits count. */
+  private static final int FRAMED = 28;
 
   private final RecordLog log;
   private final long stream;
@@ -440,6 +449,11 @@ final class StreamMessages implements StoredMessages {
 
   /** The last message with a subject that may have wildcards, 0 if there is none. */
   long last(String subject) {
+    byte[] text = subject.getBytes(UTF_8);
+    if (!Subjects.hasWildcard(text, 0, text.length)) {
+      int number = subjects.find(text, 0, text.length);
+      return number == SubjectIndex.NONE ? 0 : subjects.last(number);
+    }
     long[] lasts = new SubjectFilter(subjects, List.of(subject)).lasts(0);
     return lasts.length == 0 ? 0 : lasts[lasts.length - 1];
   }
@@ -490,9 +504,9 @@ final class StreamMessages implements StoredMessages {
     settlement.settled(sequence);
   }
 
-  /** Bytes of memory that the indexes take, roughly. */
+  /** Bytes of heap that the messages and their indexes take, roughly. */
   long memory() {
-    return index.bytes();
+    return subjects.memory() + count * INDEXED + (isFile ? 0 : bytes + count * FRAMED);
   }
 
   /** The messages at this moment. */

@@ -23,10 +23,13 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
   private final boolean isLiteral;
   private final boolean isOfConsumer;
 
-  /** For each number whether it is chosen, as of {@link #age}; null while nobody asks. */
+  /** For each number whether it is chosen, as of {@link #age}; null while that does not pay. */
   private long[] chosen;
 
   private int age;
+
+  /** Subjects that were matched for single messages since then. */
+  private int matched;
 
   /** For each literal subject its first message from a sequence on, and that sequence. */
   private long[] nexts;
@@ -90,17 +93,22 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
 
   @Override
   public boolean chooses(int subject) {
-    return subjects.isNewer(subject, age)
-        ? matches(subject)
-        : (chosen[subject >>> 6] & 1L << subject) != 0;
+    if (chosen != null && !subjects.isNewer(subject, age)) {
+      return (chosen[subject >>> 6] & 1L << subject) != 0;
+    }
+    if (++matched > subjects.end()) {
+      choose();
+    }
+    return matches(subject);
   }
 
   /** Looks at all subjects, so that none has to be matched for each of its messages. */
   private void choose() {
     age = subjects.age();
+    matched = 0;
     chosen = new long[(subjects.end() >>> 6) + 1];
     for (int subject = 0; subject < subjects.end(); subject++) {
-      if (subjects.has(subject) && matches(subject)) {
+      if (subjects.isUsed(subject) && matches(subject)) { // its first message may be in flight
         chosen[subject >>> 6] |= 1L << subject;
       }
     }
@@ -114,14 +122,7 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
     if (isLiteral) {
       return nextLiteral(index, from, entry);
     }
-    if (chosen == null) {
-      choose();
-    }
-    if (index.next(from, this, entry)) {
-      return entry.sequence;
-    }
-    chosen = null; // the next ones are matched as they come
-    return 0;
+    return index.next(from, this, entry) ? entry.sequence : 0;
   }
 
   private long nextLiteral(MessageIndex index, long from, Entry entry) {
@@ -149,10 +150,7 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
   /** Counts chosen messages from a sequence on. */
   long count(MessageIndex index, long from, long first, Entry entry) {
     if (!isLiteral || patterns.length > 16) {
-      choose();
-      long count = from <= first ? total() : index.count(from, this);
-      chosen = null;
-      return count;
+      return from <= first ? total() : index.count(from, this);
     }
     long count = 0;
     for (byte[] pattern : patterns) {
@@ -178,7 +176,7 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
   private long total() {
     long total = 0;
     for (int subject = 0; subject < subjects.end(); subject++) {
-      if (subjects.has(subject) && chooses(subject)) {
+      if (subjects.has(subject) && matches(subject)) {
         total += subjects.count(subject);
       }
     }

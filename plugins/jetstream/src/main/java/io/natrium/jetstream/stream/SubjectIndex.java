@@ -57,6 +57,11 @@ final class SubjectIndex {
     return size;
   }
 
+  /** Bytes of heap that so many subjects take just after the arrays have doubled. */
+  long memory() {
+    return 2 * (52L * size + textEnd - textDead);
+  }
+
   /** All numbers are below this one. */
   int end() {
     return given;

@@ -1,6 +1,8 @@
 package io.natrium.jetstream.stream;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
 
 /** Times in ns since 1970, also as texts: {@code 2026-12-17T22:33:22.83035014Z}. Thread: any. */
 public final class Timestamp {
@@ -16,7 +18,20 @@ public final class Timestamp {
 
   private static final int ERA = 146_097;
 
+  /** Some 73 years. Twice as much can be added to the present time without an overflow. */
+  private static final long LONGEST_SPAN = 1L << 61;
+
   private Timestamp() {}
+
+  /** A duration in ns that can be added to a time: 0 if it is negative, and 73 years at most. */
+  public static long span(Duration duration) {
+    return span(TimeUnit.NANOSECONDS.convert(duration));
+  }
+
+  /** Bounds a duration in ns likewise. */
+  public static long span(long nanos) {
+    return Math.max(0, Math.min(LONGEST_SPAN, nanos));
+  }
 
   /** A time in ns since 1970: 0 for those before, and the last one there is for those behind it. */
   public static long nanos(Instant time) {

@@ -31,7 +31,8 @@ class RepublisherTest {
     it.publish("", "s.1", "Nats-Expected-Stream", "S", "Nats-TTL", "5s", "Nats-Rollup", "sub");
     it.publish("", "s.1.2");
     it.log.store();
-    assertEquals("copy.1 " + PLACE.formatted(2, 1) + ' ', it.answer().replace("\0", ""));
+    String second = PLACE.formatted(2, 1).replace("20Z", "20.000000001Z");
+    assertEquals("copy.1 " + second + ' ', it.answer().replace("\0", ""));
   }
 
   @Test

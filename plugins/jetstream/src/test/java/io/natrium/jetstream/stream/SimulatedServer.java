@@ -181,7 +181,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
 
   @Override
   public ShardConsumers consumers(Shard of) {
-    return new HostedConsumers(of, account -> streams, directory, "");
+    return new HostedConsumers(of, account -> streams, directory, "", false);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.stream;
 
 import static io.natrium.jetstream.stream.StreamFixture.SECOND;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.spi.session.Message;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a stream decides, also about what is in flight, and how records change it. */
@@ -174,5 +177,56 @@ class StreamTest {
     it.log.store();
     assertEquals("1 5", it.messages());
     assertEquals(86, it.usage.get(Storage.FILE));
+  }
+
+  @Test
+  void shouldFindASubjectThatWasInFlightWhileAFilterLookedAtAllSubjects() {
+    StreamFixture on = new StreamFixture(config -> config);
+    for (int i = 0; i < 10; i++) {
+      on.store("s.old");
+    }
+    on.publish("r", "s.new");
+    StreamMessages messages = on.stream.messages();
+    StoredMessages.Filter filter = messages.filter(List.of("s.*"));
+    for (int i = 1; i <= 10; i++) {
+      assertEquals(i, messages.next(i, filter));
+    }
+    on.log.store();
+    assertEquals(11, messages.next(11, filter));
+  }
+
+  @Test
+  void shouldGiveEachMessageATimeOfItsOwn() {
+    StreamFixture on = new StreamFixture(config -> config);
+    on.publish("r", "s.a");
+    on.store("s.a");
+    assertEquals(2, on.stream.messages().firstSince(on.stream.messages().lastTime()));
+  }
+
+  @Test
+  void shouldLetAKeyBeDeletedInAFullBucket() {
+    StreamFixture on =
+        new StreamFixture(config -> config.maxBytes(50).maxMsgsPerSubject(5).discard(Discard.NEW));
+    on.store("s.a");
+    byte[] marker = "NATS/1.0\r\nKV-Operation: DEL\r\n\r\n".getBytes(UTF_8);
+    for (String key : List.of("s.a", "s.absent")) {
+      on.stream.publish(Message.of(key, "r", marker, new byte[0]), on.now, on.answers);
+      on.log.store();
+    }
+    assertEquals("2 r error 10077", on.answer());
+    assertEquals("error 10077", on.store("s.a", "KV-Operation", "DEL"), "it has a payload");
+  }
+
+  @Test
+  void shouldRejectPublishesWhileItsSubjectsFillTheHeap() {
+    StreamFixture on = new StreamFixture(config -> config);
+    on.usage.heap().follow(0, Runtime.getRuntime().maxMemory() / 8 * 5);
+    for (int i = 0; i < 500; i++) {
+      on.store("s." + i);
+    }
+    assertEquals("error 10023", on.store("s.more"));
+    on.stream.purge(new AccountStreams.Purge("", 0, 0), 0, on.now);
+    on.log.store();
+    assertEquals(Long.toString(on.stream.lastGiven() + 1), on.store("s.more"));
   }
 }

@@ -1,0 +1,46 @@
+package io.natrium.jetstream.options;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.function.Supplier;
+
+/**
+ * The options in force, with the limits of the machine where the configuration has none (STO-01):
+ * half of the heap, and three quarters of the disk space that is free or in the store. Thread: any.
+ */
+public final class MachineLimits implements Supplier<JetStreamOptions> {
+
+  private final Supplier<JetStreamOptions> configured;
+  private final long memory = Runtime.getRuntime().maxMemory() / 2;
+  private final long storage;
+
+  /**
+   * Measures the disk. Blocks.
+   *
+   * @param directory of the store, which need not exist
+   */
+  public MachineLimits(Supplier<JetStreamOptions> configured, Path directory) {
+    this.configured = configured;
+    File present = directory.toAbsolutePath().toFile();
+    while (!present.exists() && present.getParentFile() != null) {
+      present = present.getParentFile();
+    }
+    long free = present.getUsableSpace();
+    // A disk that is full now may have room later, and some do not tell.
+    storage = free == 0 ? -1 : (free + size(directory.toFile())) / 4 * 3;
+  }
+
+  private static long size(File file) {
+    File[] within = file.listFiles();
+    return within == null
+        ? file.length()
+        : Arrays.stream(within).mapToLong(MachineLimits::size).sum();
+  }
+
+  @Override
+  public JetStreamOptions get() {
+    JetStreamOptions options = configured.get();
+    return options.with(options.limits().orElse(memory, storage));
+  }
+}
