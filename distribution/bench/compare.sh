@@ -1,5 +1,5 @@
 #!/bin/sh
-# Compares a few modes with the ratios on record and fails where Natrium fell behind.
+# Compares the start with its budget and a few modes with the ratios on record, and fails where Natrium fell behind.
 #   compare.sh REFERENCE NATRIUM [MORE OPTIONS OF bench.sh compare]
 # REFERENCE and NATRIUM are executables, or command lines with {port} in them.
 # With MODES set, other modes than these; with RECORD=1, the ratios go on record instead.
@@ -18,4 +18,6 @@ if [ "${RECORD:-}" = 1 ]; then
 else
   set -- --against "$here/ratios.json" "$@"
 fi
+java=${NATRIUM_JAVA:+${NATRIUM_JAVA%/bin/java}/bin/}java
+"$here/bench.sh" first --natrium "$natrium" --modes 'first-.*' --java "$java"
 exec "$here/bench.sh" compare --reference "$reference" --natrium "$natrium" --modes "$modes" "$@"

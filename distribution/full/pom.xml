@@ -314,6 +314,7 @@
                   <Plugin-Version>${project.version}</Plugin-Version>
                   <Plugin-Class>io.natrium.chronicle.ChroniclePlugin</Plugin-Class>
                   <Natrium-Java>17</Natrium-Java>
+                  <Natrium-Prepared>true</Natrium-Prepared>
                 </manifestEntries>
               </archive>
             </configuration>

@@ -32,9 +32,10 @@ public final class Bench {
                                        time from exec to "Server is ready", idle memory, of those
                                        that are given, in turn
       bench first --reference COMMAND --before COMMAND --natrium COMMAND [--rounds N]
-                  [--out FILE.jsonl]
+                  [--modes REGEX] [--java EXECUTABLE] [--out FILE.jsonl]
                                        what clients meet that connect the moment a server is ready,
-                                       with TLS and without
+                                       with TLS and without; with --java status 1 if a start costs
+                                       more runs of "java -version" than its budget
       bench embedded [--jvms N] [--warm N] [--out FILE.jsonl]
                                        start and stop of a server inside a JVM: the first one, and
                                        those after it

@@ -7,7 +7,6 @@ import io.natrium.kernel.config.ConfigCheck;
 import io.natrium.kernel.config.ConfigException;
 import io.natrium.kernel.config.ConfigRejectedException;
 import io.natrium.launcher.cache.ClassCache;
-import io.natrium.launcher.cache.SampleConfig;
 import io.natrium.launcher.cache.Training;
 import io.natrium.launcher.cli.CommandLine;
 import io.natrium.launcher.cli.HelpText;
@@ -56,6 +55,9 @@ final class Launcher {
       List<String> rest = List.of(arguments).subList(1, arguments.length);
       return new PluginCommand(plugins(), out, err).run(rest);
     }
+    if (arguments.length == 1 && arguments[0].equals("cache")) {
+      return makeClassCache();
+    }
     if (arguments.length > 0 && !arguments[0].startsWith("-")) {
       List<String> rest = List.of(arguments).subList(1, arguments.length);
       OptionalInt status = new OfflineCommands(plugins(), out, err).run(arguments[0], rest);
@@ -81,6 +83,17 @@ final class Launcher {
       };
     } catch (UsageException e) {
       return misused(e);
+    }
+  }
+
+  private int makeClassCache() {
+    try {
+      ClassCache cache =
+          ClassCache.ofInstallation()
+              .orElseThrow(() -> new IOException("NATRIUM_CACHE is off, or cksum is missing"));
+      return print(cache.make() + "\n");
+    } catch (IOException e) {
+      return failed(e);
     }
   }
 
@@ -152,11 +165,11 @@ final class Launcher {
       log.flush();
       return FAILED;
     }
+    HeapKeeper.begin(process::activity);
+    ClassCache.ofInstallation().ifPresent(ClassCache::refreshInBackground);
     if (Training.wanted()) {
       return train(server, logger);
     }
-    ClassCache.refreshInBackground();
-    HeapKeeper.begin(process::activity);
     process.awaitEnd();
     return 0;
   }
@@ -167,30 +180,12 @@ final class Launcher {
    */
   private int train(NatsServer server, Logger logger) {
     try {
-      Training.exercise(server.ports().nats().get(0));
-    } catch (IOException e) {
-      logger.warn("No client could be served: {}", e.toString());
-    }
-    server.close();
-    try (SampleConfig config = SampleConfig.write()) {
-      rehearse(servers.describe(config.file().toString(), Map.of(), plugins()).build());
+      Training.run(
+          server, file -> servers.describe(file.toString(), Training.overlay(), plugins()).build());
     } catch (IOException | RuntimeException e) { // a plugin's too
-      logger.warn("No server could be started with the sample configuration: {}", e.toString());
+      logger.warn("The class cache will be incomplete: {}", e.toString());
     }
     return 0;
-  }
-
-  /**
-   * Another server, since most have a configuration. It comes second: of classes that two servers
-   * load from plugin jars the archive keeps those of the first, which clients made the most of.
-   */
-  private static void rehearse(NatsServer server) throws IOException {
-    try {
-      server.start();
-      Training.signIn(server.ports().nats().get(0));
-    } finally {
-      server.close();
-    }
   }
 
   private static Path plugins() {

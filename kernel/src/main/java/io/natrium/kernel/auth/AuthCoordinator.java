@@ -158,7 +158,7 @@ public final class AuthCoordinator implements AuthenticatorSlots {
 
   /** True if clients need credentials. */
   public boolean required() {
-    return slots.stream().anyMatch(AuthenticatorSlot::required);
+    return anySlot(AuthenticatorSlot::required);
   }
 
   /** True if a client needs credentials; its listener may have rules of its own. */
@@ -176,21 +176,23 @@ public final class AuthCoordinator implements AuthenticatorSlots {
 
   /** The timeout of authentication, if the listener or an authenticator sets one. */
   public Optional<Duration> timeout(PeerInfo peer) {
-    return access(peer)
-        .flatMap(EndpointAccess::timeout)
-        .or(() -> slots.stream().flatMap(slot -> slot.timeout().stream()).findFirst());
+    Optional<Duration> timeout = access(peer).flatMap(EndpointAccess::timeout);
+    for (AuthenticatorSlot slot : slots) {
+      timeout = timeout.or(slot::timeout);
+    }
+    return timeout;
   }
 
   /** True if a client without credentials may be admitted although they are asked for. */
   public boolean admitsAnonymous(PeerInfo peer) {
     return overrides(peer)
         .map(own -> !own.noAuthUser().isEmpty())
-        .orElseGet(() -> slots.stream().anyMatch(AuthenticatorSlot::admitsAnonymous));
+        .orElseGet(() -> anySlot(AuthenticatorSlot::admitsAnonymous));
   }
 
   /** True if INFO needs a nonce. */
   public boolean challenges() {
-    return slots.stream().anyMatch(AuthenticatorSlot::challenges);
+    return anySlot(AuthenticatorSlot::challenges);
   }
 
   /** Admits or denies a client, again if the rules changed meanwhile; calls back on its loop. */
@@ -232,10 +234,21 @@ public final class AuthCoordinator implements AuthenticatorSlots {
 
   /** The slot to ask after another one, null for the first; null if all were asked. */
   private AuthenticatorSlot next(AuthenticatorSlot last) {
-    return slots.stream()
-        .filter(slot -> last == null || slot.isAfter(last))
-        .findFirst()
-        .orElse(null);
+    return firstSlot(slot -> last == null || slot.isAfter(last));
+  }
+
+  private boolean anySlot(Predicate<AuthenticatorSlot> test) {
+    return firstSlot(test) != null;
+  }
+
+  /** Runs ten times for each client, and a stream is slow until it is compiled. */
+  private AuthenticatorSlot firstSlot(Predicate<AuthenticatorSlot> test) {
+    for (AuthenticatorSlot slot : slots) {
+      if (test.test(slot)) {
+        return slot;
+      }
+    }
+    return null;
   }
 
   private CompletionStage<AuthDecision> review(

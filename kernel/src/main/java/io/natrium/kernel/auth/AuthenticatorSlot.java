@@ -4,8 +4,8 @@ import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,7 +34,10 @@ final class AuthenticatorSlot implements Authenticator {
   private final int order;
   private final long number;
   private final boolean expected;
-  private final Set<Question> open = ConcurrentHashMap.newKeySet();
+
+  /** By their verdicts, which are cheap to hash. */
+  private final Map<CompletableFuture<AuthDecision>, Question> open = new ConcurrentHashMap<>();
+
   private volatile Authenticator occupant;
   private volatile Optional<Duration> lastTimeout = Optional.empty();
   private volatile boolean lastChallenges;
@@ -110,7 +113,7 @@ final class AuthenticatorSlot implements Authenticator {
     occupant = authenticator;
     shut = false;
     replaceable = false;
-    open.forEach(this::put);
+    open.values().forEach(this::put);
   }
 
   /** Denies waiting clients, and those that come, until an authenticator takes the slot. */
@@ -118,7 +121,7 @@ final class AuthenticatorSlot implements Authenticator {
     if (isVacant() && !shut) {
       shut = true;
       LOG.error("Nobody is let in until plugin {}, which checks peers, is back", owner);
-      open.forEach(this::put);
+      open.values().forEach(this::put);
     }
   }
 
@@ -148,7 +151,7 @@ final class AuthenticatorSlot implements Authenticator {
   /** Lets the other authenticators decide on waiting clients. */
   void giveUp() {
     givenUp = true;
-    open.forEach(question -> question.verdict.complete(question.withoutAnswer));
+    open.values().forEach(question -> question.verdict.complete(question.withoutAnswer));
   }
 
   @Override
@@ -197,8 +200,8 @@ final class AuthenticatorSlot implements Authenticator {
           new AuthDecision.Deny("too many peers wait for a verdict"));
     }
     Question question = new Question(asking, withoutAnswer, new CompletableFuture<>());
-    open.add(question);
-    question.verdict.whenComplete((decision, failure) -> open.remove(question));
+    open.put(question.verdict, question);
+    question.verdict.whenComplete((decision, failure) -> open.remove(question.verdict));
     put(question);
     if (!question.verdict.isDone()) {
       question.verdict.completeOnTimeout(UNANSWERED, LONGEST_SECONDS, TimeUnit.SECONDS);

@@ -83,7 +83,12 @@ public record ConnectionSnapshot(
   /** Describes a connection that closes. Thread: its loop, before the subscriptions are removed. */
   static ConnectionSnapshot last(Session session, CloseReason reason) {
     List<Subscribed> subscriptions =
-        session.subscriptions().stream().limit(MOST_SUBSCRIPTIONS).map(Subscribed::of).toList();
+        session.subscriptionCount() == 0
+            ? List.of()
+            : session.subscriptions().stream()
+                .limit(MOST_SUBSCRIPTIONS)
+                .map(Subscribed::of)
+                .toList();
     return of(session, Optional.of(new End(Instant.now(), reason, subscriptions)));
   }
 

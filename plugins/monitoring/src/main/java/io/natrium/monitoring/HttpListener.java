@@ -132,7 +132,7 @@ final class HttpListener {
       renew();
       SslHandler handler =
           encryption.newHandler(
-              channel.alloc(), tcp.tlsContexts().executor(), peer.host(), peer.port());
+              channel.alloc(), tcp.tlsContexts().handshakes(loop), peer.host(), peer.port());
       pipeline.addLast(handler);
     }
     pipeline.addLast(

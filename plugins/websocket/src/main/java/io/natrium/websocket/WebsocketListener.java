@@ -246,7 +246,7 @@ final class WebsocketListener {
       }
       SslHandler handler =
           context.newHandler(
-              channel.alloc(), tcp.tlsContexts().executor(), peer.host(), peer.port());
+              channel.alloc(), tcp.tlsContexts().handshakes(loop), peer.host(), peer.port());
       handler.setHandshakeTimeoutMillis(0); // the timeout of the upgrade covers it
       handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
       pipeline.addLast(handler);

@@ -76,7 +76,7 @@ public final class JsonOut {
   }
 
   private JsonOut end(char opening, char closing) {
-    require(within(opening) && !named, "there is nothing to close with " + closing);
+    require(within(opening) && !named, "there is no such object or array to close");
     open.setLength(open.length() - 1);
     text.append(closing);
     return this;
@@ -200,6 +200,24 @@ public final class JsonOut {
 
   private void quote(String value) {
     text.append('"');
+    if (isPlain(value)) {
+      text.append(value);
+    } else {
+      escape(value);
+    }
+    text.append('"');
+  }
+
+  private static boolean isPlain(String value) {
+    for (char c : value.toCharArray()) {
+      if (c < ' ' || c == '"' || c == '\\' || c >= Character.MIN_SURROGATE) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void escape(String value) {
     for (int i = 0; i < value.length(); i++) {
       char c = value.charAt(i);
       switch (c) {
@@ -217,7 +235,6 @@ public final class JsonOut {
         }
       }
     }
-    text.append('"');
   }
 
   private static boolean isPaired(String value, int i) {

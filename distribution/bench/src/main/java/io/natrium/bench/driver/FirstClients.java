@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Measures what the first clients of a server meet that has just started: all of them connect at
@@ -25,14 +26,20 @@ import java.util.function.Consumer;
  * @param servers what to start, in turn
  * @param rounds how often each; one more comes before them, for the JVM of the clients
  * @param pinning which processors servers run on
+ * @param modes regular expression for the modes to run
  */
-public record FirstClients(List<ServerCommand> servers, int rounds, Pinning pinning) {
+public record FirstClients(List<ServerCommand> servers, int rounds, Pinning pinning, String modes) {
 
   /** How long a client waits: the patience of the official clients. */
   private static final int PATIENCE_MILLIS = 2000;
 
   /** Some clients; each {@code everyTls}th one wants TLS, 0 for none. */
-  private record Crowd(String mode, int clients, int everyTls) {}
+  private record Crowd(String mode, int clients, int everyTls) {
+
+    boolean wantsTls(int client) {
+      return everyTls > 0 && client % everyTls == 0;
+    }
+  }
 
   private static final List<Crowd> CROWDS =
       List.of(
@@ -52,7 +59,7 @@ public record FirstClients(List<ServerCommand> servers, int rounds, Pinning pinn
         "allow_non_tls: true\ntls { cert_file: \"%s\", key_file: \"%s\" }\n"
             .formatted(certificate.certificate(), certificate.key()));
     for (int round = -1; round < rounds; round++) {
-      for (Crowd crowd : CROWDS) {
+      for (Crowd crowd : CROWDS.stream().filter(one -> one.mode().matches(modes)).toList()) {
         for (ServerCommand server : servers) {
           Map<String, Object> result = once(server, crowd, config);
           result.put("run", round);
@@ -81,7 +88,7 @@ public record FirstClients(List<ServerCommand> servers, int rounds, Pinning pinn
     long[] nanos = new long[crowd.clients()];
     for (int i = 0; i < crowd.clients(); i++) {
       int client = i;
-      boolean tls = crowd.everyTls() > 0 && i % crowd.everyTls() == 0;
+      boolean tls = crowd.wantsTls(i);
       threads.execute(
           () -> {
             prepared.countDown();
@@ -126,6 +133,8 @@ public record FirstClients(List<ServerCommand> servers, int rounds, Pinning pinn
     result.put("clients", crowd.clients());
     result.put("in_time", crowd.clients() - refused - late.size());
     result.put("slowest_ms", Arrays.stream(nanos).max().orElse(0) / 1e6);
+    IntStream plain = IntStream.range(0, nanos.length).filter(client -> !crowd.wantsTls(client));
+    result.put("slowest_plain_ms", plain.mapToLong(client -> nanos[client]).max().orElse(0) / 1e6);
     result.put("cpu_ms", process.cpuSeconds() * 1000);
     return result;
   }

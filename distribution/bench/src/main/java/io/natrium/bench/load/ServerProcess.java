@@ -23,13 +23,23 @@ public record ServerProcess(long pid) {
 
   /** Seconds of CPU time, of all threads, in user and in system mode. */
   public double cpuSeconds() {
+    return secondsAt(11);
+  }
+
+  /** Seconds of CPU time of the children that have ended. */
+  public double cpuSecondsOfChildren() {
+    return secondsAt(13);
+  }
+
+  /** The sum of a time in user mode and of the time in system mode, which is the next field. */
+  private double secondsAt(int field) {
     String stat = read("stat");
     // The name in parentheses may hold blanks: count from the last parenthesis.
     String[] fields = stat.substring(stat.lastIndexOf(')') + 1).trim().split(" ");
-    if (fields.length < 13) {
+    if (fields.length < field + 2) {
       return 0;
     }
-    return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
+    return (Long.parseLong(fields[field]) + Long.parseLong(fields[field + 1])) / TICKS_PER_SECOND;
   }
 
   /** Resident memory in MiB. */

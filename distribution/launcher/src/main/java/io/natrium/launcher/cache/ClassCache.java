@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,25 +15,56 @@ import org.slf4j.LoggerFactory;
  * uses it if it is there; this class compares its key and, if it does not fit, has the start script
  * make a new one in a child process of low priority, which outlives this one if need be. The child
  * writes aside and renames, so a start never sees half a file, and of two children the last wins.
+ * Thread: any.
  */
 public final class ClassCache {
   /** A child that takes longer was killed or is stuck. */
   private static final Duration LOCK_LIFE = Duration.ofMinutes(3);
 
-  private ClassCache() {}
+  /** The check of an archive reads every plugin jar, so it waits for the first clients. */
+  private static final Duration FIRST_CLIENTS = Duration.ofSeconds(3);
 
-  /** Begins to look after the archive, if the start script wants one. */
-  public static void refreshInBackground() {
-    String file = System.getProperty("natrium.cache");
+  private static final Logger LOG = LoggerFactory.getLogger(ClassCache.class);
+
+  private final Path home;
+  private final Path cache;
+
+  private ClassCache(Path home, Path cache) {
+    this.home = home;
+    this.cache = cache;
+  }
+
+  /** The archive of this installation; empty if the start script wants none. */
+  public static Optional<ClassCache> ofInstallation() {
+    String file = System.getProperty("natrium.cache", "");
     String home = System.getProperty("natrium.home");
-    if (file == null || file.isEmpty() || home == null) {
-      return;
+    return file.isEmpty() || home == null || Training.wanted()
+        ? Optional.empty()
+        : Optional.of(new ClassCache(Path.of(home), Path.of(file)));
+  }
+
+  /**
+   * Makes the archive unless it is up to date. Blocks for some seconds.
+   *
+   * @return the file of the archive
+   * @throws IOException if there is no archive afterwards
+   */
+  public Path make() throws IOException {
+    refresh().ifPresent(child -> child.onExit().join());
+    if (!isCurrent(CacheKey.of(home))) {
+      throw new IOException(
+          cache + " was not made: another process makes it, or memory or disk is short");
     }
+    return cache;
+  }
+
+  /** Begins to look after the archive beside a running server. Does not block. */
+  public void refreshInBackground() {
     Thread thread =
         new Thread("natrium-class-cache") {
           @Override
           public void run() {
-            refresh(Path.of(home), Path.of(file));
+            refreshBesideServer();
           }
         };
     thread.setDaemon(true);
@@ -40,30 +72,52 @@ public final class ClassCache {
     thread.start();
   }
 
-  private static void refresh(Path home, Path cache) {
-    Logger logger = LoggerFactory.getLogger(ClassCache.class);
+  private void refreshBesideServer() {
     try {
       PluginCopies.hold();
-      String key = CacheKey.of(home);
-      PluginCopies copies = new PluginCopies(cache, key);
-      Path keyFile = cache.resolveSibling(cache.getFileName() + ".key");
-      if (Files.exists(cache)
-          && Files.exists(keyFile)
-          && Files.readString(keyFile).strip().equals(key + " " + Files.size(cache))) {
-        copies.removeOthers();
+      boolean exists = Files.exists(cache);
+      // The child would share the limits of the container, and could have the server killed.
+      if (Boolean.getBoolean("natrium.container.small")) {
+        if (!exists) {
+          LOG.warn(
+              "Starts are slow without a class cache: run \"natrium cache\" when the image is"
+                  + " built, or give the container 1 GiB and one processor");
+        }
         return;
       }
-      Path lock = cache.resolveSibling(cache.getFileName() + ".lock");
-      if (Files.exists(lock) && !isStale(lock)) {
-        return;
+      if (exists) {
+        Thread.sleep(FIRST_CLIENTS.toMillis());
       }
-      Files.createDirectories(cache.getParent());
-      copies.make(home.resolve("plugins"));
-      startChild(home, cache, key);
-      logger.debug("Making the class cache {}", cache);
+      refresh().ifPresent(child -> LOG.debug("Making the class cache {}", cache));
     } catch (IOException e) {
-      logger.debug("No class cache: {}", e.toString());
+      LOG.debug("No class cache: {}", e.toString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
+  }
+
+  /** Returns the child, if one had to be started. */
+  private Optional<Process> refresh() throws IOException {
+    String key = CacheKey.of(home);
+    PluginCopies copies = new PluginCopies(cache, key);
+    if (isCurrent(key)) {
+      copies.removeOthers();
+      return Optional.empty();
+    }
+    Path lock = cache.resolveSibling(cache.getFileName() + ".lock");
+    if (Files.exists(lock) && !isStale(lock)) {
+      return Optional.empty();
+    }
+    Files.createDirectories(cache.getParent());
+    copies.make(home.resolve("plugins"));
+    return Optional.of(startChild(key));
+  }
+
+  private boolean isCurrent(String key) throws IOException {
+    Path keyFile = cache.resolveSibling(cache.getFileName() + ".key");
+    return Files.exists(cache)
+        && Files.exists(keyFile)
+        && Files.readString(keyFile).strip().equals(key + " " + Files.size(cache));
   }
 
   /** Removes the lock of a child that is gone. */
@@ -73,7 +127,7 @@ public final class ClassCache {
         && Files.deleteIfExists(lock);
   }
 
-  private static void startChild(Path home, Path cache, String key) throws IOException {
+  private Process startChild(String key) throws IOException {
     Path script = home.resolve("bin").resolve("nats-server");
     ProcessBuilder child =
         new ProcessBuilder(
@@ -96,6 +150,6 @@ public final class ClassCache {
     child.redirectOutput(ProcessBuilder.Redirect.DISCARD);
     child.redirectError(ProcessBuilder.Redirect.DISCARD);
     child.directory(home.toFile());
-    child.start();
+    return child.start();
   }
 }

@@ -1,93 +1,116 @@
 package io.natrium.launcher.cache;
 
-import java.io.BufferedReader;
+import io.natrium.kernel.NatsServer;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.OutputStream;
-import java.net.Socket;
-import java.net.URI;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * What the child process does with its server so that the archive holds the classes of a start and,
- * on a JDK that keeps them there, the profiles of what clients make it do most: many come and go,
- * one sends and gets many messages. A server that starts with these compiles the right methods at
- * once.
+ * What the process that makes the class cache does. The cache holds the classes that this process
+ * loads, so it does once what most servers do first. From JDK 25 on it also holds profiles, with
+ * which a server compiles the paths of connections and messages at once. Thread: the main thread.
  */
 public final class Training {
-  private static final int PATIENCE_MILLIS = 10_000;
+
   private static final int CLIENTS = 1_000;
   private static final int BATCHES = 200;
-  private static final String ANYONE = "";
-  private static final String BATCH =
-      "PUB training.a 5\r\nhello\r\nHPUB training.b reply 12 17\r\nNATS/1.0\r\n\r\nhello\r\n"
-              .repeat(250)
-          + "PING\r\n";
 
-  private Training() {}
+  private final Function<Path, NatsServer> servers;
+  private final Path folder;
 
-  /** Whether this process is such a child. */
+  private Training(Function<Path, NatsServer> servers, Path folder) {
+    this.servers = servers;
+    this.folder = folder;
+  }
+
+  /** Whether this process makes the cache. */
   public static boolean wanted() {
     return System.getProperty("natrium.train") != null;
   }
 
-  /** What the child's server is told: reachable from this machine only, on a free port. */
+  /** What the first server is told: reachable from this machine only, on a free port. */
   public static Map<String, Object> overlay() {
     return Map.of("host", "127.0.0.1", "port", -1L);
   }
 
-  /** Behaves as clients of the server at that URL, which lets everyone in. */
-  public static void exercise(String url) throws IOException {
-    URI address = URI.create(url);
-    for (int i = 1; i < CLIENTS; i++) {
-      beClient(address, ANYONE, 1);
-    }
-    beClient(address, ANYONE, BATCHES);
-  }
-
-  /** Is a client of the server at that URL, which has the sample configuration. */
-  public static void signIn(String url) throws IOException {
-    beClient(URI.create(url), "," + SampleConfig.USER, 1);
-  }
-
-  private static void beClient(URI address, String user, int batches) throws IOException {
-    try (Socket socket = new Socket(address.getHost(), address.getPort())) {
-      socket.setSoTimeout(PATIENCE_MILLIS);
-      socket.setTcpNoDelay(true);
-      BufferedReader in =
-          new BufferedReader(
-              new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
-      OutputStream out = socket.getOutputStream();
-      send(
-          out,
-          "CONNECT {\"verbose\":false,\"pedantic\":false,\"headers\":true"
-              + user
-              + "}\r\nPING\r\n");
-      await(in, "PONG");
-      send(out, "SUB training.* 1\r\nSUB training.> workers 2\r\n");
-      for (int i = 0; i < batches; i++) {
-        send(out, batches == 1 ? "PUB training.a 5\r\nhello\r\nPING\r\n" : BATCH);
-        await(in, "MSG");
-        await(in, "PONG");
+  /**
+   * Uses servers as clients do. Blocks.
+   *
+   * @param first a started server without a configuration, which this method closes
+   * @param servers makes a server from a configuration file
+   */
+  public static void run(NatsServer first, Function<Path, NatsServer> servers) throws IOException {
+    boolean hasJetStream = first.pluginHost().plugin("jetstream").isPresent();
+    gatherProfiles(first);
+    Training training = new Training(servers, Files.createTempDirectory("natrium-training-"));
+    try {
+      exchangeMessages(training.start(sampleConfiguration()));
+      if (hasJetStream) {
+        training.useStream();
       }
-      send(out, "UNSUB 1\r\nUNSUB 2\r\nPING\r\n");
-      await(in, "PONG");
+    } finally {
+      training.deleteFolder();
     }
   }
 
-  private static void send(OutputStream out, String text) throws IOException {
-    out.write(text.getBytes(StandardCharsets.ISO_8859_1));
-    out.flush();
+  private static String sampleConfiguration() throws IOException {
+    try (InputStream in = Training.class.getResourceAsStream("sample.conf")) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
-  private static void await(BufferedReader in, String verb) throws IOException {
-    String line = in.readLine();
-    while (line != null && !line.startsWith(verb)) {
-      line = in.readLine();
+  private static void gatherProfiles(NatsServer server) throws IOException {
+    try (server) {
+      for (int i = 1; i <= CLIENTS; i++) {
+        try (TrainingClient client = connect(server)) {
+          client.exchangeMessages(i == CLIENTS ? BATCHES : 0);
+        }
+      }
     }
-    if (line == null) {
-      throw new IOException("the server closed the connection before " + verb);
+  }
+
+  private static void exchangeMessages(NatsServer server) throws IOException {
+    try (server;
+        TrainingClient client = connect(server)) {
+      client.exchangeMessages(0);
+    }
+  }
+
+  private void useStream() throws IOException {
+    try (NatsServer server = start("jetstream { store_dir: '%s' }".formatted(folder));
+        TrainingClient client = connect(server)) {
+      client.exchangeMessages(0);
+      client.request("$JS.API.INFO", "");
+      client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"allow_direct\":true}");
+      client.request("S", "hello");
+      client.request("$JS.API.STREAM.INFO.S", "");
+      client.request("$JS.API.DIRECT.GET.S", "{\"seq\":1}");
+      client.request(
+          "$JS.API.CONSUMER.CREATE.S.C",
+          "{\"stream_name\":\"S\",\"config\":{\"name\":\"C\",\"ack_policy\":\"explicit\"}}");
+      client.request("$JS.API.CONSUMER.MSG.NEXT.S.C", "{\"batch\":1}");
+    }
+  }
+
+  private NatsServer start(String configuration) throws IOException {
+    return servers.apply(Files.writeString(folder.resolve("server.conf"), configuration)).start();
+  }
+
+  private static TrainingClient connect(NatsServer server) throws IOException {
+    return new TrainingClient(server.ports().nats().get(0));
+  }
+
+  private void deleteFolder() throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
     }
   }
 }

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The start script with JDKs that only print how they were called. */
 class StartScriptTest {
@@ -208,6 +210,23 @@ class StartScriptTest {
     assertEquals(null, run().startingWith("-Xmx"));
     Files.writeString(memory.resolve("memory.limit_in_bytes"), "1073741824\n");
     assertTrue(run().has("-Xmx512m"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cpu.max, 25000 100000, true",
+    "cpu.max, 100000 100000, false",
+    "cpu.max, max 100000, false",
+    "memory.max, 268435456, true",
+    "memory.max, 1073741824, false"
+  })
+  void tellsTheServerOfAContainerWithoutRoomForASecondJvm(String file, String limit, boolean small)
+      throws Exception {
+    useJdk("25.0.3");
+    Path cgroups = Files.createDirectories(root.resolve("cgroups"));
+    environment.put("NATRIUM_CGROUP_ROOT", cgroups.toString());
+    Files.writeString(cgroups.resolve(file), limit + "\n");
+    assertEquals(small, run().has("-Dnatrium.container.small=true"));
   }
 
   @Test

@@ -22,8 +22,6 @@ final class RecordMethods {
 
   private static final Logger LOG = LoggerFactory.getLogger(RecordMethods.class);
 
-  private record Filler(Filler own, String other) {}
-
   private static final class FillerLoader extends ClassLoader {
 
     static final Class<?> FILLER = new FillerLoader().define();
@@ -33,7 +31,7 @@ final class RecordMethods {
     }
 
     private Class<?> define() {
-      String name = Filler.class.getName();
+      String name = FillerRecord.class.getName();
       try (InputStream in =
           RecordMethods.class.getResourceAsStream(
               name.substring(name.lastIndexOf('.') + 1) + ".class")) {

@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.zip.CRC32;
 
 /**
  * Copies of plugin jars that are on the class path as well. The JVM keeps classes of the class path
@@ -39,7 +40,7 @@ public final class PreparedJars {
     try {
       return Files.isRegularFile(copy)
               && Files.size(copy) == Files.size(jar)
-              && directory(copy).equals(directory(jar))
+              && checksum(directory(copy)) == checksum(directory(jar))
           ? Optional.of(copy)
           : Optional.empty();
     } catch (IOException unreadable) {
@@ -53,6 +54,13 @@ public final class PreparedJars {
     return folder != null
         && !folder.isEmpty()
         && resource.getPath().contains("/" + Path.of(folder).getFileName() + "/");
+  }
+
+  /** An interpreting JVM computes this many times faster than it compares the bytes. */
+  private static long checksum(ByteBuffer bytes) {
+    CRC32 checksum = new CRC32();
+    checksum.update(bytes);
+    return checksum.getValue();
   }
 
   /** Names, sizes and checksums of all that a jar holds; a hundredth of the jar itself. */

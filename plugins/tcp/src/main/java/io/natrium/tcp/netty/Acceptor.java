@@ -57,11 +57,19 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
       accepted.config().setAllowHalfClosure(true);
       Arrival arrival = new Arrival(accepted, peer(scheme, remote), setup);
       arrival.offer(loops.next());
+      forgetTaken();
       arrivals.add(arrival);
       lookLater();
     } catch (RejectedExecutionException e) {
       LOG.debug("A connection of {} came while the loops end", remote);
       accepted.unsafe().closeForcibly();
+    }
+  }
+
+  /** A closed connection that stays in the queue would survive the next young collection. */
+  private void forgetTaken() {
+    while (!arrivals.isEmpty() && arrivals.peek().isTaken()) {
+      arrivals.remove();
     }
   }
 

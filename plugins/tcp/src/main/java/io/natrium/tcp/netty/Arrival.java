@@ -57,6 +57,10 @@ final class Arrival {
     }
   }
 
+  boolean isTaken() {
+    return taken.get();
+  }
+
   /** Whether nothing is left to do for it; if it waits for too long, another loop is asked. */
   boolean isSettled(Loops loops) {
     long now = System.nanoTime();

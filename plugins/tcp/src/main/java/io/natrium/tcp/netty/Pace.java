@@ -1,5 +1,6 @@
 package io.natrium.tcp.netty;
 
+import io.natrium.tcp.netty.PaceTrial.Way;
 import io.netty.channel.SelectStrategy;
 import io.netty.util.IntSupplier;
 import java.util.concurrent.TimeUnit;
@@ -17,8 +18,8 @@ import java.util.function.LongSupplier;
  *
  * <p>A loop that gets messages one by one as fast as it can take them spends nearly all its time in
  * system calls for one message each, and so do its peers. It rests for some microseconds after a
- * turn that brought little, so that more is there, if another trial finds that more comes in the
- * same time then.
+ * turn that brought little, so that more is there, if the trial finds that more comes in the same
+ * time then.
  *
  * <p>Thread: loop.
  */
@@ -37,11 +38,10 @@ final class Pace implements SelectStrategy {
   private static final int LITTLE = 4096;
 
   private final LongSupplier clock;
-  private final PaceTrial patience;
-  private final PaceTrial rest;
+  private final PaceTrial trial;
   private int bytes;
 
-  /** Bytes read that the trials do not know of yet. */
+  /** Bytes read that the trial does not know of yet. */
   private int unnoted;
 
   private long usualPause = LONGEST;
@@ -52,8 +52,7 @@ final class Pace implements SelectStrategy {
   /** A pace that begins without patience and without rest. */
   Pace(LongSupplier clock) {
     this.clock = clock;
-    this.patience = new PaceTrial(clock, 1.25);
-    this.rest = new PaceTrial(clock, 1.15);
+    this.trial = new PaceTrial(clock);
   }
 
   /** Notes what a read brought. */
@@ -69,11 +68,11 @@ final class Pace implements SelectStrategy {
     }
     if (unnoted > 0) {
       endTurn();
-      if (!hasTasks && bytes <= LITTLE && mayRest()) {
+      if (!hasTasks && waitsBy(Way.REST)) {
         rest();
       }
     }
-    if (!hasTasks && !mayLookAgain()) {
+    if (!hasTasks && !waitsBy(Way.LOOK_AGAIN)) {
       return sleep();
     }
     int events = poll.get();
@@ -96,22 +95,17 @@ final class Pace implements SelectStrategy {
   }
 
   private void endTurn() {
-    if (usualPause > PATIENCE) {
-      patience.forget();
-      rest.forget();
-    } else if (rest.isUnderWay()) {
-      rest.turn(unnoted);
+    // A pause in sleep includes the time to wake up, so it may be longer than the patience.
+    if (usualPause > 2 * PATIENCE) {
+      trial.forget();
     } else {
-      patience.turn(unnoted);
-      if (!patience.isUnderWay()) {
-        rest.turn(unnoted);
-      }
+      trial.turn(unnoted);
     }
     unnoted = 0;
   }
 
-  private boolean mayRest() {
-    return usualPause <= PATIENCE && !patience.isUnderWay() && rest.goesOtherWay();
+  private boolean waitsBy(Way way) {
+    return bytes <= LITTLE && trial.way() == way;
   }
 
   private void rest() {
@@ -119,10 +113,6 @@ final class Pace implements SelectStrategy {
     while (clock.getAsLong() - began < REST) {
       Thread.onSpinWait();
     }
-  }
-
-  private boolean mayLookAgain() {
-    return usualPause <= PATIENCE && bytes <= LITTLE && patience.goesOtherWay();
   }
 
   /** Sleeps without a look: what is there already ends the sleep at once. */

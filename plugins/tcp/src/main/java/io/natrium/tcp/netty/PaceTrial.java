@@ -1,103 +1,125 @@
 package io.natrium.tcp.netty;
 
+import java.util.Arrays;
 import java.util.function.LongSupplier;
 
 /**
- * Finds out whether another way to wait for messages brings a loop more of its traffic than the
- * usual one.
+ * Finds out which way to wait for messages brings a loop the most of its traffic.
  *
  * <p>From outside, peers that wait for answers, peers that send at their own rate and peers that
- * send all they can look alike. So both ways are tried in turns, twice each, and the other one is
- * used only if it brought clearly more bytes in the same time both times. The trial is repeated,
- * more and more seldom while the other way does not pay.
+ * send all they can look alike. So the loop tries the ways in turns and compares the medians of
+ * their bytes per second. It repeats the trial more and more seldom while the result stays the
+ * same, and at once when its turns bring much more or less than before.
  *
  * <p>Thread: loop.
  */
 final class PaceTrial {
 
-  private static final int PHASES = 4;
+  /** How a loop waits after a turn that brought little. */
+  enum Way {
+    SLEEP,
+    LOOK_AGAIN,
+    REST
+  }
 
-  /** Turns of a phase. */
+  private static final Way[] WAYS = Way.values();
+
+  /** How often a trial tries each way. */
+  private static final int ROUNDS = 5;
+
+  /** Turns for which a trial stays with one way. */
   static final int PHASE = 16;
 
-  /** Turns before the first trial. */
-  static final int FIRST = 256;
+  /** Turns of a trial. */
+  static final int TRIAL = ROUNDS * WAYS.length * PHASE;
 
-  /** Turns between trials at most; a trial is a small part of them. */
-  static final int LAST = 1 << 14;
+  /** Turns between two looks at the traffic, and before the first trial. */
+  static final int WINDOW = 256;
+
+  /** Windows between trials at most. */
+  static final int MOST_WINDOWS = 128;
+
+  /** The other ways keep a processor busy, so they must bring this much more than sleep. */
+  private static final double GAIN = 1.2;
+
+  /** Factor by which the bytes of a window differ when the traffic has changed. */
+  private static final int CHANGE = 2;
+
+  private static final int NO_TRIAL = -1;
 
   private final LongSupplier clock;
-  private final double gain;
-  private boolean pays;
-  private int interval;
+  private final double[][] rates = new double[WAYS.length][ROUNDS];
+  private Way chosen;
   private int phase;
-  private int turns;
+  private int turnsLeft;
   private long bytes;
   private long began;
-  private double mostWithout;
-  private double leastWith;
+  private int interval;
+  private int windows;
+  private long usualBytes;
 
-  /** A trial that is still to begin; until then the other way does not pay. */
-  PaceTrial(LongSupplier clock, double gain) {
+  /** Begins with sleep. */
+  PaceTrial(LongSupplier clock) {
     this.clock = clock;
-    this.gain = gain;
     forget();
   }
 
-  /** Begins anew, because the traffic has changed. */
+  /** Begins anew, because the traffic has paused. */
   void forget() {
-    pays = false;
-    interval = FIRST;
-    rest();
+    chosen = Way.SLEEP;
+    phase = NO_TRIAL;
+    interval = 1;
+    windows = 0;
+    turnsLeft = WINDOW;
+    bytes = 0;
   }
 
-  private void rest() {
-    phase = -1;
-    turns = interval;
+  /** The way to wait now. */
+  Way way() {
+    return phase == NO_TRIAL ? chosen : WAYS[phase % WAYS.length];
   }
 
-  /** Whether to go the other way, now. */
-  boolean goesOtherWay() {
-    return phase < 0 ? pays : (phase & 1) == 1;
-  }
-
-  /** Whether the ways are being compared, and nothing else should change meanwhile. */
-  boolean isUnderWay() {
-    return phase >= 0;
-  }
-
-  /** Notes a turn that brought something. */
+  /** Notes a turn that brought so many bytes. */
   void turn(int count) {
     bytes += count;
-    if (--turns > 0) {
+    if (--turnsLeft > 0) {
       return;
     }
     long now = clock.getAsLong();
-    if (phase < 0) {
-      mostWithout = 0;
-      leastWith = Double.MAX_VALUE;
+    if (phase == NO_TRIAL) {
+      endWindow();
     } else {
       endPhase(bytes / (double) Math.max(1, now - began));
     }
     began = now;
     bytes = 0;
-    turns = PHASE;
-    if (++phase == PHASES) {
-      judge();
+    turnsLeft = phase == NO_TRIAL ? WINDOW : PHASE;
+  }
+
+  private void endWindow() {
+    if (windows++ == 0) {
+      usualBytes = bytes;
+    }
+    if (windows >= interval || bytes > usualBytes * CHANGE || bytes < usualBytes / CHANGE) {
+      windows = 0;
+      phase = 0;
     }
   }
 
   private void endPhase(double rate) {
-    if (goesOtherWay()) {
-      leastWith = Math.min(leastWith, rate);
-    } else {
-      mostWithout = Math.max(mostWithout, rate);
+    rates[phase % WAYS.length][phase / WAYS.length] = rate;
+    if (++phase < ROUNDS * WAYS.length) {
+      return;
     }
+    Way busy = median(Way.REST) > median(Way.LOOK_AGAIN) ? Way.REST : Way.LOOK_AGAIN;
+    Way best = median(busy) > median(Way.SLEEP) * GAIN ? busy : Way.SLEEP;
+    interval = Math.min((best == chosen ? interval : 1) * 4, MOST_WINDOWS);
+    chosen = best;
+    phase = NO_TRIAL;
   }
 
-  private void judge() {
-    pays = leastWith > mostWithout * gain;
-    interval = pays ? LAST : Math.min(interval * 2, LAST);
-    rest();
+  private double median(Way way) {
+    Arrays.sort(rates[way.ordinal()]);
+    return rates[way.ordinal()][ROUNDS / 2];
   }
 }

@@ -69,6 +69,8 @@ public final class TcpLoop implements IoLoop {
   // The rest belongs to the loop's thread.
   private final Set<Channel> channels = Collections.newSetFromMap(new IdentityHashMap<>());
   private final ByteBuffer[] views = new ByteBuffer[Outbound.MAX_BUFFERS];
+  private final HandshakeQueue handshakes =
+      new HandshakeQueue(task -> schedule(task, 0, TimeUnit.NANOSECONDS));
   private byte[] readArray;
   private ByteBuf readBuffer;
   private ByteBuffer scratch;
@@ -245,6 +247,10 @@ public final class TcpLoop implements IoLoop {
       readArray = new byte[READ_SIZE];
     }
     return readArray;
+  }
+
+  HandshakeQueue handshakes() {
+    return handshakes;
   }
 
   /** Notes what a read brought. */

@@ -6,11 +6,13 @@ import io.natrium.spi.transport.TlsInfo;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.util.ReferenceCountUtil;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.Certificate;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -67,7 +70,8 @@ public final class TlsContext {
   /** Checks that all of a spec can be met. */
   static TlsContext of(TlsOptions spec, boolean client, TlsEngine engine, TlsMaterial material)
       throws TlsMaterialException {
-    SslContextBuilder builder = client ? SslContextBuilder.forClient() : forServer(material);
+    SslContextBuilder builder =
+        client ? SslContextBuilder.forClient() : forServer(material, engine);
     if (client && !material.identities().isEmpty()) {
       builder.keyManager(new CertificateChoice(material));
     }
@@ -117,8 +121,11 @@ public final class TlsContext {
     return spec.verifyOptional() ? ClientAuth.OPTIONAL : ClientAuth.NONE;
   }
 
-  private static SslContextBuilder forServer(TlsMaterial material) {
-    return SslContextBuilder.forServer(new CertificateChoice(material));
+  private static SslContextBuilder forServer(TlsMaterial material, TlsEngine engine) {
+    KeyManagerFactory keys = new KeyManagerFactoryWrapper(new CertificateChoice(material));
+    // Without a cache BoringSSL parses and checks the key for each handshake.
+    return SslContextBuilder.forServer(
+        engine == TlsEngine.NATIVE ? new OpenSslCachingX509KeyManagerFactory(keys) : keys);
   }
 
   private static PeerRules rules(TlsOptions spec, boolean client, TlsMaterial material)

@@ -67,9 +67,14 @@ public final class TlsContexts {
     }
   }
 
-  /** Runs the costly parts of handshakes. */
+  /** The workers, which may block. */
   public Executor executor() {
     return executor;
+  }
+
+  /** Runs the costly parts of the handshakes of a loop; only that loop may use it. */
+  public Executor handshakes(TcpLoop loop) {
+    return step -> loop.handshakes().add(step, executor);
   }
 
   /**

@@ -125,7 +125,7 @@ final class TlsUpgrade {
     SslHandler handler =
         context.newHandler(
             stream.context().alloc(),
-            contexts.executor(),
+            contexts.handshakes(stream.loop()),
             stream
                 .peer()
                 .attributes()

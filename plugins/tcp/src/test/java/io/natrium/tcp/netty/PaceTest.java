@@ -38,7 +38,7 @@ class PaceTest {
 
   /** Pauses of a peer that waits for answers, long enough to find out that patience pays. */
   private void pausesOfAnAskingPeer() throws Exception {
-    for (int i = 0; i < PaceTrial.FIRST + 5 * PaceTrial.PHASE; i++) {
+    for (int i = 0; i < 2 * PaceTrial.WINDOW + PaceTrial.TRIAL; i++) {
       pause(5, 40);
     }
   }
@@ -79,7 +79,7 @@ class PaceTest {
 
   @Test
   void shouldSleepWherePeersSendAtTheirOwnRate() throws Exception {
-    pauses(PaceTrial.FIRST + 5 * PaceTrial.PHASE, 40);
+    pauses(2 * PaceTrial.WINDOW + PaceTrial.TRIAL, 40);
     assertEquals(SLEEP, turn(0, false));
   }
 
@@ -115,7 +115,7 @@ class PaceTest {
    */
   private boolean restsAmongTurns(int bytesAfterRest, int bytesOtherwise) throws Exception {
     boolean rested = false;
-    for (int i = 0; i < 3 * PaceTrial.FIRST; i++) {
+    for (int i = 0; i < 3 * PaceTrial.WINDOW; i++) {
       long began = now;
       turn(1, false);
       rested = now - began > SHORTEST_REST;

@@ -1,0 +1,77 @@
+package io.natrium.launcher.cache;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.BufferedReader;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.net.URI;
+
+/** A client of the server of a training. Every method blocks. Thread: the main thread. */
+final class TrainingClient implements AutoCloseable {
+
+  private static final int PATIENCE_MILLIS = 60_000;
+  private static final String BATCH =
+      "PUB training.a 5\r\nhello\r\nHPUB training.b reply 12 17\r\nNATS/1.0\r\n\r\nhello\r\n"
+              .repeat(250)
+          + "PING";
+
+  private final Socket socket;
+  private final BufferedReader in;
+
+  TrainingClient(String url) throws IOException {
+    URI address = URI.create(url);
+    socket = new Socket(address.getHost(), address.getPort());
+    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setTcpNoDelay(true);
+    in = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
+  }
+
+  /**
+   * Authenticates as the user of {@code sample.conf}, subscribes, publishes a message and so many
+   * batches, and unsubscribes.
+   */
+  void exchangeMessages(int batches) throws IOException {
+    send("CONNECT {\"verbose\":false,\"headers\":true,\"user\":\"app\",\"pass\":\"secret\"}");
+    flush();
+    send("SUB training.* 1\r\nSUB training.> workers 2\r\nSUB _INBOX.* 3");
+    send("PUB training.a 5\r\nhello");
+    for (int i = 0; i < batches; i++) {
+      send(BATCH);
+      await("PONG");
+    }
+    send("UNSUB 1\r\nUNSUB 2");
+    flush();
+  }
+
+  /** Sends a request after {@link #exchangeMessages}, and waits for any reply. */
+  void request(String subject, String payload) throws IOException {
+    send("PUB " + subject + " _INBOX.a " + payload.length() + "\r\n" + payload);
+    await("MSG ");
+  }
+
+  private void flush() throws IOException {
+    send("PING");
+    await("PONG");
+  }
+
+  private void send(String lines) throws IOException {
+    socket.getOutputStream().write((lines + "\r\n").getBytes(ISO_8859_1));
+  }
+
+  private void await(String verb) throws IOException {
+    for (String line = in.readLine(); line != null; line = in.readLine()) {
+      if (line.contains(verb)) {
+        return;
+      }
+    }
+    throw new EOFException("the server closed the connection before " + verb);
+  }
+
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
+}
