@@ -32,6 +32,7 @@ class SystemLoggersTest {
 
   @BeforeEach
   void toFile() throws Exception {
+    toStandardError(); // writes the lines of other tests that the log has held back
     log.configure(settings(folder.resolve("log").toString(), true));
   }
 

@@ -45,16 +45,18 @@ final class RecordMethods {
 
   private RecordMethods() {}
 
-  /** Puts types that stay in the places of those that are remembered. */
-  static void forget() {
+  /** Puts types that stay in the places of those that are remembered; true if that worked. */
+  static boolean forget() {
     try {
       Class<?> filler = FillerLoader.FILLER;
       Lookup lookup = MethodHandles.privateLookupIn(filler, MethodHandles.lookup());
       link(lookup, "equals", MethodType.methodType(boolean.class, filler, Object.class));
       link(lookup, "hashCode", MethodType.methodType(int.class, filler));
       link(lookup, "toString", MethodType.methodType(String.class, filler));
+      return true;
     } catch (Throwable e) { // what the JDK declares; the classes are kept for longer then
       LOG.debug("The JDK does not forget the records of plugins", e);
+      return false;
     }
   }
 
