@@ -23,7 +23,9 @@ public interface ConsensusGroup {
    */
   CompletionStage<Object> propose(byte[] command);
 
-  /** Completes when a majority has confirmed this leader and all earlier proposals are applied. */
+  /**
+   * Completes when all earlier proposals are applied and no other member can have a later state.
+   */
   CompletionStage<Void> barrier();
 
   /**

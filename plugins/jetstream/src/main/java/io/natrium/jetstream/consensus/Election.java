@@ -32,6 +32,9 @@ final class Election {
   /** The probe with the longest log since then, null for none. */
   private Probe furthest;
 
+  /** Null unless this member is damaged and is to lead. */
+  private Salvage salvage;
+
   private String lastLeader = "";
   private long heardAt;
 
@@ -73,6 +76,7 @@ final class Election {
     loyalUntil = leader.equals(host.self()) ? 0 : heardAt + host.timeout();
     request = null;
     furthest = null;
+    salvage = null;
     census.clear();
   }
 
@@ -177,8 +181,20 @@ final class Election {
     rescueIfBest();
   }
 
+  /** Takes a piece of a salvage. */
+  void take(PeerMessage.Piece piece) {
+    if (salvage != null) {
+      salvage.take(piece);
+    }
+  }
+
   private void rescueIfBest() {
-    if (!log.canLead() && isStuck() && best().equals(host.self())) {
+    if (log.canLead() || !isStuck() || !best().equals(host.self())) {
+      return;
+    }
+    salvage = salvage == null ? new Salvage(group, census.keySet()) : salvage;
+    if (salvage.run()) {
+      salvage = null;
       if (log.last().term() > 0) {
         LOG.error(
             "No member of group {} is intact. This server has the most and goes on with it",

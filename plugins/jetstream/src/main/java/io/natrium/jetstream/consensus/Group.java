@@ -218,6 +218,10 @@ public final class Group {
       follow(sender, append);
     } else if (message instanceof Ballot ballot) {
       election.take(sender, ballot);
+    } else if (message instanceof PeerMessage.Fetch fetch && fetch.term() == Salvage.TERM) {
+      Salvage.supply(this, sender, fetch);
+    } else if (message instanceof Piece piece && piece.term() == Salvage.TERM) {
+      election.take(piece);
     } else if (leadership != null) {
       leadership.take(sender, message);
     } else if (message instanceof Piece piece && catchUp != null) {

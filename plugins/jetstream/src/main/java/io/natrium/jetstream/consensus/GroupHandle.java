@@ -54,22 +54,23 @@ final class GroupHandle implements ConsensusGroup {
   @Override
   public CompletionStage<Object> propose(byte[] command) {
     return group.number() == ReplicatedLog.META
-        ? replicate(MachineState.body(command))
+        ? asLeader(leadership -> replicate(leadership, MachineState.body(command)))
         : CompletableFuture.failedStage(new IllegalStateException("A stream takes no commands"));
   }
 
   @Override
   public CompletionStage<Void> barrier() {
-    return replicate(Records.NONE).thenRun(() -> {});
+    return asLeader(
+        leadership ->
+            group.hasLease() && leadership.proposals().isEmpty()
+                ? CompletableFuture.completedStage(null)
+                : replicate(leadership, Records.NONE).thenRun(() -> {}));
   }
 
-  private CompletionStage<Object> replicate(byte[] body) {
-    return asLeader(
-        leadership -> {
-          CompletableFuture<Object> result = new CompletableFuture<>();
-          leadership.proposals().add(body, result);
-          return result;
-        });
+  private static CompletionStage<Object> replicate(Leadership leadership, byte[] body) {
+    CompletableFuture<Object> result = new CompletableFuture<>();
+    leadership.proposals().add(body, result);
+    return result;
   }
 
   @Override

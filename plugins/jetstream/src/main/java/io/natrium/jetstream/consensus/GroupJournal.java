@@ -13,7 +13,8 @@ import java.util.Arrays;
  * Writes a member's log to the journal of its shard, and takes the records when the journal has
  * stored them. An entry is a head record and then its records as a single server would write them.
  * So a message is written once, and the stream later takes it where it lies. The sequence of each
- * record of the group is the committed index at that time. Owner: the shard.
+ * record of the group is the committed index at that time. Its time is a serial number, so a
+ * recovery knows whether damage has taken a record of this group. Owner: the shard.
  */
 final class GroupJournal {
 
@@ -35,7 +36,9 @@ final class GroupJournal {
     /** See {@link GroupLog#rescue}. */
     RESCUE,
     /** The member of the meta group is deleted. */
-    END;
+    END,
+    /** The head of parts of the state that a {@link Salvage} has brought. */
+    SALVAGE;
 
     private static final Kind[] ALL = values();
 
@@ -68,6 +71,12 @@ final class GroupJournal {
   private long voteTicket;
   private long noted;
   private boolean isFounded;
+
+  /** Whether the recovery has met damage since the last record of the group. */
+  private boolean isSuspect;
+
+  /** Whether the recovery has missed records of the group that no snapshot has made up for. */
+  private boolean hasMissed;
 
   /** The entry or piece whose records come now, null between them. */
   private Arrival arrival;
@@ -107,7 +116,7 @@ final class GroupJournal {
   }
 
   boolean isStored(long ticket) {
-    return landed >= ticket;
+    return landed >= Math.min(ticket, written);
   }
 
   boolean isSettled() {
@@ -116,6 +125,12 @@ final class GroupJournal {
 
   boolean isVoteStored() {
     return isStored(voteTicket);
+  }
+
+  /** The recovery lacks records of an entry or of a checkpoint. */
+  void missed() {
+    hasMissed = true;
+    log.forgot();
   }
 
   /** Whether the journal has the member. */
@@ -132,8 +147,7 @@ final class GroupJournal {
 
   private void add() {
     noted = log.committed();
-    journal.add(packed.asPayload(head.set(RecordType.GROUP, group.number(), noted, 0)));
-    written++;
+    journal.add(packed.asPayload(head.set(RecordType.GROUP, group.number(), noted, ++written)));
   }
 
   /** Writes a new member; twice, because its later records are useless without this one. */
@@ -146,7 +160,7 @@ final class GroupJournal {
   void checkpoint() {
     if (isFounded) {
       packState();
-      journal.add(packed.asPayload(head.set(RecordType.GROUP, group.number(), 0, 0)));
+      journal.add(packed.asPayload(head.set(RecordType.GROUP, group.number(), 0, landed)));
     }
   }
 
@@ -175,6 +189,11 @@ final class GroupJournal {
     piece.write(begin(Kind.PIECE), Records.NONE);
     promise.write(packed);
     addWith(piece.body);
+  }
+
+  void writeSalvage(byte[] parts) {
+    begin(Kind.SALVAGE);
+    addWith(parts);
   }
 
   private void addWith(byte[] body) {
@@ -219,13 +238,18 @@ final class GroupJournal {
   }
 
   /** Takes a stored record of the group. */
-  void take(Kind kind, long committed, Packed from) {
+  void take(Kind kind, Record record, Packed from) {
     endArrival();
-    landed = Math.min(written, landed + 1);
+    if (isFounded && record.time() != landed + 1) {
+      hasMissed = true;
+      log.lost();
+    }
+    isSuspect = false;
+    landed = record.time();
     if (kind == Kind.ENTRY) {
       beginEntry(from);
     }
-    log.commit(committed);
+    log.commit(record.sequence());
     switch (kind) {
       case STATE -> isFounded = true;
       case VOTE -> log.vote((int) from.get(), from.getText());
@@ -233,7 +257,13 @@ final class GroupJournal {
         log.beginPiece(Entry.read(from), LogPosition.read(from));
         expect(from);
       }
-      case RESCUE -> log.rescue(from.getFlag() ? Members.read(from) : null);
+      case SALVAGE -> expect(from);
+      case RESCUE -> {
+        log.rescue(from.getFlag() ? Members.read(from) : null);
+        if (hasMissed) { // the damage may be younger than the rescue
+          log.forgot();
+        }
+      }
       default -> {}
     }
     if (arrival != null && arrival.expected == 0) {
@@ -246,6 +276,7 @@ final class GroupJournal {
     log.vote(entry.position.term(), "");
     log.stored().settleDoubts(entry.position.term());
     log.stored().truncate(entry.index());
+
     expect(from);
     arrival.body = flying.isEmpty() ? new Records() : null;
     arrival.entry = flying.isEmpty() ? entry : flying.poll();
@@ -294,19 +325,33 @@ final class GroupJournal {
     arrival = null;
     if (ended.entry == null) {
       log.partial(!group.state().installed() || ended.isBroken);
+      hasMissed &= log.isPartial();
     } else {
       ended.entry.body = ended.body == null ? ended.entry.body : ended.body.take();
-      ended.entry.isDoubtful = ended.isBroken;
+
       log.stored().queue().add(ended.entry);
     }
     if (ended.count < ended.expected) {
-      log.lost();
+      missed();
     }
+  }
+
+  /** The journal has given all that it has. */
+  void recovered() {
+    endArrival();
+    if (isSuspect) {
+      log.lost();
+      landed++; // the next recovery must see a gap here too
+    }
+    written = landed;
+    hasMissed = false;
+    log.commit(0);
+    log.reload();
   }
 
   /** Damage has taken records of unknown streams at this point of the recovery. */
   void lost() {
-    log.lost();
+    isSuspect = true;
     if (arrival != null) {
       arrival.isBroken = true;
     }
@@ -315,7 +360,7 @@ final class GroupJournal {
   /** The journal has stored nothing of what was in flight. */
   void rejected() {
     flying.clear();
-    landed = written;
+    written = landed;
     log.reload();
   }
 }

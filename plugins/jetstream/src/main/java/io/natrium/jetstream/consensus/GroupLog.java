@@ -146,10 +146,15 @@ final class GroupLog {
     return !isPartial && last().reaches(promise);
   }
 
-  /** Any record of the member may be missing. */
-  void lost() {
+  /** Entries or votes of the member are missing. */
+  void forgot() {
     isPartial = true;
     promise = LogPosition.UNKNOWN;
+  }
+
+  /** Damage has taken records behind the last one, and any of them may have been the member's. */
+  void lost() {
+    forgot();
     stored.queue().forEach(entry -> entry.isDoubtful = true);
   }
 

@@ -21,7 +21,7 @@ import java.util.function.ToLongFunction;
 final class Leadership {
 
   private enum Phase {
-    /** The entries of former leaders are not applied yet. */
+    /** Entries that the state does not know of are not applied yet. */
     ELECTED,
     SERVING,
     /** A transfer has begun; the state deals with the work that it has taken. */
@@ -38,8 +38,13 @@ final class Leadership {
   private final Proposals proposals;
   private final MemberChanges changes;
   private final Map<String, Feed> feeds = new LinkedHashMap<>();
-  private final LogPosition first;
   private final long electedAt;
+
+  /** The entry that must be applied before the state may add records. */
+  private LogPosition first;
+
+  /** When an entry was last applied, or none was waiting. */
+  private long progressAt;
 
   private Phase phase = Phase.ELECTED;
   private Members members;
@@ -169,9 +174,16 @@ final class Leadership {
   void heartbeat() {
     feeds.values().forEach(Feed::heartbeat);
     proposals.trim();
+    if (proposals.isEmpty()) {
+      progressAt = host.now();
+    } else if (phase == Phase.SERVING && host.now() - progressAt > 2 * host.timeout()) {
+      // Followers answer and store nothing. What piles up would stop all streams of the shard.
+      end();
+    }
   }
 
   void applied(long index, Object result) {
+    progressAt = host.now();
     if (proposals.applied(index, result)) {
       feeds.values().forEach(feed -> feed.tell(index));
     }
@@ -268,9 +280,12 @@ final class Leadership {
     }
   }
 
-  /** The member does not lead any more. */
+  /** Stops serving. A member that still leads serves again once its whole log is applied. */
   void end() {
-    if (isServing()) {
+    boolean wasServing = isServing();
+    phase = Phase.ELECTED;
+    first = log.last();
+    if (wasServing) {
       group.state().follow();
     }
     NotLeaderException cause = new NotLeaderException(group.name());

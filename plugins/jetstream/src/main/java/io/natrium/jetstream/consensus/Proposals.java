@@ -71,6 +71,7 @@ final class Proposals {
 
   /** Appends what waits to the log. */
   void append() {
+    boundary();
     if (group.journal().isSettled() && flying.size() < MOST_FLYING) {
       cut();
     }

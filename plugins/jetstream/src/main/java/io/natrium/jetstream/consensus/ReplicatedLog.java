@@ -157,9 +157,7 @@ public final class ReplicatedLog implements RecordLog {
     }
     for (Group group : all()) {
       GroupLog log = group.log();
-      group.journal().endArrival();
-      log.commit(0);
-      log.reload();
+      group.journal().recovered();
       log.partial(log.isPartial() || !group.state().isWhole());
       if (log.isPartial()) {
         LOG.warn(
@@ -254,7 +252,7 @@ public final class ReplicatedLog implements RecordLog {
       isRestored = true;
       for (Group group : all()) {
         if (!group.log().stored().restored() || !isWhole) {
-          group.log().lost();
+          group.journal().missed();
         }
       }
       applier.restored(isWhole);
@@ -292,7 +290,7 @@ public final class ReplicatedLog implements RecordLog {
       } else if (kind == Kind.END) {
         remove(group);
       } else {
-        group.journal().take(kind, record.sequence(), from);
+        group.journal().take(kind, record, from);
         group.wake();
       }
     }

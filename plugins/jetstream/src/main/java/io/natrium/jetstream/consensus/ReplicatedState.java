@@ -47,6 +47,16 @@ public interface ReplicatedState {
     return true;
   }
 
+  /** Says which parts damage has taken; empty if that is not known. */
+  default byte[] losses() {
+    return new byte[0];
+  }
+
+  /**
+   * Adds those of another member's {@link #losses} that this one can read, for {@link #install}.
+   */
+  default void supply(byte[] losses, Records parts) {}
+
   /** Goes on without the parts that are missing, because no member can supply them. */
   default void acceptLoss() {}
 

@@ -39,6 +39,21 @@ final class LostMessages {
     ranges.forEach(each);
   }
 
+  /** Forgets a sequence that another replica has supplied. */
+  void remove(long sequence) {
+    for (var range = ranges.floorEntry(sequence);
+        range != null && range.getValue() >= sequence;
+        range = ranges.floorEntry(sequence)) {
+      ranges.remove(range.getKey());
+      if (range.getKey() < sequence) {
+        ranges.put(range.getKey(), sequence - 1);
+      }
+      if (range.getValue() > sequence) {
+        ranges.merge(sequence + 1, range.getValue(), Math::max);
+      }
+    }
+  }
+
   /** Forgets all, because another replica supplies them. */
   void clear() {
     ranges.clear();

@@ -274,6 +274,16 @@ final class StreamReplica implements ReplicatedState {
   }
 
   @Override
+  public byte[] losses() {
+    return snapshot.losses();
+  }
+
+  @Override
+  public void supply(byte[] losses, Records parts) {
+    snapshot.supply(losses, parts, pieceBytes);
+  }
+
+  @Override
   public byte[] wish() {
     return snapshot.wish();
   }

@@ -45,9 +45,20 @@ final class StreamSnapshot {
   /** The sequences that this replica asks for. */
   byte[] wish() {
     dropUnreadable();
-    messages.losses().clear();
     Ranges wanted = missing.without(new Ranges());
     return wanted.add(messages.lastSequence() + 1, Long.MAX_VALUE).write().toArray();
+  }
+
+  /** The sequences that damage has taken. */
+  byte[] losses() {
+    Ranges lost = new Ranges();
+    messages.losses().forEach(lost::add);
+    return lost.write().toArray();
+  }
+
+  /** Adds the readable ones of the messages that another replica has lost. */
+  void supply(byte[] losses, Records parts, int full) {
+    addMessages(losses, parts, full);
   }
 
   /** Removes the messages that damage has taken and the index still has. */
@@ -65,21 +76,31 @@ final class StreamSnapshot {
   void serve(byte[] wish, Records piece, int full) {
     piece.add(
         StreamState.of(stream.account(), stream.created(), stream.config()).write(record, 0, 0, 0));
-    int end = piece.size() + full;
-    Ranges wanted = Ranges.read(new Packed(wish, 0, wish.length));
+    if (addMessages(wish, piece, piece.size() + full)) {
+      piece.add(Ranges.of(messages).write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
+      piece.add(stream.state(record));
+      consumers.write(piece::add);
+    }
+  }
+
+  /**
+   * Returns false if the piece is full before the last message. A failed read marks the replica.
+   */
+  private boolean addMessages(byte[] sequences, Records piece, int full) {
+    Ranges wanted = Ranges.read(new Packed(sequences, 0, sequences.length));
     for (int range = 0; range < wanted.count(); range++) {
       long from = wanted.first(range);
       while (messages.next(from, entry) && entry.sequence <= wanted.last(range)) {
-        if (piece.size() >= end || !messages.read(entry.sequence, record)) {
-          return;
+        if (piece.size() >= full) {
+          return false;
         }
-        piece.add(record);
+        if (messages.read(entry.sequence, record)) {
+          piece.add(record);
+        }
         from = entry.sequence + 1;
       }
     }
-    piece.add(Ranges.of(messages).write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
-    piece.add(stream.state(record));
-    consumers.write(piece::add);
+    return true;
   }
 
   /** Takes a record of a piece. */
@@ -101,12 +122,13 @@ final class StreamSnapshot {
   }
 
   private void insert(Record stored, long position) {
-    if (messages.find(stored.sequence(), entry)) { // a recovery has restored the damaged copy
+    if (messages.find(stored.sequence(), entry)) { // the index has the damaged copy
       log.release(entry.position);
       messages.move(stored.sequence(), position);
     } else {
       stream.restore(stored, position);
     }
+    messages.losses().remove(stored.sequence());
     received = stored.sequence();
     receivedTime = stored.time();
   }

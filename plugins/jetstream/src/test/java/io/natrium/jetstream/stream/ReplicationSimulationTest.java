@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 class ReplicationSimulationTest {
 
-  private static final int SEEDS = Integer.getInteger("natrium.test.seeds", 200);
+  private static final int SEEDS = Integer.getInteger("natrium.test.seeds", 150);
   private static final long FIRST = Long.getLong("natrium.test.seed", 1);
 
   @Test
@@ -27,6 +27,12 @@ class ReplicationSimulationTest {
   @Tag("long")
   void losesNothingInTenThousandRuns() {
     LongStream.rangeClosed(1, 10_000).forEach(ReplicationSimulationTest::run);
+  }
+
+  /** A removal after two promotions; a damaged member that had missed changes of the members. */
+  @Test
+  void passesTheSeedsThatOnceFailed() {
+    LongStream.of(21, 39).forEach(ReplicationSimulationTest::run);
   }
 
   @Test

@@ -1,0 +1,287 @@
+package io.natrium.jetstream.stream;
+
+import static io.natrium.jetstream.stream.SimulatedWorld.MILLISECOND;
+import static io.natrium.jetstream.stream.SimulatedWorld.SECOND;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.config.Retention;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.consensus.GroupHost;
+import io.natrium.jetstream.consumer.AccountConsumers;
+import io.natrium.spi.session.Message;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Single events in the life of a replicated stream, on simulated servers. */
+class ReplicatedStreamTest {
+
+  private final SimulatedWorld world = new SimulatedWorld(1);
+  private final SimulatedClients clients = new SimulatedClients(world);
+  private SimulatedCluster cluster;
+
+  private void found(StreamConfig.Builder config) {
+    cluster = new SimulatedCluster(world, config.build(), new GroupHost.Limits(0, 500));
+    cluster.found(3);
+  }
+
+  private SimulatedServer leader() {
+    world.await("a leader", () -> cluster.leader().isPresent());
+    return cluster.leader().orElseThrow();
+  }
+
+  private void publish(int count) {
+    int expected = clients.stored().size() + count;
+    IntStream.range(0, count).forEach(any -> clients.publish());
+    world.await("acknowledgements", () -> clients.stored().size() == expected);
+  }
+
+  private String request(String subject, String headers) {
+    CompletableFuture<Message> answer = new CompletableFuture<>();
+    clients.request(subject, headers, "", answer::complete);
+    return new String(world.await(answer).payload(), UTF_8);
+  }
+
+  private void restart(String name) {
+    cluster.server(name).crash();
+    cluster.start(name, cluster.server(name).journal);
+  }
+
+  private void wipe(String name) {
+    cluster.server(name).crash();
+    cluster.start(name, new SimulatedJournal(world));
+  }
+
+  private void transferTo(String name) {
+    cluster.awaitHealth();
+    world.await(leader().ask(leader().group().orElseThrow().transferLeadership(name)));
+    assertEquals(name, leader().name());
+  }
+
+  private void assertAllHave(Map<Long, String> messages) {
+    cluster.awaitHealth();
+    cluster.members().forEach(each -> assertEquals(messages, each.messages(), each.name()));
+  }
+
+  @Test
+  void electsAnotherLeaderWithinFourSecondsInTheMedian() {
+    found(SimulatedCluster.stream());
+    long[] times = new long[20];
+    for (int i = 0; i < times.length; i++) {
+      publish(1);
+      SimulatedServer former = leader();
+      former.crash();
+      long crashed = world.now();
+      leader();
+      times[i] = world.now() - crashed;
+      restart(former.name());
+      cluster.awaitHealth();
+    }
+    Arrays.sort(times);
+    assertTrue(times[10] < 4 * SECOND, Arrays.toString(times));
+  }
+
+  @Test
+  void sendsEntriesWithoutWaitingForEarlierOnes() {
+    found(SimulatedCluster.stream());
+    world.latency = 100 * MILLISECOND;
+    for (int i = 0; i < 10; i++) {
+      clients.publish();
+      world.pass(10 * MILLISECOND);
+    }
+    world.pass(220 * MILLISECOND);
+    assertEquals(10, clients.stored().size());
+  }
+
+  @Test
+  void keepsMessagesAndConsumersOfAStreamThatGetsAGroup() {
+    StreamConfig config = SimulatedCluster.stream().retention(Retention.WORKQUEUE).build();
+    cluster = new SimulatedCluster(world, config, new GroupHost.Limits(0, 500));
+    SimulatedServer first = cluster.server("a");
+    world.await(first.ask(first.streams.create(config)));
+    world.await(
+        first.ask(
+            first.consumers.create(
+                "S", SimulatedClients.worker(), AccountConsumers.Action.ANY, 0)));
+    publish(30);
+    clients.pull();
+    world.pass(SECOND);
+    LongStream.range(0, 20).forEach(at -> world.after(at * MILLISECOND, clients::publish));
+    world.pass(5 * MILLISECOND);
+
+    cluster.found(1);
+    restart("a");
+    cluster.want(List.of("c", "d", "e"));
+
+    assertEquals(50, clients.stored().size());
+    assertAllHave(new TreeMap<>(clients.stored()).tailMap(21L));
+    for (SimulatedServer each : cluster.members()) {
+      assertEquals(1, world.await(each.ask(each.consumers.list("S"))).size());
+    }
+    clients.pull();
+    world.await("the next deliveries", () -> clients.delivered().size() == 40);
+  }
+
+  @Test
+  void knowsTheIdsOfPurgedMessagesOnEveryReplica() {
+    found(SimulatedCluster.stream());
+    request("s.1", "Nats-Msg-Id: once");
+    assertEquals(
+        1,
+        world.await(leader().ask(leader().streams.purge("S", new AccountStreams.Purge("", 0, 0)))));
+    restart("b");
+    wipe("c");
+    for (String next : List.of("b", "c")) {
+      transferTo(next);
+      assertTrue(request("s.1", "Nats-Msg-Id: once").contains("duplicate"), next);
+    }
+  }
+
+  @Test
+  void expiresMessagesAndFiresSchedulesOnceUnderTheNextLeader() {
+    found(
+        SimulatedCluster.stream().allowMsgTtl(true).allowMsgSchedules(true).allowRollupHdrs(true));
+    request("s.short", "Nats-TTL: 20s");
+    request("s.plan", "Nats-Schedule: @at 2027-01-15T08:00:20Z\r\nNats-Schedule-Target: s.due");
+    wipe("c");
+    transferTo("c");
+    assertEquals(Set.of(1L, 2L), leader().messages().keySet());
+
+    world.pass(25 * SECOND);
+
+    assertAllHave(Map.of(3L, ""));
+  }
+
+  @Test
+  void refusesChangesOnAFollower() {
+    found(SimulatedCluster.stream());
+    SimulatedServer follower = cluster.server("b");
+    for (CompletionStage<?> request :
+        List.of(
+            follower.streams.purge("S", new AccountStreams.Purge("", 0, 0)),
+            follower.consumers.delete("S", "C"))) {
+      Throwable failure =
+          assertThrows(CompletionException.class, () -> world.await(follower.ask(request)));
+      assertEquals(10008, ((ApiException) failure.getCause()).error().errCode());
+    }
+  }
+
+  @Test
+  void answersDirectGetsOnFollowersIfTheStreamAllowsIt() {
+    found(SimulatedCluster.stream().metadata(Map.of("natrium.direct_get", "any")));
+    publish(1);
+    cluster.awaitHealth();
+    leader().crash();
+    assertEquals("m0", request("$JS.API.DIRECT.GET.S.s.0", ""));
+  }
+
+  @Test
+  void stepsDownAndHealsWhenTheLeaderCannotReadAMessage() {
+    found(SimulatedCluster.stream());
+    world.await(
+        leader()
+            .ask(
+                leader()
+                    .consumers
+                    .create("S", SimulatedClients.worker(), AccountConsumers.Action.ANY, 0)));
+    publish(10);
+    leader().journal.damage(4);
+
+    world.await(
+        "all deliveries",
+        () -> {
+          clients.pull();
+          return clients.delivered().size() == 10;
+        });
+
+    assertNotEquals("a", leader().name());
+    assertAllHave(clients.stored());
+  }
+
+  @Test
+  void waitsForTheOnlyReplicaThatHasTheMessages() {
+    found(SimulatedCluster.stream());
+    publish(30);
+    cluster.server("a").crash();
+    wipe("b");
+    wipe("c");
+    world.pass(30 * SECOND);
+    assertEquals(Optional.empty(), cluster.leader());
+
+    restart("a");
+
+    assertAllHave(clients.stored());
+  }
+
+  @Test
+  void beginsEmptyWhenEveryReplicaHasLostEverything() {
+    found(SimulatedCluster.stream());
+    publish(3);
+    cluster.forgetTerms();
+    List.of("a", "b", "c").forEach(this::wipe);
+
+    assertAllHave(Map.of());
+    assertTrue(request("s.1", "").contains("\"seq\":1"));
+  }
+
+  @Test
+  void losesNothingWhenEachReplicaHasAnotherDamagedMessage() {
+    found(SimulatedCluster.stream());
+    publish(30);
+    cluster.awaitHealth();
+    world.pass(SECOND);
+    long sequence = 0;
+    for (SimulatedServer each : cluster.members()) {
+      each.journal.damage(sequence += 7);
+      each.journal.scrub();
+    }
+    world.pass(SECOND);
+    assertAllHave(clients.stored());
+
+    List.of("a", "b", "c").forEach(this::restart);
+    assertAllHave(clients.stored());
+  }
+
+  @Test
+  void losesOnlyTheMessageThatIsDamagedEverywhere() {
+    found(SimulatedCluster.stream());
+    publish(30);
+    world.pass(SECOND);
+    for (SimulatedServer each : cluster.members()) {
+      each.journal.damage(7);
+      each.journal.scrub();
+    }
+    world.pass(SECOND);
+    clients.stored().remove(7L);
+    assertAllHave(clients.stored());
+  }
+
+  @Test
+  void stopsTakingPublishesWhileNoFollowerStoresThem() {
+    found(SimulatedCluster.stream());
+    cluster.server("b").crash();
+    cluster.server("c").journal.isFull = true;
+    clients.publish();
+    world.await("the leader to stop", () -> cluster.leader().isEmpty());
+    assertEquals(Map.of(), clients.stored());
+
+    cluster.server("c").journal.isFull = false;
+
+    leader();
+    publish(1);
+  }
+}
