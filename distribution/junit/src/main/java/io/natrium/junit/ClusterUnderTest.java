@@ -1,12 +1,21 @@
 package io.natrium.junit;
 
 import io.natrium.cluster.ClusterPlugin;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.MonitorRequest;
+import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.session.InternalClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Servers of this JVM that form a cluster. Each can be stopped, started and cut off from the
@@ -22,12 +31,15 @@ import java.util.function.BooleanSupplier;
  */
 public final class ClusterUnderTest implements AutoCloseable {
 
-  private static final long PATIENCE_SECONDS = 20;
+  private static final long PATIENCE_SECONDS = 30;
+  private static final Pattern STORE = Pattern.compile("(?i)\\bstore(_?dir\\b|\\s*[:=]\\s*[\"'])");
 
   private final List<ServerUnderTest> servers = new ArrayList<>();
   private final RouteNetwork network;
 
-  private ClusterUnderTest(int size, String config) {
+  private final Map<ServerUnderTest, Monitoring> documents = new ConcurrentHashMap<>();
+
+  private ClusterUnderTest(int size, IntFunction<String> configs) {
     network = new RouteNetwork(size);
     for (int i = 0; i < size; i++) {
       String block =
@@ -36,25 +48,36 @@ public final class ClusterUnderTest implements AutoCloseable {
               + "\", advertise: \"127.0.0.1:1\", connect_retries: 0, routes: ["
               + String.join(", ", network.routesOf(i))
               + "] }\n";
-      servers.add(
-          ServerUnderTest.with("server_name: test-" + i + "\n" + block + config)
-              .plugin("cluster", ClusterPlugin::new));
+      String config = configs.apply(i);
+      String store = STORE.matcher(config).find() ? "" : "store_dir: \"${SERVER_DIR}\"\n";
+      ServerUnderTest server =
+          ServerUnderTest.with("server_name: test-" + i + "\n" + block + store + config);
+      server.plugin("cluster", ClusterPlugin::new);
+      server.plugin("test-health", () -> context -> documents.put(server, context.monitoring()));
+      servers.add(server);
     }
   }
 
   /**
    * Describes a cluster.
    *
-   * @param config what all servers have beside {@code cluster} and {@code server_name}
+   * @param config what all servers have beside {@code cluster} and {@code server_name}. Without a
+   *     {@code store_dir}, each server stores in its own directory
    */
   public static ClusterUnderTest of(int size, String config) {
-    return new ClusterUnderTest(size, config);
+    return of(size, number -> config);
   }
 
-  /** Starts all servers and waits until each is connected to every other. */
+  /** Describes a cluster whose servers differ, such as in their tags. */
+  public static ClusterUnderTest of(int size, IntFunction<String> configs) {
+    return new ClusterUnderTest(size, configs);
+  }
+
+  /** Starts all servers and waits until each is connected to every other and healthy. */
   public ClusterUnderTest start() {
     servers.forEach(ServerUnderTest::start);
     awaitConnected();
+    awaitHealthy();
     return this;
   }
 
@@ -98,19 +121,39 @@ public final class ClusterUnderTest implements AutoCloseable {
       for (int i = 0; i < clients.size(); i++) {
         String subject = "natrium.test.connected." + i;
         clients.get(i).subscribe(subject, null, message -> {});
-        clients.forEach(client -> await(() -> client.hasInterest(subject)));
+        clients.forEach(
+            client ->
+                await(
+                    () -> client.hasInterest(subject), () -> "the servers are not all connected"));
       }
     } finally {
       clients.forEach(InternalClient::close);
     }
   }
 
-  private static void await(BooleanSupplier condition) {
+  /**
+   * Waits until each server that runs is healthy. With JetStream, the meta group and all streams
+   * then have leaders, and the replicas have caught up.
+   */
+  public void awaitHealthy() {
+    for (ServerUnderTest server : servers) {
+      await(
+          () -> !server.isRunning() || health(server).text("status").equals("ok"),
+          () -> server.server().identity().name() + " says " + health(server).members());
+    }
+  }
+
+  private JsonObject health(ServerUnderTest server) {
+    JsonOut out = new JsonOut();
+    documents.get(server).byName("HEALTHZ").orElseThrow().answer(MonitorRequest.EMPTY, out);
+    return JsonObject.read(out.text());
+  }
+
+  private static void await(BooleanSupplier condition, Supplier<String> otherwise) {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {
-        throw new IllegalStateException(
-            "the servers are not all connected after " + PATIENCE_SECONDS + " s");
+        throw new IllegalStateException(otherwise.get() + " after " + PATIENCE_SECONDS + " s");
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }

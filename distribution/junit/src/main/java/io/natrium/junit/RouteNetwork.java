@@ -126,6 +126,8 @@ final class RouteNetwork implements AutoCloseable {
         if (isIn(cut)) {
           throw new IOException("cut");
         }
+        near.setTcpNoDelay(true);
+        far.setTcpNoDelay(true);
         far.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports[to]));
       } catch (IOException failure) {
         close(near, far);

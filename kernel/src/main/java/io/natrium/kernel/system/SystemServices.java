@@ -126,7 +126,7 @@ public final class SystemServices implements AutoCloseable {
             out,
             data -> {
               document.get().answer(request, data);
-              return true;
+              return !data.text().isEmpty();
             });
   }
 

@@ -51,6 +51,7 @@ public final class ClusterPlugin implements ServerPlugin {
   private volatile Optional<ServerProfile> profile = Optional.empty();
   private volatile Optional<PasswordCheck> hashes = Optional.empty();
   private Registration place = () -> {};
+  private Registration loan = () -> {};
   private Listener listener;
   private OwnInfo ownInfo;
   private ClusterMesh mesh;
@@ -101,11 +102,18 @@ public final class ClusterPlugin implements ServerPlugin {
     }
     ClusterDescription.register(context, mesh, listen(now));
     context.monitoring().register(new RoutezDocument(context.server(), mesh));
-    if (!context.accounts().system().isEmpty()) {
-      new StreamsElsewhere(context.accounts()).use();
-    }
+    lendStreams(now);
     context.publish(ClusterGossip.class, mesh.gossip());
     context.whenAvailable(ServerReady.class, ready -> ready.ifPresent(sign -> mesh.connect()));
+  }
+
+  /** A server with JetStream takes the requests of its clients by itself. */
+  private synchronized void lendStreams(ClusterOptions now) {
+    loan.close();
+    loan =
+        now.hasJetStream() || context.accounts().system().isEmpty()
+            ? () -> {}
+            : new StreamsElsewhere(context.accounts()).use();
   }
 
   private synchronized void renamed(String name) {
@@ -146,6 +154,9 @@ public final class ClusterPlugin implements ServerPlugin {
   private void changed(ClusterOptions from, ClusterOptions to) {
     if (mesh != null) {
       mesh.changed(from, to);
+      if (from.hasJetStream() != to.hasJetStream()) {
+        lendStreams(to);
+      }
     }
   }
 

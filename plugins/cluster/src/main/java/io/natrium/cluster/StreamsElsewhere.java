@@ -1,5 +1,6 @@
 package io.natrium.cluster;
 
+import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.config.ConfigBoolean;
@@ -18,8 +19,8 @@ record StreamsElsewhere(Accounts accounts) {
   private static final Set<String> OFF = Set.of("disabled", "disable", "false");
 
   /** Lets the accounts use the API of JetStream, which is in the system account. */
-  void use() {
-    accounts.lendSystemService("$JS.API.>", this::isEntitled);
+  Registration use() {
+    return accounts.lendSystemService("$JS.API.>", this::isEntitled);
   }
 
   private boolean isEntitled(String name) {

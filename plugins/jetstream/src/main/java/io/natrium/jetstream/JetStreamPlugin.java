@@ -100,7 +100,7 @@ public final class JetStreamPlugin implements ServerPlugin {
   private synchronized void follow() throws IOException {
     if (options.enabled() && running == null && !isEnding) {
       MachineLimits bounded = new MachineLimits(() -> options, directory());
-      running = new RunningJetStream(context, bounded, directory(), journals, kernel);
+running = new RunningJetStream(context, () -> profile.orElseThrow(), bounded, directory(), journals, kernel);
     } else if (!options.enabled() && running != null && !isEnding) {
       RunningJetStream former = running;
       running = null;
@@ -127,7 +127,7 @@ public final class JetStreamPlugin implements ServerPlugin {
   @Override
   public synchronized CompletionStage<Void> drain(DrainReason reason, Duration grace) {
     if (reason == DrainReason.LAME_DUCK) {
-      return CompletableFuture.completedStage(null);
+      return running == null ? CompletableFuture.completedStage(null) : running.leave();
     }
     isEnding = true;
     return running == null ? CompletableFuture.completedStage(null) : running.close();

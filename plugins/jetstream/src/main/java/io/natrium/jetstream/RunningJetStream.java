@@ -1,11 +1,9 @@
 package io.natrium.jetstream;
 
-import io.natrium.jetstream.api.JetStreamAccount;
 import io.natrium.jetstream.api.JetStreamApi;
 import io.natrium.jetstream.api.StoreDisk;
-import io.natrium.jetstream.config.AccountLimits;
+import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
-import io.natrium.jetstream.consumer.ConsumerRequests;
 import io.natrium.jetstream.consumer.HostedConsumers;
 import io.natrium.jetstream.options.EntitledAccounts;
 import io.natrium.jetstream.options.JetStreamOptions;
@@ -15,9 +13,14 @@ import io.natrium.jetstream.stream.StreamHost;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -33,8 +36,9 @@ final class RunningJetStream {
 
   private final StreamHost streams;
   private final JetStreamApi api;
-  private final Registration service;
-  private final Registration accounts;
+  private final Optional<JetStreamCluster> cluster;
+  private final List<Registration> services = new ArrayList<>();
+  private CompletionStage<Void> closed;
 
   /**
    * Recovers the streams, and serves clients. Blocks.
@@ -44,6 +48,7 @@ final class RunningJetStream {
    */
   RunningJetStream(
       PluginContext context,
+      Supplier<ServerProfile> profile,
       Supplier<JetStreamOptions> options,
       Path directory,
       JournalProvider journals,
@@ -59,16 +64,21 @@ final class RunningJetStream {
             context.sessions(),
             context.executors(),
             entitled::limits,
-            (shard, accountStreams) ->
-                new HostedConsumers(
-                    shard, accountStreams, consumers, options.get().domain(), longAcks),
+            shard -> new HostedConsumers(shard, this::reachable, consumers, options.get().domain(), longAcks),
             shard -> new HostedSources(shard, options.get().domain()));
-    accounts = kernel.accounts().observe(streams::onAccountChanged);
-    streams.use(journals);
+    StoreDisk disk = new StoreDisk(directory.getParent());
+    HostedAccounts accounts =
+        new HostedAccounts(context.sessions(), entitled, streams, consumers, disk);
+    cluster =
+        options.get().cluster().isClustered()
+            ? Optional.of(new JetStreamCluster(context, profile, options, streams, accounts))
+            : Optional.empty();
+    services.add(kernel.accounts().observe(streams::onAccountChanged));
+streams.use(journals);
     try {
       streams.open();
     } catch (IOException | RuntimeException e) {
-      accounts.close();
+      services.forEach(Registration::close);
       throw e;
     }
     LOG.info("JetStream keeps streams in {}", directory);
@@ -87,17 +97,24 @@ final class RunningJetStream {
             context.executors().pool("api", 1),
             context.executors().pool("backup", BACKUPS),
             options,
-            name ->
-                entitled
-                    .limits(name)
-                    .map(limits -> account(streams.streams(name), consumers, limits)),
-            consumers.problems());
-    service = api.serve(context, new StoreDisk(directory.getParent()));
+            accounts::served,
+            consumers.problems(),
+            cluster);
+    cluster.ifPresent(JetStreamCluster::start);
+    cluster.ifPresent(started -> services.addAll(started.describeIn(context.monitoring())));
+    services.add(api.serve(context, disk));
   }
 
-  private static JetStreamAccount account(
-      AccountStreams streams, ConsumerDirectory consumers, AccountLimits limits) {
-    return new JetStreamAccount(streams, new ConsumerRequests(streams, consumers), limits);
+  /** The streams to which the consumers of an account can send dead letters. */
+  private AccountStreams reachable(String account) {
+    return cluster.map(all -> all.streams(account)).orElseGet(() -> streams.streams(account));
+  }
+
+  /** Makes other servers the leaders, before a planned stop. */
+  CompletionStage<Void> leave() {
+    return cluster.isEmpty() || closed != null
+        ? CompletableFuture.completedStage(null)
+        : cluster.get().leave().handle((done, failure) -> null);
   }
 
   /** Writes streams in files with another kind of journal. Blocks. */
@@ -111,8 +128,21 @@ final class RunningJetStream {
    * @return completes when the store is closed
    */
   CompletionStage<Void> close() {
-    service.close();
-    accounts.close();
-    return streams.close().whenComplete((closed, failure) -> api.close());
+    if (closed == null) {
+      closed = leave().thenCompose(left -> end());
+    }
+    return closed;
+  }
+
+  private CompletionStage<Void> end() {
+    services.forEach(Registration::close);
+    cluster.ifPresent(JetStreamCluster::stop);
+    return streams
+        .close()
+        .whenComplete(
+            (ended, failure) -> {
+              api.close();
+              cluster.ifPresent(JetStreamCluster::close);
+            });
   }
 }

@@ -14,8 +14,9 @@ public interface MonitorEndpoint {
   String name();
 
   /**
-   * Writes the document. Thread: one of the server or of the plugin that asks, never a loop; may
-   * block briefly, reads state that others own only through snapshots.
+   * Writes the document, or nothing to leave a request to other servers. Thread: one of the server
+   * or of the plugin that asks, never a loop; may block briefly, reads state that others own only
+   * through snapshots.
    *
    * @throws BadMonitorRequest if the request cannot be answered; the message is sent in place of
    *     the document

@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param accounts accounts with connections of their own
  * @param permissions {@code publish} rules what is asked of others, {@code subscribe} what others
  *     may ask for
+ * @param hasJetStream whether the configuration switches JetStream on
  */
 public record ClusterOptions(
     String name,
@@ -36,7 +37,8 @@ public record ClusterOptions(
     LinkAccess access,
     Optional<Permissions> permissions,
     Optional<TlsOptions> tls,
-    LinkTiming timing) {
+    LinkTiming timing,
+    boolean hasJetStream) {
 
   /** A server without a cluster. */
   public static final ClusterOptions NONE =
@@ -52,7 +54,8 @@ public record ClusterOptions(
           LinkAccess.open(Optional.empty()),
           Optional.empty(),
           Optional.empty(),
-          LinkTiming.STANDARD);
+          LinkTiming.STANDARD,
+          false);
 
   public ClusterOptions {
     routes = List.copyOf(routes);

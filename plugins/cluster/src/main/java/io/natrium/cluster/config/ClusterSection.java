@@ -37,9 +37,6 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
 
   static final int STANDARD_POOL = 3;
 
-  private static final String STREAMS =
-      "jetstream cannot be used together with cluster yet: leave out jetstream, and clients use the"
-          + " streams of the nats-servers in the cluster, or leave out cluster";
   private static final String KEY = "cluster";
 
   private final BiConsumer<ClusterOptions, ClusterOptions> changes;
@@ -74,10 +71,19 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
 
   @Override
   public ClusterOptions read(ConfigFields fields, Problems problems) {
-    return fields.fields(KEY).map(ClusterSection::readBlock).orElse(ClusterOptions.NONE);
+    boolean hasJetStream =
+        fields
+            .root()
+            .findLast("jetstream")
+            .filter(entry -> switchedOn.test(entry.value()))
+            .isPresent();
+    return fields
+        .fields(KEY)
+        .map(block -> readBlock(block, hasJetStream))
+        .orElse(ClusterOptions.NONE);
   }
 
-  private static ClusterOptions readBlock(ConfigFields block) {
+  private static ClusterOptions readBlock(ConfigFields block, boolean hasJetStream) {
     Optional<TlsOptions> tls =
         block.entry("tls").map(entry -> TlsOptions.read(entry, block.problems(), false).mutual());
     Access access = access(block, tls);
@@ -99,7 +105,8 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
             access.rule(),
             permissions.or(access::permissions),
             tls,
-            LinkTiming.read(block));
+            LinkTiming.read(block),
+            hasJetStream);
     if (options.timing().pingsLessOftenThan(LONGEST_PING)) {
       block
           .problems()
@@ -175,10 +182,6 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
       problems.warning(
           position, "routes have no effect without a port for other servers, e.g. port: 6222");
     }
-    all.root()
-        .findLast("jetstream")
-        .filter(streams -> own.listens() && switchedOn.test(streams.value()))
-        .ifPresent(streams -> problems.error(streams.keyPosition(), STREAMS));
   }
 
   @Override

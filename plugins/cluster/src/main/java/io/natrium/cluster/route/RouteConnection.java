@@ -178,6 +178,13 @@ public final class RouteConnection extends LinkConnection {
       fail("Cluster Name Conflict");
       return;
     }
+    if (told.fields().flag("jetstream")
+        && mesh.options().hasJetStream()) { // only nats-server sets it
+      refuse(
+          "Natrium and nats-server cannot both have JetStream in one cluster: switch it off on one side, or connect them as leaf nodes with different domains",
+          "JetStream Conflict");
+      return;
+    }
     if (!negotiated && compresses(told)) {
       return; // the other server says again who it is, compressed
     }

@@ -3,21 +3,21 @@ package io.natrium.jetstream.api;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.spi.json.JsonOut;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /** Requests about the account, and those that make sense in a cluster only. Thread: any. */
 final class AccountEndpoints {
-
-  private static final List<String> USAGE =
-      List.of("memory", "storage", "reserved_memory", "reserved_storage", "streams", "consumers");
 
   private AccountEndpoints() {}
 
@@ -42,53 +42,62 @@ final class AccountEndpoints {
   }
 
   private static CompletionStage<Consumer<JsonOut>> info(ApiCall call) {
-    JetStreamAccount served = call.served();
     return CompletableFuture.completedStage(
-        out -> {
-          usage(served, out);
-          out.optional("domain", call.options().domain());
-          out.name("api").beginObject().name("level").value(Versions.LEVEL);
-          out.name("total").value(call.account().requests());
-          out.name("errors").value(call.account().errors()).endObject();
-          tiers(served, out);
-        });
+        info(call, Map.of(AccountLimits.tierName(1), call.served().streams().usage())));
   }
 
-  /** Writes what an account takes and may take, into an open object. */
-  private static void usage(JetStreamAccount account, JsonOut out) {
-    boolean hasTiers = !account.limits().tiers().isEmpty();
-    usage(account, hasTiers ? AccountLimits.UNSET : account.limits(), out);
-  }
-
-  private static void usage(JetStreamAccount account, AccountLimits limits, JsonOut out) {
-    AccountStreams.Usage usage = account.streams().usage();
-    out.name("memory").value(usage.memory()).name("storage").value(usage.storage());
-    out.name("reserved_memory").value(ApiAccounts.reserved(account, Storage.MEMORY));
-    out.name("reserved_storage").value(ApiAccounts.reserved(account, Storage.FILE));
-    out.name("streams").value(account.streams().names().size());
-    out.name("consumers").value(usage.consumers());
-    limits(limits, out.name("limits"));
-  }
-
-  /** Writes the limits by the number of replicas. All streams there are have none. */
-  private static void tiers(JetStreamAccount account, JsonOut out) {
-    Map<String, AccountLimits> tiers = new TreeMap<>(account.limits().tiers());
-    if (tiers.isEmpty()) {
-      return;
-    }
-    out.name("tiers").beginObject();
-    tiers.forEach(
-        (name, limits) -> {
-          out.name(name).beginObject();
-          if (AccountLimits.isWithoutReplicas(name)) {
-            usage(account, limits, out);
-          } else {
-            USAGE.forEach(field -> out.name(field).value(0));
-            limits(limits, out.name("limits"));
-          }
+  /**
+   * Describes the account of a request.
+   *
+   * @param usage what its streams take, by the name of their tier
+   */
+  static Consumer<JsonOut> info(ApiCall call, Map<String, AccountStreams.Usage> usage) {
+    AccountLimits limits = call.served().limits();
+    return out -> {
+      usage(call.served(), usage, tier -> true, out);
+      limits(limits.tiers().isEmpty() ? limits : AccountLimits.UNSET, out.name("limits"));
+      out.optional("domain", call.options().domain());
+      out.name("api").beginObject().name("level").value(Versions.LEVEL);
+      out.name("total").value(call.account().requests());
+      out.name("errors").value(call.account().errors()).endObject();
+      if (!limits.tiers().isEmpty()) {
+        out.name("tiers").beginObject();
+        for (String tier : new TreeSet<>(limits.tiers().keySet())) {
+          usage(call.served(), usage, tier::equals, out.name(tier).beginObject());
+          limits(limits.tiers().get(tier), out.name("limits"));
           out.endObject();
-        });
-    out.endObject();
+        }
+        out.endObject();
+      }
+    };
+  }
+
+  /** Writes what the streams of some tiers take, into an open object. */
+  private static void usage(
+      JetStreamAccount account,
+      Map<String, AccountStreams.Usage> usage,
+      Predicate<String> tiers,
+      JsonOut out) {
+    AccountStreams.Usage sum =
+        usage.keySet().stream()
+            .filter(tiers)
+            .map(usage::get)
+            .reduce(AccountStreams.Usage.NONE, AccountStreams.Usage::plus);
+    List<StreamConfig> streams =
+        account.streams().names().stream()
+            .flatMap(name -> account.streams().config(name).stream())
+            .filter(config -> tiers.test(AccountLimits.tierName(config.numReplicas())))
+            .toList();
+    ToLongFunction<Storage> reserved =
+        kind ->
+            streams.stream()
+                .filter(config -> config.storage() == kind)
+                .mapToLong(account.limits()::reservation)
+                .sum();
+    out.name("memory").value(sum.memory()).name("storage").value(sum.storage());
+    out.name("reserved_memory").value(reserved.applyAsLong(Storage.MEMORY));
+    out.name("reserved_storage").value(reserved.applyAsLong(Storage.FILE));
+    out.name("streams").value(streams.size()).name("consumers").value(sum.consumers());
   }
 
   private static void limits(AccountLimits limits, JsonOut out) {

@@ -3,6 +3,7 @@ package io.natrium.jetstream.api;
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.JsonFields;
+import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
@@ -33,6 +34,10 @@ record ApiCall(
   /** What the subject names first: the stream. */
   String stream() {
     return names.get(0);
+  }
+
+  StreamId streamId() {
+    return new StreamId(account.name(), stream());
   }
 
   /** What the subject names second: the consumer. */

@@ -2,8 +2,12 @@ package io.natrium.jetstream.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.spi.json.JsonException;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * A request as it came.
@@ -14,6 +18,9 @@ import io.natrium.spi.session.Message;
  * @param body its payload
  */
 record ApiRequest(String subject, String reply, String headers, String body) {
+
+  /** The header by which a server describes the client. */
+  static final String WHO_ASKS = "Nats-Request-Info";
 
   /** Copies a message whose subject begins with a prefix. */
   static ApiRequest of(Message message, int prefix) {
@@ -26,5 +33,14 @@ record ApiRequest(String subject, String reply, String headers, String body) {
   /** What a header says, null if it is not there. */
   String header(String name) {
     return headers.isEmpty() ? null : HeaderBlock.value(headers, name);
+  }
+
+  /** What the server of the client says about the client; no fields if it says nothing valid. */
+  JsonObject client() {
+    try {
+      return JsonObject.read(Objects.toString(header(WHO_ASKS), "{}"));
+    } catch (JsonException invalid) {
+      return new JsonObject(Map.of());
+    }
   }
 }

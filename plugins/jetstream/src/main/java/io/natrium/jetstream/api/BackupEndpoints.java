@@ -3,6 +3,7 @@ package io.natrium.jetstream.api;
 import io.natrium.jetstream.backup.RestoreSession;
 import io.natrium.jetstream.backup.StreamBackup;
 import io.natrium.jetstream.backup.StreamRestore;
+import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.ErrorCode;
@@ -130,7 +131,8 @@ final class BackupEndpoints {
             out -> out.name("stream").value(call.stream()).optional("error", problem));
   }
 
-  private CompletionStage<Consumer<JsonOut>> restore(ApiCall call) {
+  /** The configuration that a request for a restore names. */
+  static StreamConfig wanted(ApiCall call) {
     call.requireBody();
     StreamConfig wanted =
         call.read(
@@ -142,6 +144,11 @@ final class BackupEndpoints {
       wanted = wanted.toBuilder().name(call.stream()).build();
     }
     ErrorCode.STREAM_MISMATCH.when(!wanted.name().equals(call.stream()));
+    return wanted;
+  }
+
+  private CompletionStage<Consumer<JsonOut>> restore(ApiCall call) {
+    StreamConfig wanted = wanted(call);
     AccountStreams streams = call.served().streams();
     ErrorCode.STREAM_NAME_EXISTS_RESTORE_FAILED.when(streams.config(call.stream()).isPresent());
     StreamConfig config = rules.apply(call).create(wanted.toBuilder().sealed(false).build(), false);
@@ -200,16 +207,15 @@ final class BackupEndpoints {
     JsonOut out = new JsonOut().beginObject().name("type").value(CREATED);
     String why = "";
     if (problem == null) {
-      json.write(info, out);
+      json.in(call.account().name()).write(info, out);
     } else {
       why = String.valueOf(problem.getMessage());
       LOG.warn("Stream {} was not restored: {}", call.stream(), why);
-      out.name("error");
-      JetStreamApi.write(
+      ApiError error =
           problem instanceof ApiException rejection
               ? rejection.error()
-              : ErrorCode.STREAM_RESTORE_FAILED.with(why),
-          out);
+              : ErrorCode.STREAM_RESTORE_FAILED.with(why);
+      error.write(out.name("error"));
     }
     tell(call, "RESTORE_COMPLETE", "restore_complete", why);
     return out.endObject().bytes();

@@ -105,7 +105,8 @@ final class ConsumerEndpoints {
   private CompletionStage<Consumer<JsonOut>> create(ApiCall call, Wanted wanted, String name) {
     ErrorCode.CONSUMER_NAME_CONTAINS_PATH_SEPARATORS.when(
         name.contains("/") || name.contains("\\"));
-    ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(wanted.config().numReplicas() > 1);
+    ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(
+        wanted.config().numReplicas() > 1 && !call.options().cluster().isClustered());
     StreamConfig stream = StreamEndpoints.config(call);
     ConsumerRules rules =
         new ConsumerRules(call.options().limits(), call.served().limits(), stream);
@@ -121,7 +122,7 @@ final class ConsumerEndpoints {
               if (info.isNew()) {
                 tell(call, "CREATED", "create", info.name());
               }
-              return out -> json.writeChanged(info, out);
+              return out -> json.in(call.account().name()).writeChanged(info, out);
             });
   }
 
@@ -204,7 +205,7 @@ final class ConsumerEndpoints {
         .thenApply(
             reset ->
                 out -> {
-                  json.writeChanged(reset.info(), out);
+                  json.in(call.account().name()).writeChanged(reset.info(), out);
                   out.name("reset_seq").value(reset.sequence());
                 });
   }
@@ -232,7 +233,9 @@ final class ConsumerEndpoints {
                 out -> {
                   page.write(out);
                   out.name("consumers").beginArray();
-                  page.elements().forEach(info -> json.writeElement(info, true, out));
+                  page.elements()
+                      .forEach(
+                          info -> json.in(call.account().name()).writeElement(info, true, out));
                   out.endArray();
                 });
   }
@@ -240,6 +243,6 @@ final class ConsumerEndpoints {
   private CompletionStage<Consumer<JsonOut>> info(ApiCall call) {
     return consumers(call)
         .info(call.stream(), call.consumer())
-        .thenApply(info -> out -> json.write(info, out));
+        .thenApply(info -> out -> json.in(call.account().name()).write(info, out));
   }
 }

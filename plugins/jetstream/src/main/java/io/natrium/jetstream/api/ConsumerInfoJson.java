@@ -1,22 +1,39 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerConfigJson;
 import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.meta.StreamId;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.ServerIdentity;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 /** Writes consumers as the API shows them. Immutable; any thread. */
 final class ConsumerInfoJson {
 
   private final ServerIdentity server;
+  private final Optional<GroupJson> groups;
+  private final String account;
 
-  ConsumerInfoJson(ServerIdentity server) {
+  /** Makes the writer; {@code groups} is empty without a cluster. */
+  ConsumerInfoJson(ServerIdentity server, Optional<GroupJson> groups) {
+    this(server, groups, "");
+  }
+
+  private ConsumerInfoJson(ServerIdentity server, Optional<GroupJson> groups, String account) {
     this.server = server;
+    this.groups = groups;
+    this.account = account;
+  }
+
+  /** The writer for the consumers of an account, which it needs to find their groups. */
+  ConsumerInfoJson in(String name) {
+    return new ConsumerInfoJson(server, groups, name);
   }
 
   /** Writes the fields of a consumer that was created or changed. */
@@ -42,7 +59,7 @@ final class ConsumerInfoJson {
   }
 
   /** Leaves the configuration out where there is no metadata for it. */
-  private static void write(ConsumerInfo info, Map<String, String> metadata, JsonOut out) {
+  private void write(ConsumerInfo info, Map<String, String> metadata, JsonOut out) {
     out.name("stream_name").value(info.stream()).name("name").value(info.name());
     out.name("created").value(info.created().toString());
     if (metadata != null) {
@@ -55,6 +72,7 @@ final class ConsumerInfoJson {
     out.name("num_redelivered").value(info.redelivered());
     out.name("num_waiting").value(info.waiting());
     out.name("num_pending").value(info.pending());
+    groups.ifPresent(json -> json.cluster(new StreamId(account, info.stream()), out));
     out.optional("push_bound", info.pushBound());
     info.pauseRemaining()
         .ifPresent(

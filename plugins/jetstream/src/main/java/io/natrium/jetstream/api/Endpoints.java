@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds the endpoint of a subject. Immutable; any thread. */
 final class Endpoints {
@@ -18,6 +19,11 @@ final class Endpoints {
 
   Endpoints(List<Endpoint> endpoints) {
     endpoints.forEach(endpoint -> byPath.put(endpoint.path(), endpoint));
+  }
+
+  /** These endpoints and others, which replace those of the same path. */
+  Endpoints with(List<Endpoint> others) {
+    return new Endpoints(Stream.concat(byPath.values().stream(), others.stream()).toList());
   }
 
   /** The endpoint of a subject without its prefix; empty if there is none. */

@@ -1,23 +1,17 @@
 package io.natrium.jetstream.api;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.jetstream.api.Endpoint.Lane;
-import io.natrium.jetstream.config.ApiError;
-import io.natrium.jetstream.config.ApiException;
-import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.config.Versions;
+import io.natrium.jetstream.cluster.GroupJson;
+import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
-import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerIdentity;
-import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Sessions;
@@ -26,10 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -42,8 +34,6 @@ import org.slf4j.LoggerFactory;
 public final class JetStreamApi {
 
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamApi.class);
-  private static final String TYPE = "io.nats.jetstream.api.v1.";
-  private static final String WHO_ASKS = "Nats-Request-Info";
 
   private final ServerIdentity server;
   private final Sessions sessions;
@@ -53,7 +43,8 @@ public final class JetStreamApi {
   private final ApiAccounts accounts;
   private final Map<Address, String> troubled;
   private final ApiQueue queue;
-  private final Endpoints endpoints;
+  private final Optional<GroupJson> groups;
+  private final Responder responder;
 
   /**
    * Makes the API.
@@ -63,6 +54,7 @@ public final class JetStreamApi {
    * @param options in force; the domain stays the same
    * @param served gives an account's streams and consumers, empty if it may not use JetStream
    * @param troubled what is wrong with consumers at each moment
+   * @param cluster empty for a server that stands alone
    */
   public JetStreamApi(
       ServerIdentity server,
@@ -71,7 +63,9 @@ public final class JetStreamApi {
       ExecutorService backups,
       Supplier<JetStreamOptions> options,
       Function<String, Optional<JetStreamAccount>> served,
-      Map<Address, String> troubled) {
+      Map<Address, String> troubled,
+      Optional<JetStreamCluster> cluster) {
+    this.groups = cluster.map(JetStreamCluster::json);
     this.server = server;
     this.troubled = troubled;
     this.sessions = sessions;
@@ -81,13 +75,16 @@ public final class JetStreamApi {
     this.accounts = new ApiAccounts(served);
     this.queue = new ApiQueue(executor);
     List<Endpoint> all = new ArrayList<>(AccountEndpoints.all());
-    StreamInfoJson streams = new StreamInfoJson(server, options.get().domain());
-    StreamEndpoints ofStreams = new StreamEndpoints(streams, accounts);
+    StreamInfoJson streams = new StreamInfoJson(server, options.get().domain(), groups);
+    StreamEndpoints ofStreams =
+        new StreamEndpoints(streams, cluster.isEmpty() ? Optional.of(accounts) : Optional.empty());
     all.addAll(ofStreams.all());
     all.addAll(new BackupEndpoints(streams, ofStreams::rules, backups).all());
     all.addAll(MessageEndpoints.all());
-    all.addAll(new ConsumerEndpoints(new ConsumerInfoJson(server)).all());
-    this.endpoints = new Endpoints(all);
+    all.addAll(new ConsumerEndpoints(new ConsumerInfoJson(server, groups)).all());
+    LocalResponder alone = new LocalResponder(new Endpoints(all), served, options, executor);
+    this.responder =
+        cluster.isEmpty() ? alone : new ClusterResponder(cluster.get(), accounts, alone, streams);
   }
 
   /**
@@ -98,7 +95,8 @@ public final class JetStreamApi {
    */
   public Registration serve(PluginContext context, StoreDisk disk) {
     List<Registration> registrations = new ArrayList<>(offer(context.accounts()));
-    JetStreamDocument document = new JetStreamDocument(server, options, accounts, queue, disk);
+    JetStreamDocument document =
+        new JetStreamDocument(server, options, accounts, queue, disk, groups);
     disk.announce(options.get().limits());
     Monitoring monitoring = context.monitoring();
     registrations.add(monitoring.register(document));
@@ -124,7 +122,27 @@ public final class JetStreamApi {
     if (!domain.isEmpty()) {
       subjects.offer(domain, this::sinkOfDomain, name -> accounts.get(name).client());
     }
+    if (responder instanceof ClusterResponder clustered) {
+      ApiAccount system = accounts.system().orElseThrow();
+      system
+          .client()
+          .subscribe(
+              ApiSubjects.PREFIX + '>',
+              "natrium",
+              executor,
+              message -> takeLent(clustered, system, message));
+    }
     return subjects.offers();
+  }
+
+  /** A server without JetStream passes the requests of its clients on in the system account. */
+  private void takeLent(ClusterResponder clustered, ApiAccount system, Message message) {
+    ApiRequest request = ApiRequest.of(message, ApiSubjects.PREFIX.length());
+    JsonObject client = request.client();
+    String name = client.text("svc", client.text("acc"));
+    if (!name.isEmpty() && !name.equals(system.name())) {
+      clustered.resolve(name).thenAccept(account -> take(account, request, system));
+    }
   }
 
   /** Frees what it has in the accounts. It answers nothing any more. */
@@ -146,11 +164,12 @@ public final class JetStreamApi {
   }
 
   private MessageSink sinkOfDomain(String name, int prefix) {
-    return message -> take(accounts.get(name), ApiRequest.of(message, prefix));
+    return message -> take(accounts.get(name), ApiRequest.of(message, prefix), accounts.get(name));
   }
 
-  private void take(ApiAccount account, ApiRequest request) {
-    Optional<Endpoints.Match> match = endpoints.find(request.subject());
+  /** Queues a request whose reply subject is one of the account {@code via}. */
+  private void take(ApiAccount account, ApiRequest request, ApiAccount via) {
+    Optional<Endpoints.Match> match = responder.find(account, request.subject());
     if (match.isEmpty()) {
       return; // an import of another service may have put the same message on its way
     }
@@ -158,7 +177,7 @@ public final class JetStreamApi {
     Lane lane = found.endpoint().lane();
     JetStreamOptions now = options.get();
     int limit = lane == Lane.INFO ? now.infoQueueLimit() : now.requestQueueLimit();
-    int dropped = queue.add(lane, limit, () -> answer(account, request, found));
+    int dropped = queue.add(lane, limit, () -> answer(account, request, found, via));
     if (dropped > 0) {
       LOG.warn("JetStream API queue limit reached, dropping {} requests", dropped);
       executor.execute(() -> tellDropped(dropped));
@@ -181,20 +200,12 @@ public final class JetStreamApi {
                         }));
   }
 
-  private CompletionStage<?> answer(ApiAccount account, ApiRequest request, Endpoints.Match found) {
-    String type = TYPE + found.endpoint().type() + "_response";
-    AnswerExtras extras = new AnswerExtras();
-    return begin(account, request, found, extras)
-        .handleAsync(
-            (fields, failure) -> {
-              byte[] response = response(type, fields, failure);
-              send(account, request, extras.headers(), response, failure != null);
-              if (failure == null) {
-                extras.sent();
-              }
-              return null;
-            },
-            executor)
+  private CompletionStage<?> answer(
+      ApiAccount account, ApiRequest request, Endpoints.Match found, ApiAccount via) {
+    return CompletableFuture.completedStage(request)
+        .thenCompose(taken -> responder.answer(account, taken, found))
+        .exceptionally(failure -> Reply.error(found.endpoint(), failure))
+        .thenAcceptAsync(reply -> send(account, request, reply, via), executor)
         .exceptionally(
             failure -> {
               LOG.warn("JetStream API cannot answer {}", request.subject(), failure);
@@ -202,64 +213,10 @@ public final class JetStreamApi {
             });
   }
 
-  private CompletionStage<Consumer<JsonOut>> begin(
-      ApiAccount account, ApiRequest request, Endpoints.Match found, AnswerExtras extras) {
-    try {
-      ErrorCode.REQUIRED_API_LEVEL.when(!Versions.suffice(request.headers()));
-      JetStreamAccount served =
-          accounts.served(account.name()).orElseThrow(ErrorCode.NOT_ENABLED_FOR_ACCOUNT::exception);
-      return found
-          .endpoint()
-          .handler()
-          .answer(new ApiCall(request, found.names(), account, served, options.get(), extras));
-    } catch (RuntimeException failure) {
-      return CompletableFuture.failedStage(failure);
-    }
-  }
-
-  private static byte[] response(String type, Consumer<JsonOut> fields, Throwable failure) {
-    JsonOut out = new JsonOut().beginObject().name("type").value(type);
-    if (failure == null) {
-      fields.accept(out);
-    } else {
-      write(error(failure), out.name("error"));
-    }
-    return out.endObject().bytes();
-  }
-
-  /** Writes why something was rejected. */
-  static void write(ApiError error, JsonOut out) {
-    out.beginObject().name("code").value(error.code());
-    out.name("err_code").value(error.errCode());
-    out.name("description").value(error.description()).endObject();
-  }
-
-  private static ApiError error(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    if (cause instanceof ApiException rejection) {
-      return rejection.error();
-    }
-    LOG.warn("JetStream API request failed", cause);
-    return ErrorCode.STREAM_FAILED.with(String.valueOf(cause.getMessage()));
-  }
-
-  private void send(
-      ApiAccount account,
-      ApiRequest request,
-      Map<String, String> headers,
-      byte[] response,
-      boolean error) {
-    account.answered(error);
+  private void send(ApiAccount account, ApiRequest request, Reply reply, ApiAccount via) {
+    account.answered(reply.isError());
     if (request.reply() != null) {
-      byte[] block = null;
-      for (Map.Entry<String, String> header : headers.entrySet()) {
-        String before = block == null ? "" : new String(block, ISO_8859_1);
-        block = HeaderBlock.with(before, header.getKey(), header.getValue());
-      }
-      account.client().publish(Message.of(request.reply(), null, block, response));
+      via.client().publish(reply.to(request.reply()));
     }
     account
         .advisories()
@@ -268,11 +225,12 @@ public final class JetStreamApi {
             "api_audit",
             out -> {
               out.name("server").value(server.name());
-              String client = request.header(WHO_ASKS);
+              String client = request.header(ApiRequest.WHO_ASKS);
               out.name("client").raw(client == null ? "null" : client);
               out.name("subject").value(ApiSubjects.PREFIX + request.subject());
               out.optional("request", request.body());
-              out.name("response").value(new String(response, UTF_8));
+              out.name("response").value(reply.response());
             });
+    reply.extras().sent();
   }
 }

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.ServerLimits;
@@ -7,6 +8,7 @@ import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamInfo;
@@ -45,6 +47,7 @@ final class JetStreamDocument implements MonitorEndpoint {
   private final ApiAccounts accounts;
   private final ApiQueue queue;
   private final StoreDisk disk;
+  private final Optional<GroupJson> groups;
   private final StreamInfoJson streams;
   private final ConsumerInfoJson consumers;
 
@@ -53,14 +56,16 @@ final class JetStreamDocument implements MonitorEndpoint {
       Supplier<JetStreamOptions> options,
       ApiAccounts accounts,
       ApiQueue queue,
-      StoreDisk disk) {
+      StoreDisk disk,
+      Optional<GroupJson> groups) {
+    this.groups = groups;
     this.server = server;
     this.options = options;
     this.accounts = accounts;
     this.queue = queue;
     this.disk = disk;
-    this.streams = new StreamInfoJson(server, options.get().domain());
-    this.consumers = new ConsumerInfoJson(server);
+    this.streams = new StreamInfoJson(server, options.get().domain(), groups);
+    this.consumers = new ConsumerInfoJson(server, groups);
   }
 
   @Override
@@ -113,6 +118,9 @@ final class JetStreamDocument implements MonitorEndpoint {
       account(snapshot(request.text("account")), request, out);
       return;
     }
+    if (request.flag("leader_only") && groups.filter(json -> !json.leadsMeta()).isPresent()) {
+      return; // the meta leader alone answers
+    }
     Map<String, Snapshot> all = snapshots();
     List<StreamInfo> everything =
         all.values().stream().flatMap(one -> one.streams().stream()).toList();
@@ -122,13 +130,18 @@ final class JetStreamDocument implements MonitorEndpoint {
     config(out);
     limits(out);
     long consumers = everything.stream().mapToLong(s -> s.state().consumers()).sum();
-    boolean leads = request.flag("raft"); // a server alone leads all that it has
+    List<StreamInfo> led =
+        all.values().stream()
+            .filter(one -> request.flag("raft") || groups.isPresent())
+            .flatMap(one -> one.streams().stream().filter(stream -> leads(one, stream)))
+            .toList();
     out.name("streams").value(everything.size());
-    out.optional("streams_leader", leads ? everything.size() : 0);
+    out.optional("streams_leader", led.size());
     out.name("consumers").value(consumers);
-    out.optional("consumers_leader", leads ? consumers : 0);
+    out.optional("consumers_leader", led.stream().mapToLong(s -> s.state().consumers()).sum());
     out.name("messages").value(everything.stream().mapToLong(s -> s.state().messages()).sum());
     out.name("bytes").value(everything.stream().mapToLong(s -> s.state().bytes()).sum());
+    groups.ifPresent(json -> json.meta(queue.inFlight(), out.name("meta_cluster")));
     List<Snapshot> shown = chosen(request, all);
     if (!shown.isEmpty()) {
       out.name("account_details").beginArray();
@@ -136,6 +149,13 @@ final class JetStreamDocument implements MonitorEndpoint {
       out.endArray();
     }
     out.name("total").value(all.size()).endObject();
+  }
+
+  /** A server alone leads all that it has. */
+  private boolean leads(Snapshot one, StreamInfo stream) {
+    return groups
+        .map(json -> json.leads(new StreamId(one.account().name(), stream.config().name())))
+        .orElse(true);
   }
 
   private static List<Snapshot> chosen(MonitorRequest request, Map<String, Snapshot> all) {
@@ -170,6 +190,7 @@ final class JetStreamDocument implements MonitorEndpoint {
     usage(out);
     out.endObject();
     limits(out);
+    groups.ifPresent(json -> json.meta(queue.inFlight(), out.name("meta")));
     disk.describe(out);
     out.endObject();
   }
@@ -194,7 +215,10 @@ final class JetStreamDocument implements MonitorEndpoint {
     out.name("memory").value(memory).name("storage").value(storage);
     out.name("reserved_memory").value(accounts.applyAsLong(Storage.MEMORY));
     out.name("reserved_storage").value(accounts.applyAsLong(Storage.FILE));
-    out.name("accounts").value(serving).name("ha_assets").value(0);
+    out.name("accounts")
+        .value(serving)
+        .name("ha_assets")
+        .value(groups.map(GroupJson::groups).orElse(0L));
     api(Versions.LEVEL, requests, errors, queue.inFlight(), out);
   }
 
@@ -244,26 +268,33 @@ final class JetStreamDocument implements MonitorEndpoint {
     api(0, one.account().requests(), one.account().errors(), 0, out);
     if (showsStreams(request) && !one.streams().isEmpty()) {
       out.name("stream_detail").beginArray();
-      one.streams().forEach(stream -> stream(one.served(), stream, request, out));
+      one.streams().stream()
+          .filter(stream -> !request.flag("stream_leader_only") || leads(one, stream))
+          .forEach(stream -> stream(one, stream, request, out));
       out.endArray();
     }
     out.endObject();
   }
 
-  private void stream(
-      JetStreamAccount served, StreamInfo stream, MonitorRequest request, JsonOut out) {
+  private void stream(Snapshot one, StreamInfo stream, MonitorRequest request, JsonOut out) {
+    String account = one.account().name();
     String name = stream.config().name();
     out.beginObject().name("name").value(name).name("created").value(stream.created().toString());
-    streams.cluster(out);
+    streams.in(account).cluster(stream, out);
+    if (request.flag("raft")) {
+      groups.ifPresent(
+          json -> out.optional("stream_raft_group", json.groupOf(new StreamId(account, name))));
+    }
     if (request.flag("config")) {
       StreamConfigJson.write(stream.config(), out.name("config"));
     }
     StreamInfoJson.state(stream.state(), StreamInfoJson.Details.NONE, out);
     if (showsConsumers(request)) {
-      List<ConsumerInfo> infos = answer(served.consumers().list(name)).orElse(List.of());
+      List<ConsumerInfo> infos = answer(one.served().consumers().list(name)).orElse(List.of());
       if (!infos.isEmpty()) {
         out.name("consumer_detail").beginArray();
-        infos.forEach(info -> consumers.writeElement(info, request.flag("config"), out));
+        infos.forEach(
+            info -> consumers.in(account).writeElement(info, request.flag("config"), out));
         out.endArray();
       }
     }

@@ -38,6 +38,11 @@ public record StoreDisk(Path folder) implements HealthCheck {
         .filter(space -> space.total() > 0);
   }
 
+  /** Bytes that streams can still get on the disk. */
+  public long room() {
+    return space().map(space -> Math.max(0, space.free() - LEAST_FREE)).orElse(Long.MAX_VALUE / 2);
+  }
+
   /** Says in the log what disk and memory allow. */
   void announce(ServerLimits limits) {
     LOG.info("  Max Memory:  {} MB", limits.maxMemory() / MIB);

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,9 +32,9 @@ final class StreamEndpoints {
   private static final int SUBJECTS = 100_000;
 
   private final StreamInfoJson json;
-  private final ToLongFunction<Storage> reserved;
+  private final Optional<ToLongFunction<Storage>> reserved;
 
-  StreamEndpoints(StreamInfoJson json, ToLongFunction<Storage> reserved) {
+  StreamEndpoints(StreamInfoJson json, Optional<ToLongFunction<Storage>> reserved) {
     this.json = json;
     this.reserved = reserved;
   }
@@ -50,10 +51,18 @@ final class StreamEndpoints {
   }
 
   /** What a request wants a stream to be, and whether it wants to be told of every change. */
-  private record Wanted(StreamConfig config, boolean pedantic) {
+  record Wanted(StreamConfig config, boolean pedantic) {
 
     static Wanted read(JsonFields fields) {
       return new Wanted(StreamConfigJson.read(fields), fields.flag("pedantic"));
+    }
+
+    static Wanted forCreation(ApiCall call) {
+      Wanted wanted = call.read(Wanted::read);
+      ErrorCode.STREAM_MISMATCH.when(!wanted.config().name().equals(call.stream()));
+      ErrorCode.STREAM_NAME_CONTAINS_PATH_SEPARATORS.when(
+          call.stream().contains("/") || call.stream().contains("\\"));
+      return wanted;
     }
   }
 
@@ -64,10 +73,7 @@ final class StreamEndpoints {
   }
 
   private CompletionStage<Consumer<JsonOut>> create(ApiCall call) {
-    Wanted wanted = call.read(Wanted::read);
-    ErrorCode.STREAM_MISMATCH.when(!wanted.config().name().equals(call.stream()));
-    ErrorCode.STREAM_NAME_CONTAINS_PATH_SEPARATORS.when(
-        call.stream().contains("/") || call.stream().contains("\\"));
+    Wanted wanted = Wanted.forCreation(call);
     AccountStreams streams = call.served().streams();
     return call.inTurn(() -> streams.create(rules(call).create(wanted.config(), wanted.pedantic())))
         .thenApply(
@@ -108,7 +114,7 @@ final class StreamEndpoints {
             });
   }
 
-  private static void tell(Advisories advisories, String event, String action, String stream) {
+  static void tell(Advisories advisories, String event, String action, String stream) {
     advisories.tell(
         "STREAM." + event + '.' + stream,
         "stream_action",
@@ -153,7 +159,7 @@ final class StreamEndpoints {
             .toList();
   }
 
-  private static Page<String> page(ApiCall call, int limit) {
+  static Page<String> page(ApiCall call, int limit) {
     return call.readOptional(
         fields -> {
           String subject = fields.text("subject");
@@ -162,7 +168,7 @@ final class StreamEndpoints {
         });
   }
 
-  private static CompletionStage<Consumer<JsonOut>> names(ApiCall call) {
+  static CompletionStage<Consumer<JsonOut>> names(ApiCall call) {
     Page<String> page = page(call, Page.NAMES);
     return CompletableFuture.completedStage(
         out -> {
@@ -242,7 +248,9 @@ final class StreamEndpoints {
                   }
                   Map<String, Long> shown = new LinkedHashMap<>();
                   page.elements().forEach(name -> shown.put(name, known.subjects().get(name)));
-                  json.write(info, new Details(shown, known.deleted()), out);
+                  StreamInfoJson own = json.in(call.account().name());
+                  own.write(info, new Details(shown, known.deleted()), out);
+                  own.alternates(call, out);
                 });
   }
 }

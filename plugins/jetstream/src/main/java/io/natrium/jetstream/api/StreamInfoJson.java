@@ -1,16 +1,19 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.StreamSource;
 import io.natrium.jetstream.config.Versions;
+import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.stream.SourceInfo;
 import io.natrium.jetstream.stream.StreamInfo;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.ServerIdentity;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 /** Writes streams as the API shows them. Immutable; any thread. */
 final class StreamInfoJson {
@@ -29,9 +32,25 @@ final class StreamInfoJson {
   private final ServerIdentity server;
   private final String domain;
 
-  StreamInfoJson(ServerIdentity server, String domain) {
+  private final Optional<GroupJson> groups;
+  private final String account;
+
+  /** Makes the writer; {@code groups} is empty without a cluster. */
+  StreamInfoJson(ServerIdentity server, String domain, Optional<GroupJson> groups) {
+    this(server, domain, groups, "");
+  }
+
+  private StreamInfoJson(
+      ServerIdentity server, String domain, Optional<GroupJson> groups, String account) {
     this.server = server;
     this.domain = domain;
+    this.groups = groups;
+    this.account = account;
+  }
+
+  /** The writer for the streams of an account, which it needs to find their groups. */
+  StreamInfoJson in(String name) {
+    return new StreamInfoJson(server, domain, groups, name);
   }
 
   /** The time of a message, with the API's word for none. */
@@ -43,6 +62,9 @@ final class StreamInfoJson {
   void write(StreamInfo info, JsonOut out) {
     config(info, true, out);
     state(info.state(), Details.NONE, out);
+    if (groups.isPresent()) {
+      cluster(info, out.optional("domain", domain));
+    }
     copied(info, out);
     end(out);
   }
@@ -52,14 +74,22 @@ final class StreamInfoJson {
     config(info, true, out);
     state(info.state(), details, out);
     out.optional("domain", domain);
-    cluster(out);
+    cluster(info, out);
     copied(info, out);
     end(out);
   }
 
-  /** Writes who leads a stream: this server. */
-  void cluster(JsonOut out) {
-    out.name("cluster").beginObject().name("leader").value(server.name()).endObject();
+  /** Writes who leads a stream, and who else has it. */
+  void cluster(StreamInfo info, JsonOut out) {
+    groups.ifPresentOrElse(
+        json -> json.cluster(new StreamId(account, info.config().name()), out),
+        () -> out.name("cluster").beginObject().name("leader").value(server.name()).endObject());
+  }
+
+  /** In a cluster, writes where else the client of a request can read the stream. */
+  void alternates(ApiCall call, JsonOut out) {
+    groups.ifPresent(
+        json -> json.alternates(call.streamId(), call.request().client().text("cluster"), out));
   }
 
   /** Writes a stream as an element of a list. */

@@ -1,10 +1,11 @@
 package io.natrium.jetstream.config;
 
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What an account may use of JetStream; -1 sets no limit. Where there are tiers, the limits are
- * those of streams without replicas, the only ones there are.
+ * those of streams with one replica; {@link #tier} gives the others.
  *
  * @param maxMemory bytes of its streams in memory
  * @param maxStorage bytes of its streams in files
@@ -77,14 +78,19 @@ public record AccountLimits(
         tiers);
   }
 
-  /** Whether streams without replicas have limits, if only that there are none. */
-  boolean areApplicable() {
-    return tiers.isEmpty() || tiers.containsKey(WITHOUT_REPLICAS);
+  /** The limits for streams with a number of replicas; empty if the account may have none. */
+  public Optional<AccountLimits> tier(int replicas) {
+    return tiers.isEmpty() ? Optional.of(this) : Optional.ofNullable(tiers.get(tierName(replicas)));
   }
 
-  /** Whether a tier is that of streams without replicas. */
-  public static boolean isWithoutReplicas(String tier) {
-    return tier.equals(WITHOUT_REPLICAS);
+  public static String tierName(int replicas) {
+    return "R" + replicas;
+  }
+
+  /** Bytes that a stream reserves in the account. Without tiers each replica counts. */
+  public long reservation(StreamConfig stream) {
+    int copies = tiers.isEmpty() ? stream.numReplicas() : 1;
+    return Math.min(Math.max(0, stream.maxBytes()), Long.MAX_VALUE / copies) * copies;
   }
 
   /** Bytes of the account's streams of a kind. */

@@ -1,5 +1,11 @@
 package io.natrium.jetstream.config;
 
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * An error as the API tells it. Clients match on all three fields.
  *
@@ -7,4 +13,36 @@ package io.natrium.jetstream.config;
  * @param errCode number of the error, never changed once published
  * @param description text with its parameters filled in
  */
-public record ApiError(int code, int errCode, String description) {}
+public record ApiError(int code, int errCode, String description) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ApiError.class);
+
+  /** What a client is told of a failure. A failure that is no rejection is also logged. */
+  public static ApiError of(Throwable failure) {
+    Throwable cause = cause(failure);
+    if (cause instanceof ApiException rejection) {
+      return rejection.error();
+    }
+    LOG.warn("JetStream API request failed", cause);
+    return ErrorCode.STREAM_FAILED.with(String.valueOf(cause.getMessage()));
+  }
+
+  /** The failure of a stage without its wrapper. */
+  public static Throwable cause(Throwable failure) {
+    return failure instanceof CompletionException && failure.getCause() != null
+        ? failure.getCause()
+        : failure;
+  }
+
+  /** Reads what {@link #write} wrote. */
+  public static ApiError read(JsonObject error) {
+    return new ApiError(
+        (int) error.number("code"), (int) error.number("err_code"), error.text("description"));
+  }
+
+  /** Writes the error as an object. */
+  public void write(JsonOut out) {
+    out.beginObject().name("code").value(code).name("err_code").value(errCode);
+    out.name("description").value(description).endObject();
+  }
+}

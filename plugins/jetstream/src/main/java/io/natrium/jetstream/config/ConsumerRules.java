@@ -35,6 +35,11 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
       Pattern.compile(
           "_G?R_\\..*|\\$JS\\.(API|ACK|FC|SNAPSHOT|EVENT)\\..*|\\$JS\\.[^.]+\\.API\\..*");
 
+  /** Takes the limits of the stream's tier. */
+  public ConsumerRules {
+    account = account.tier(stream.numReplicas()).orElse(account);
+  }
+
   /** Whether a text can name a priority group. */
   public static boolean isGroup(String name) {
     return GROUP.matcher(name).matches();

@@ -7,7 +7,9 @@ package io.natrium.jetstream.config;
 public enum ErrorCode {
   ACCOUNT_RESOURCES_EXCEEDED(400, 10002, "resource limits exceeded for account"),
   BAD_REQUEST(400, 10003, "bad request"),
+  CLUSTER_NO_PEERS(400, 10005, "{}"),
   CLUSTER_NOT_AVAILABLE(503, 10008, "JetStream system temporarily unavailable"),
+  CLUSTER_NOT_LEADER(500, 10009, "JetStream cluster can not handle request"),
   CLUSTER_REQUIRED(503, 10010, "JetStream clustering support required"),
   CONSUMER_CREATE_FAILED(500, 10012, "{}"),
   CONSUMER_NAME_IN_USE(400, 10013, "consumer name already in use"),
@@ -34,7 +36,10 @@ public enum ErrorCode {
   NO_MESSAGE_FOUND(404, 10037, "no message found"),
   NOT_EMPTY_REQUEST(400, 10038, "expected an empty request payload"),
   NOT_ENABLED_FOR_ACCOUNT(503, 10039, "JetStream not enabled for account"),
+  CLUSTER_PEER_NOT_MEMBER(400, 10040, "peer not a member"),
+  RAFT_FAILED(500, 10041, "{}"),
   SEQUENCE_NOT_FOUND(400, 10043, "sequence {} not found"),
+  CLUSTER_SERVER_NOT_MEMBER(400, 10044, "server is not a member of the cluster"),
   SOURCE_CONSUMER_SETUP_FAILED(500, 10045, "{}"),
   SOURCE_MAX_MESSAGE_SIZE_TOO_BIG(400, 10046, "stream source must have max message size >= target"),
   STORAGE_RESOURCES_EXCEEDED(500, 10047, "insufficient storage resources available"),
@@ -53,6 +58,7 @@ public enum ErrorCode {
   STREAM_WRONG_LAST_MSG_ID(400, 10070, "wrong last msg ID: {}"),
   STREAM_WRONG_LAST_SEQUENCE(400, 10071, "wrong last sequence: {}"),
   STREAM_REPLICAS_NOT_SUPPORTED(500, 10074, "replicas > 1 not supported in non-clustered mode"),
+  PEER_REMAP(503, 10075, "peer remap failed"),
   STREAM_STORE_FAILED(503, 10077, "{}"),
   CONSUMER_DELIVER_TO_WILDCARDS(400, 10079, "consumer deliver subject has wildcards"),
   CONSUMER_PUSH_MAX_WAITING(400, 10080, "consumer in push mode can not set max waiting"),
@@ -93,10 +99,14 @@ public enum ErrorCode {
       400, 10115, "consumer max request expires needs to be >= 1ms"),
   CONSUMER_MAX_DELIVER_BACKOFF(
       400, 10116, "max deliver is required to be > length of backoff values"),
+  STREAM_OFFLINE(500, 10118, "stream is offline"),
+  CONSUMER_OFFLINE(500, 10119, "consumer is offline"),
   NO_LIMITS(400, 10120, "no JetStream default or applicable tiered limit present"),
   CONSUMER_MAX_PENDING_ACK_EXCESS(
       400, 10121, "consumer max ack pending exceeds system limit of {}"),
   STREAM_MAX_BYTES_EXCEEDED(400, 10122, "stream max bytes exceeds account limit max stream bytes"),
+  STREAM_MOVE_AND_SCALE(400, 10123, "can not move and scale a stream in a single update"),
+  STREAM_MOVE_IN_PROGRESS(400, 10124, "stream move already in progress"),
   CONSUMER_MAX_REQUEST_BATCH_EXCEEDED(
       400, 10125, "consumer max request batch exceeds server limit of {}"),
   CONSUMER_REPLICAS_EXCEEDS_STREAM(
@@ -104,6 +114,7 @@ public enum ErrorCode {
   CONSUMER_NAME_CONTAINS_PATH_SEPARATORS(
       400, 10127, "Consumer name can not contain path separators"),
   STREAM_NAME_CONTAINS_PATH_SEPARATORS(400, 10128, "Stream name can not contain path separators"),
+  STREAM_RECONFIGURE_NOT_IN_PROGRESS(400, 10129, "stream reconfiguration not in progress"),
   CONSUMER_CREATE_FILTER_SUBJECT_MISMATCH(
       400, 10131, "Consumer create request did not match filtered subject from create subject"),
   CONSUMER_CREATE_DURABLE_AND_NAME_MISMATCH(
@@ -182,6 +193,7 @@ public enum ErrorCode {
   MESSAGE_SCHEDULES_ROLLUP_INVALID(400, 10192, "message schedules invalid rollup"),
   STREAM_EXPECTED_LAST_SEQ_PER_SUBJECT_INVALID(
       400, 10193, "missing sequence for expected last sequence per subject"),
+  STREAM_OFFLINE_REASON(500, 10194, "stream is offline: {}"),
   CONSUMER_PRIORITY_GROUP_WITHOUT_POLICY(
       400, 10196, "consumer can not have priority groups when policy is none"),
   CONSUMER_PRIORITY_TIMEOUT_WITHOUT_POLICY(
@@ -219,7 +231,9 @@ public enum ErrorCode {
   ACK_FLOW_CONTROL_REQUIRES_NO_MAX_DELIVER(
       400, 10222, "flow control ack policy requires unset max deliver"),
   MESSAGE_SCHEDULES_TIME_ZONE_INVALID(400, 10223, "message schedules time zone is invalid"),
+  CLUSTER_RESCUE(400, 10224, "JetStream system rescue not applied: {}"),
   CONSUMER_STREAM_IDENTITY_MISMATCH(400, 10225, "consumer's stream identity does not match: {}"),
+  STREAM_RECONFIGURE_IN_PROGRESS(400, 10226, "stream reconfiguration already in progress"),
   MESSAGE_SOURCE_HEADER_NOT_ALLOWED(400, 10227, "message stream source header is not allowed"),
   SOURCE_CONSUMER_STALLED(500, 10228, "stream source consumer stalled on flow control");
 
@@ -261,5 +275,11 @@ public enum ErrorCode {
     if (condition) {
       throw exception(parameters);
     }
+  }
+
+  /** Whether a stage failed with this error. False for null. */
+  public boolean isCauseOf(Throwable failure) {
+    return ApiError.cause(failure) instanceof ApiException rejection
+        && rejection.error().errCode() == number;
   }
 }

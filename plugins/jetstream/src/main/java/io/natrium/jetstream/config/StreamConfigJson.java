@@ -66,7 +66,8 @@ public final class StreamConfigJson {
         : fields.choice("persist_mode", PersistMode.DEFAULT);
   }
 
-  private static Placement placement(JsonFields fields) {
+  /** Reads a placement. */
+  public static Placement placement(JsonFields fields) {
     return new Placement(fields.text("cluster"), fields.texts("tags"), fields.text("preferred"));
   }
 
@@ -154,7 +155,8 @@ public final class StreamConfigJson {
     out.name("allow_rollup_hdrs").value(config.allowRollupHdrs());
   }
 
-  private static void write(Placement placement, JsonOut out) {
+  /** Writes a placement as an object. */
+  public static void write(Placement placement, JsonOut out) {
     out.beginObject().optional("cluster", placement.cluster());
     out.optional("tags", placement.tags()).optional("preferred", placement.preferred()).endObject();
   }

@@ -5,6 +5,7 @@ import static io.natrium.jetstream.config.ErrorCode.STREAM_INVALID_CONFIG;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /**
@@ -14,13 +15,14 @@ import java.util.function.ToLongFunction;
  * @param server limits of the server
  * @param account limits of the account
  * @param streams its streams
- * @param reserved the sum of {@code max_bytes} of the streams of all accounts, by storage
+ * @param reserved the sum of {@code max_bytes} of the streams of all accounts, by storage; empty in
+ *     a cluster, where the placement finds servers with room
  */
 public record StreamRules(
     ServerLimits server,
     AccountLimits account,
     ConfiguredStreams streams,
-    ToLongFunction<Storage> reserved) {
+    Optional<ToLongFunction<Storage>> reserved) {
 
   /**
    * Checks a new stream.
@@ -35,16 +37,14 @@ public record StreamRules(
         wanted.mirrorDirect() && wanted.mirror().isEmpty(),
         "stream has no mirror but does have mirror direct");
     StreamConfig config = check(wanted, pedantic);
-    ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(config.numReplicas() > 1);
+    ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(config.numReplicas() > 1 && reserved.isPresent());
     if (streams.config(config.name()).isPresent()) {
       ErrorCode.STREAM_NAME_IN_USE.when(
           !streams.config(config.name()).filter(config::equals).isPresent());
       return config;
     }
-    ErrorCode.NO_LIMITS.when(!account.areApplicable());
     List<StreamConfig> others = others(config);
-    ErrorCode.MAXIMUM_STREAMS_LIMIT.when(
-        account.maxStreams() > 0 && others.size() >= account.maxStreams());
+    enterTier(config, others);
     resources(config, 0, others);
     overlap(config, others);
     return config;
@@ -61,9 +61,12 @@ public record StreamRules(
     StreamConfig config = check(wanted, pedantic);
     ErrorCode.STREAM_MISMATCH.when(!config.name().equals(name));
     StreamConfig current = streams.config(name).orElseThrow(ErrorCode.STREAM_NOT_FOUND::exception);
-    ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(config.numReplicas() > 1);
+    ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(config.numReplicas() > 1 && reserved.isPresent());
     StreamConfig changed = StreamChange.check(current, config);
     List<StreamConfig> others = others(changed);
+    if (changed.numReplicas() != current.numReplicas()) {
+      enterTier(changed, others);
+    }
     resources(changed, Math.max(0, current.maxBytes()), others);
     overlap(changed, others);
     return changed;
@@ -104,9 +107,25 @@ public record StreamRules(
         .orElse(config);
   }
 
+  private AccountLimits tier(StreamConfig config) {
+    return account.tier(config.numReplicas()).orElse(AccountLimits.NONE);
+  }
+
+  private boolean shareTier(StreamConfig one, StreamConfig other) {
+    return account.tiers().isEmpty() || one.numReplicas() == other.numReplicas();
+  }
+
+  private void enterTier(StreamConfig config, List<StreamConfig> others) {
+    int most =
+        account.tier(config.numReplicas()).orElseThrow(ErrorCode.NO_LIMITS::exception).maxStreams();
+    ErrorCode.MAXIMUM_STREAMS_LIMIT.when(
+        most > 0 && others.stream().filter(other -> shareTier(config, other)).count() >= most);
+  }
+
   private void bytes(StreamConfig config) {
-    long limit = account.maxStreamBytes(config.storage());
-    ErrorCode.STREAM_MAX_BYTES_REQUIRED.when(account.maxBytesRequired() && config.maxBytes() <= 0);
+    long limit = tier(config).maxStreamBytes(config.storage());
+    ErrorCode.STREAM_MAX_BYTES_REQUIRED.when(
+        tier(config).maxBytesRequired() && config.maxBytes() <= 0);
     ErrorCode.STREAM_MAX_BYTES_EXCEEDED.when(limit > 0 && config.maxBytes() > limit);
   }
 
@@ -126,26 +145,28 @@ public record StreamRules(
    * @param before bytes that are reserved for it already
    */
   private void resources(StreamConfig config, long before, List<StreamConfig> others) {
+    AccountLimits tier = tier(config);
     ErrorCode.MAXIMUM_CONSUMERS_LIMIT.when(
-        account.maxConsumers() > 0 && config.maxConsumers() > account.maxConsumers());
+        tier.maxConsumers() > 0 && config.maxConsumers() > tier.maxConsumers());
     Storage storage = config.storage();
     ErrorCode exceeded =
         storage == Storage.MEMORY
             ? ErrorCode.MEMORY_RESOURCES_EXCEEDED
             : ErrorCode.STORAGE_RESOURCES_EXCEEDED;
     // A stream without a limit needs room for something.
-    long bytes = config.maxBytes() > 0 ? config.maxBytes() : 1;
+    long bytes = Math.max(1, account.reservation(config));
     long ofOthers =
         others.stream()
-            .filter(other -> other.storage() == storage)
-            .mapToLong(other -> Math.max(0, other.maxBytes()))
+            .filter(other -> other.storage() == storage && shareTier(config, other))
+            .mapToLong(account::reservation)
             .sum();
-    exceeded.when(account.max(storage) >= 0 && bytes > account.max(storage) - ofOthers);
+    exceeded.when(tier.max(storage) >= 0 && bytes > tier.max(storage) - ofOthers);
     long more = config.maxBytes() - before;
     exceeded.when(
         more > 0
             && server.max(storage) >= 0
-            && more > server.max(storage) - reserved.applyAsLong(storage));
+            && reserved.isPresent()
+            && more > server.max(storage) - reserved.get().applyAsLong(storage));
   }
 
   /** Rejects subjects that another stream takes. */

@@ -94,4 +94,10 @@ public final class Versions {
     result.put(SERVER_LEVEL, Integer.toString(LEVEL));
     return result;
   }
+
+  /** The level that the metadata of a stream or consumer asks for. */
+  public static int requiredLevel(Map<String, String> metadata) {
+    String level = metadata.getOrDefault(REQUIRED, "0");
+    return level.matches("[0-9]{1,9}") ? Integer.parseInt(level) : Integer.MAX_VALUE;
+  }
 }

@@ -20,6 +20,7 @@ import java.time.Duration;
  * @param maxBufferedMsgs messages that may wait for a stream, 0 for the default
  * @param maxBufferedSize bytes that may wait for a stream, 0 for the default
  * @param limits limits for all accounts; -1 bytes of memory or storage for what the machine has
+ * @param cluster how the server works together with others
  */
 public record JetStreamOptions(
     boolean enabled,
@@ -33,7 +34,8 @@ public record JetStreamOptions(
     int infoQueueLimit,
     int maxBufferedMsgs,
     long maxBufferedSize,
-    ServerLimits limits) {
+    ServerLimits limits,
+    ClusterSettings cluster) {
 
   /** A server whose configuration says nothing. */
   public static final JetStreamOptions DISABLED = of(false);
@@ -54,7 +56,8 @@ public record JetStreamOptions(
         10_000,
         0,
         0,
-        ServerLimits.DEFAULT);
+        ServerLimits.DEFAULT,
+        ClusterSettings.NONE);
   }
 
   JetStreamOptions with(ServerLimits changed) {
@@ -70,6 +73,6 @@ public record JetStreamOptions(
         infoQueueLimit,
         maxBufferedMsgs,
         maxBufferedSize,
-        changed);
+        changed, cluster);
   }
 }

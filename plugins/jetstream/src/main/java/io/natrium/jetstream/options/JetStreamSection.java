@@ -58,23 +58,17 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
       return defaults();
     }
     if (value.get() instanceof ConfigMap block) {
-      return read(ConfigFields.of(block, problems));
+      return read(ConfigFields.of(block, problems), fields.root());
     }
     return AccountLimitsReader.isEnabled(value.get(), problems)
-        ? JetStreamOptions.ENABLED
+        ? read(ConfigFields.of(ConfigMap.empty(), problems), fields.root())
         : JetStreamOptions.DISABLED;
   }
 
-  private static JetStreamOptions read(ConfigFields fields) {
+  private static JetStreamOptions read(ConfigFields fields, ConfigMap root) {
 
-    fields.skip(
-        "extension_hint",
-        "unique_tag",
-        "max_outstanding_catchup",
-        "meta_compact",
-        "meta_compact_size",
-        "meta_compact_sync",
-        "max_concurrent_io");
+    fields.skip("max_concurrent_io");
+
     JetStreamOptions standard = JetStreamOptions.ENABLED;
     JetStreamOptions options =
         new JetStreamOptions(
@@ -89,7 +83,8 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
             limit(fields, "info_queue_limit", standard.infoQueueLimit()),
             limit(fields, "max_buffered_msgs", 0),
             fields.size("max_buffered_size").orElse(0),
-            limits(fields));
+            limits(fields),
+            ClusterSettings.read(fields, root));
     fields.finish();
     return options;
   }
@@ -143,8 +138,8 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
           memory, storage, Duration.ZERO, 0, 0, standard.defaultMaxConsumers(), standard.batches());
     }
     ConfigFields limits = block.get();
-    limits.skip("max_ha_assets");
-    int consumers = limits.smallInteger("default_max_consumers").orElse(0);
+    limits.skip("max_ha_assets"); // ClusterSettings reads it
+int consumers = limits.smallInteger("default_max_consumers").orElse(0);
     ServerLimits read =
         new ServerLimits(
             memory,
@@ -176,6 +171,11 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
           all.root().find("jetstream").orElseThrow().keyPosition(),
           "Duplicate 'store_dir' configuration");
     }
+    own.cluster()
+        .problem(all.root())
+        .filter(text -> own.enabled())
+        .ifPresent(
+            text -> problems.error(all.root().find("jetstream").orElseThrow().keyPosition(), text));
     AccountLimitsReader reader = new AccountLimitsReader(problems);
     if (all.root().find("accounts").map(ConfigMap.Entry::value).orElse(null)
         instanceof ConfigMap accounts) {
@@ -210,6 +210,17 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
     return limit(from.limits().maxMemory(), to.limits().maxMemory())
         .or(() -> limit(from.limits().maxStorage(), to.limits().maxStorage()))
         .or(() -> fixed("JetStreamDomain", from.domain(), to.domain()))
+        .or(
+            () ->
+                fixed(
+                    "JetStreamExtHint",
+                    from.cluster().extendsDomain(),
+                    to.cluster().extendsDomain()))
+        .or(
+            () ->
+                fixed(
+                    "JetStreamMaxCatchup", from.cluster().maxCatchup(), to.cluster().maxCatchup()))
+        .or(() -> fixed("raft_heartbeat", from.cluster().heartbeat(), to.cluster().heartbeat()))
         .or(() -> fixed("SyncInterval", from.syncInterval(), to.syncInterval()))
         .or(() -> fixed("scrub_interval", from.scrubInterval(), to.scrubInterval()))
         .or(() -> fixed("JetStreamCipher", from.encryption().cipher(), to.encryption().cipher()))

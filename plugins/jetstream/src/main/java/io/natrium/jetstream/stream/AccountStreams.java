@@ -1,6 +1,7 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ConfiguredStreams;
+import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.store.Record;
 import io.natrium.spi.session.Message;
@@ -41,7 +42,19 @@ public interface AccountStreams extends ConfiguredStreams {
    * @param storage bytes of those in files
    * @param consumers their consumers
    */
-  record Usage(long memory, long storage, int consumers) {}
+  record Usage(long memory, long storage, int consumers) {
+
+    /** No streams. */
+    public static final Usage NONE = new Usage(0, 0, 0);
+
+    public long bytes(Storage kind) {
+      return kind == Storage.MEMORY ? memory : storage;
+    }
+
+    public Usage plus(Usage other) {
+      return new Usage(memory + other.memory, storage + other.storage, consumers + other.consumers);
+    }
+  }
 
   /** What all streams take at this moment. Thread: any, at once. */
   Usage usage();

@@ -155,7 +155,7 @@ final class PublishCheck {
       return Outcome.STORE;
     }
     long size = messages.size(passed);
-    ApiError error = usage.problem(config.storage(), size + inFlight.bytes() + batch.bytes(), now);
+    ApiError error = usage.problem(config, size + inFlight.bytes() + batch.bytes(), now);
     if (error != null) {
       return reject(answer, error);
     }

@@ -37,10 +37,10 @@ import java.util.function.Supplier;
  */
 public final class StreamHost {
 
-  /** Makes what has the consumers of a shard. */
+  /** Up to how many bytes of its account on this server a stream takes messages; -1 for any. */
   @FunctionalInterface
-  public interface Consumers {
-    ShardConsumers of(Shard shard, Function<String, AccountStreams> streams);
+  public interface Allowance {
+    long bytes(String account, Storage kind, int replicas);
   }
 
   private static final int MEMORY_SHARDS =
@@ -50,8 +50,8 @@ public final class StreamHost {
   private final Path directory;
   private final AccountClients clients;
   private final PluginExecutors executors;
-  private final Function<String, Optional<AccountLimits>> limits;
-  private final Consumers consumers;
+  private volatile Allowance allowance;
+  private final Function<Shard, ShardConsumers> consumers;
   private final Function<Shard, ShardSources> sources;
   private final StorageUsage usage;
   private final OpenBatches batches;
@@ -81,16 +81,17 @@ public final class StreamHost {
       Sessions sessions,
       PluginExecutors executors,
       Function<String, Optional<AccountLimits>> limits,
-      Consumers consumers,
+      Function<Shard, ShardConsumers> consumers,
       Function<Shard, ShardSources> sources) {
     this.options = options;
     this.directory = directory;
     clients = new AccountClients(sessions, account -> limits.apply(account).isPresent());
     this.executors = executors;
-    this.limits = limits;
+    allowance =
+        (account, kind, copies) -> limits.apply(account).map(each -> each.max(kind)).orElse(-1L);
     this.consumers = consumers;
     this.sources = sources;
-    usage = new StorageUsage(null, this::limit);
+    usage = new StorageUsage(null, (kind, copies) -> limit(kind));
     batches = new OpenBatches(() -> options.get().limits().batches());
   }
 
@@ -167,7 +168,7 @@ public final class StreamHost {
         name ->
             new LocalStreams(
                 name,
-                new StorageUsage(usage, kind -> limit(name, kind)),
+                new StorageUsage(usage, (kind, copies) -> allowance.bytes(name, kind, copies)),
                 config -> shard(name, config)));
   }
 
@@ -175,7 +176,7 @@ public final class StreamHost {
    * Most bytes of all streams of a kind. Those in memory get half of the heap at most: without room
    * there the server would end.
    */
-  private long limit(Storage kind) {
+  public long limit(Storage kind) {
     long configured = options.get().limits().max(kind);
     if (kind == Storage.FILE) {
       return configured;
@@ -184,8 +185,14 @@ public final class StreamHost {
     return configured < 0 ? room : Math.min(configured, room);
   }
 
-  private long limit(String account, Storage kind) {
-    return limits.apply(account).map(each -> each.max(kind)).orElse(-1L);
+  /** Bytes that all streams of a kind take. */
+  public long used(Storage kind) {
+    return usage.get(kind);
+  }
+
+  /** Replaces the limits of accounts by this server's share of them. */
+  public void allow(Allowance share) {
+    allowance = share;
   }
 
   synchronized Shard shard(String account, StreamConfig config) {
@@ -244,7 +251,7 @@ public final class StreamHost {
 
     @Override
     public ShardConsumers consumers(Shard shard) {
-      return consumers.of(shard, StreamHost.this::streams);
+      return consumers.apply(shard);
     }
 
     @Override

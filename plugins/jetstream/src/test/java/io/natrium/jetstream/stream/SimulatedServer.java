@@ -73,7 +73,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
                     // the simulation runs the rounds
                   }
                 });
-    streams = new LocalStreams("A", new StorageUsage(null, kind -> -1), config -> shard);
+    streams = new LocalStreams("A", new StorageUsage(null, (kind, copies) -> -1), config -> shard);
     consumers = new ConsumerRequests(streams, directory);
     try {
       shard.open();

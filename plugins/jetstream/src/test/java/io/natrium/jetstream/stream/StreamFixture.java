@@ -21,7 +21,7 @@ final class StreamFixture implements StreamTable.Listener {
   final StreamTable table = new StreamTable(log, answers, this);
   final FakeClient client = new FakeClient();
   long mostBytes = -1;
-  final StorageUsage usage = new StorageUsage(null, kind -> mostBytes);
+  final StorageUsage usage = new StorageUsage(null, (kind, copies) -> mostBytes);
   final OpenBatches batches = new OpenBatches(() -> BatchLimits.DEFAULT, 1 << 20);
   long now = 1_700_000_000L * SECOND;
   long alarm = Stream.NEVER;

@@ -83,7 +83,7 @@ class StreamRecoveryTest {
 
     @Override
     public StreamTable.Listener listener(Shard shard) {
-      StorageUsage usage = new StorageUsage(null, kind -> -1);
+      StorageUsage usage = new StorageUsage(null, (kind, copies) -> -1);
       return new StreamTable.Listener() {
         @Override
         public io.natrium.jetstream.stream.Stream make(long number, StreamState state) {

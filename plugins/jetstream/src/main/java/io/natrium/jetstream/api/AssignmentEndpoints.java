@@ -1,0 +1,167 @@
+package io.natrium.jetstream.api;
+
+import io.natrium.jetstream.cluster.Decision;
+import io.natrium.jetstream.cluster.JetStreamCluster;
+import io.natrium.jetstream.cluster.Stages;
+import io.natrium.jetstream.cluster.StreamLeaders;
+import io.natrium.jetstream.meta.AssignedConfig;
+import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.stream.StreamInfo;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+
+/**
+ * Requests that read or change which streams a cluster has. Any server answers them. Thread: any.
+ */
+final class AssignmentEndpoints {
+
+  private static final String DESCRIBE = "describe";
+  private static final Duration LONGEST_LIST = Duration.ofMillis(1_500);
+  private static final StreamInfo.State UNKNOWN =
+      new StreamInfo.State(0, 0, 0, 0, 0, 0, 0, 0, List.of(), 0);
+
+  private final JetStreamCluster cluster;
+  private final StreamInfoJson json;
+
+  AssignmentEndpoints(JetStreamCluster cluster, StreamInfoJson json) {
+    this.cluster = cluster;
+    this.json = json;
+    cluster
+        .leaders()
+        .serve(
+            DESCRIBE,
+            arguments -> {
+              StreamId id = StreamId.read(arguments);
+              return cluster
+                  .streams(id.account())
+                  .info(id.name())
+                  .thenApplyAsync(info -> description(id, info), cluster.control());
+            });
+  }
+
+  List<Endpoint> all() {
+    return List.of(
+        Endpoint.request("STREAM.CREATE", 1, "stream_create", this::create),
+        Endpoint.request("STREAM.UPDATE", 1, "stream_update", this::update),
+        Endpoint.request("STREAM.DELETE", 1, "stream_delete", this::delete),
+        Endpoint.info("STREAM.NAMES", 0, "stream_names", current(StreamEndpoints::names)),
+        Endpoint.info("STREAM.LIST", 0, "stream_list", current(this::list)),
+        Endpoint.info("INFO", 0, "account_info", current(this::account)));
+  }
+
+  /** Answers once this server knows every change that was confirmed before the request. */
+  private Endpoint.Handler current(Endpoint.Handler handler) {
+    return call ->
+        cluster.meta().sync(Deadline.ofRequest()).thenCompose(synced -> handler.answer(call));
+  }
+
+  private Map<String, Object> description(StreamId id, StreamInfo info) {
+    JsonOut out = new JsonOut().beginObject();
+    json.in(id.account()).write(info, out);
+    return JsonObject.read(out.endObject().text()).members();
+  }
+
+  /** The fields of a stream, once its leader has the configuration that this server knows. */
+  CompletionStage<Consumer<JsonOut>> describe(StreamId id, Deadline deadline) {
+    return cluster
+        .leaders()
+        .call(id, DESCRIBE, Map.of(), StreamLeaders.Need.CONFIGURED, deadline)
+        .thenApply(
+            info -> out -> info.members().forEach((name, value) -> out.name(name).tree(value)));
+  }
+
+  private CompletionStage<Consumer<JsonOut>> create(ApiCall call) {
+    return assign(
+            call, Decision.CREATE, StreamEndpoints.Wanted.forCreation(call), "CREATED", "create")
+        .thenApply(fields -> fields.andThen(out -> out.name("did_create").value(true)));
+  }
+
+  private CompletionStage<Consumer<JsonOut>> update(ApiCall call) {
+    return assign(
+        call, Decision.UPDATE, call.read(StreamEndpoints.Wanted::read), "UPDATED", "modify");
+  }
+
+  private CompletionStage<Consumer<JsonOut>> assign(
+      ApiCall call, Decision decision, StreamEndpoints.Wanted wanted, String event, String action) {
+    StreamId id = call.streamId();
+    Map<String, Object> arguments = id.fields();
+    arguments.put("config", AssignedConfig.of(wanted.config()).json());
+    arguments.put("pedantic", wanted.pedantic());
+    arguments.put("cluster", cluster.peers().own().cluster());
+    arguments.put("leader", cluster.leaders().guess(id));
+    return cluster
+        .ask(decision, arguments, Deadline.ofRequest())
+        .thenCompose(
+            changed -> {
+              if (changed) {
+                StreamEndpoints.tell(call.advisories(), event, action, id.name());
+              }
+              return describe(id, Deadline.ofRequest());
+            });
+  }
+
+  private CompletionStage<Consumer<JsonOut>> delete(ApiCall call) {
+    call.requireNoBody();
+    return cluster
+        .delete(call.streamId())
+        .thenApply(
+            deleted -> {
+              StreamEndpoints.tell(call.advisories(), "DELETED", "delete", call.stream());
+              return out -> out.name("success").value(true);
+            });
+  }
+
+  private CompletionStage<Consumer<JsonOut>> list(ApiCall call) {
+    Page<String> page = StreamEndpoints.page(call, Page.DESCRIPTIONS);
+    Deadline deadline = Deadline.in(LONGEST_LIST);
+    Map<String, String> offline = new ConcurrentSkipListMap<>();
+    List<CompletionStage<Map<String, Object>>> infos =
+        page.elements().stream()
+            .map(name -> new StreamId(call.account().name(), name))
+            .map(
+                id ->
+                    cluster
+                        .leaders()
+                        .call(id, DESCRIBE, Map.of(), StreamLeaders.Need.DESCRIPTION, deadline)
+                        .handle(
+                            (info, failure) ->
+                                failure == null ? info.members() : unanswered(id, offline)))
+            .toList();
+    return Stages.successes(infos)
+        .thenApply(
+            streams ->
+                out -> {
+                  page.write(out);
+                  out.name("streams").tree(streams).optional("missing", offline.keySet());
+                  offline.values().removeIf(String::isEmpty);
+                  if (!offline.isEmpty()) {
+                    out.name("offline").tree(offline);
+                  }
+                });
+  }
+
+  /** What the meta state knows of a stream. Throws for a stream that the list leaves out. */
+  private Map<String, Object> unanswered(StreamId id, Map<String, String> reasons) {
+    Assignment stream = cluster.meta().state().require(id);
+    reasons.put(id.name(), stream.assigned().unsupported());
+    Instant created = Instant.ofEpochSecond(0, stream.created());
+    return description(
+        id, new StreamInfo(stream.requireSupported().config(), created, false, UNKNOWN, List.of()));
+  }
+
+  private CompletionStage<Consumer<JsonOut>> account(ApiCall call) {
+    return cluster
+        .usage()
+        .of(call.account().name())
+        .thenApply(usage -> AccountEndpoints.info(call, usage));
+  }
+}

@@ -1,0 +1,253 @@
+package io.natrium.jetstream.api;
+
+import io.natrium.jetstream.cluster.JetStreamCluster;
+import io.natrium.jetstream.cluster.StreamLeaders;
+import io.natrium.jetstream.config.AccountLimits;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.peer.PeerCalls;
+import io.natrium.spi.json.JsonObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Answers requests in a cluster. The server of the client alone takes a request and alone answers
+ * it, so there is exactly one answer. If the request is about the content of a stream, that server
+ * has the leader of the stream write the answer. Thread: any.
+ */
+final class ClusterResponder implements Responder {
+
+  private static final String AT_LEADER = "api_at_leader";
+  private static final String AT_SERVER = "api_at_server";
+  private static final String AS_DEPUTY = "api_as_deputy";
+  private static final String RESTORE = "STREAM.RESTORE";
+  private static final Set<String> SUBSCRIBING =
+      Set.of("stream_create", "stream_update", "consumer_create", "stream_restore");
+  private static final Duration LONGEST_INTEREST = Duration.ofMillis(500);
+
+  private final JetStreamCluster cluster;
+  private final ApiAccounts accounts;
+  private final LocalResponder local;
+  private final LocalResponder system;
+  private final Set<String> anywhere;
+
+  /**
+   * Makes the responder.
+   *
+   * @param alone answers as a server without a cluster does
+   */
+  ClusterResponder(
+      JetStreamCluster cluster, ApiAccounts accounts, LocalResponder alone, StreamInfoJson json) {
+    this.cluster = cluster;
+    this.accounts = accounts;
+    AssignmentEndpoints assignments = new AssignmentEndpoints(cluster, json);
+    PeerEndpoints peers = new PeerEndpoints(cluster, assignments);
+    List<Endpoint> own =
+        Stream.concat(assignments.all().stream(), peers.anywhere().stream()).toList();
+    anywhere = own.stream().map(Endpoint::path).collect(Collectors.toSet());
+    local =
+        new LocalResponder(
+            alone.endpoints().with(own).with(peers.atLeader()),
+            name ->
+                accounts
+                    .served(name)
+                    .map(
+                        here ->
+                            new JetStreamAccount(
+                                cluster.streams(name), here.consumers(), here.limits())),
+            alone.options(),
+            alone.executor());
+    system =
+        new LocalResponder(
+            new Endpoints(peers.ofSystem()),
+            name ->
+                Optional.of(
+                    new JetStreamAccount(
+                        cluster.streams(name), cluster.consumers(name), AccountLimits.UNSET)),
+            alone.options(),
+            alone.executor());
+    cluster.leaders().serve(AT_LEADER, fields -> forwarded(fields, local));
+    cluster.calls().serve(AT_SERVER, fields -> forwarded(fields, local));
+    cluster
+        .calls()
+        .serve(
+            AS_DEPUTY,
+            fields -> {
+              ErrorCode.CLUSTER_NOT_AVAILABLE.when(cluster.deputy().isPresent());
+              return forwarded(fields, this);
+            });
+  }
+
+  @Override
+  public Optional<Endpoints.Match> find(ApiAccount account, String subject) {
+    return ofSystem(account, subject).or(() -> local.find(account, subject));
+  }
+
+  private Optional<Endpoints.Match> ofSystem(ApiAccount account, String subject) {
+    return accounts.system().filter(account::equals).flatMap(own -> system.find(own, subject));
+  }
+
+  @Override
+  public CompletionStage<Reply> answer(
+      ApiAccount account, ApiRequest request, Endpoints.Match found) {
+    Optional<String> deputy = cluster.deputy();
+    if (deputy.isPresent()) {
+      return forward(deputy::get, AS_DEPUTY, account, request);
+    }
+    if (ofSystem(account, request.subject()).isPresent()) {
+      return system.answer(account, request, found);
+    }
+    Endpoint endpoint = found.endpoint();
+    CompletionStage<Reply> answer =
+        anywhere.contains(endpoint.path())
+            ? local.answer(account, request, found)
+            : elsewhere(local.call(account, request, found), endpoint);
+    return SUBSCRIBING.contains(endpoint.type())
+        ? answer.thenCompose(reply -> onceReachable(account, reply))
+        : answer;
+  }
+
+  private CompletionStage<Reply> elsewhere(ApiCall call, Endpoint endpoint) {
+    Deadline deadline = Deadline.ofRequest();
+    if (endpoint.path().equals(RESTORE)) {
+      StreamConfig config = BackupEndpoints.wanted(call);
+      return cluster
+          .meta()
+          .sync(deadline)
+          .thenCompose(
+              current ->
+                  forward(
+                      () -> cluster.hostFor(call.streamId(), config),
+                      AT_SERVER,
+                      call.account(),
+                      call.request()));
+    }
+    StreamLeaders.Need need =
+        switch (endpoint.type()) {
+          case "stream_info" -> StreamLeaders.Need.DESCRIPTION;
+          case "stream_msg_get", "consumer_info", "consumer_names", "consumer_list" ->
+              StreamLeaders.Need.READ;
+          default -> StreamLeaders.Need.ONCE;
+        };
+    return cluster
+        .leaders()
+        .call(call.streamId(), AT_LEADER, fields(call.account(), call.request()), need, deadline)
+        .exceptionally(
+            failure -> {
+              ErrorCode.CONSUMER_OFFLINE.when(
+                  endpoint.type().equals("consumer_info")
+                      && ErrorCode.STREAM_OFFLINE.isCauseOf(failure));
+              return PeerCalls.unavailable(failure);
+            })
+        .thenApply(ClusterResponder::reply);
+  }
+
+  private CompletionStage<Reply> forward(
+      Supplier<String> peer, String service, ApiAccount account, ApiRequest request) {
+    return cluster
+        .control()
+        .begin(
+            () ->
+                cluster
+                    .calls()
+                    .call(peer.get(), service, fields(account, request), Deadline.ofRequest()))
+        .exceptionally(PeerCalls::unavailable)
+        .thenApply(ClusterResponder::reply);
+  }
+
+  private static Map<String, Object> fields(ApiAccount account, ApiRequest request) {
+    return Map.of(
+        "account",
+        account.name(),
+        "subject",
+        request.subject(),
+        "headers",
+        request.headers(),
+        "body",
+        request.body());
+  }
+
+  private static Reply reply(JsonObject result) {
+    AnswerExtras extras = new AnswerExtras();
+    JsonObject headers = result.object("headers");
+    headers.members().keySet().forEach(name -> extras.headers().put(name, headers.text(name)));
+    return new Reply(result.text("response"), false, extras);
+  }
+
+  /** Answers for another server, in whose queue the request has waited already. */
+  private CompletionStage<Map<String, Object>> forwarded(JsonObject fields, Responder responder) {
+    ApiRequest request =
+        new ApiRequest(fields.text("subject"), null, fields.text("headers"), fields.text("body"));
+    return resolve(fields.text("account"))
+        .thenComposeAsync(
+            account ->
+                responder.answer(
+                    account,
+                    request,
+                    responder
+                        .find(account, request.subject())
+                        .orElseThrow(ErrorCode.REQUIRED_API_LEVEL::exception)),
+            local.executor())
+        .thenApply(
+            reply -> {
+              reply.extras().sent();
+              return Map.of("response", reply.response(), "headers", reply.extras().headers());
+            });
+  }
+
+  /** An account that may have had no client on this server yet. */
+  CompletionStage<ApiAccount> resolve(String name) {
+    return cluster
+        .resolve(name)
+        .thenApply(
+            known ->
+                Optional.ofNullable(accounts.get(name))
+                    .orElseThrow(ErrorCode.NOT_ENABLED_FOR_ACCOUNT::exception));
+  }
+
+  /**
+   * Holds an answer until this server knows the new subscriptions. Else the client's next request
+   * could find no responders.
+   */
+  private CompletionStage<Reply> onceReachable(ApiAccount account, Reply reply) {
+    List<String> subjects = subscribed(JsonObject.read(reply.response()));
+    return cluster
+        .control()
+        .await(
+            () -> subjects.stream().allMatch(account.client()::hasInterest),
+            Deadline.in(LONGEST_INTEREST))
+        .thenApply(known -> reply);
+  }
+
+  private static List<String> subscribed(JsonObject response) {
+    JsonObject config = response.object("config");
+    List<String> subjects = new ArrayList<>();
+    config
+        .texts("subjects")
+        .forEach(subject -> subjects.add(subject.replaceAll("(?<=^|\\.)[*>](?=\\.|$)", "_")));
+    if (config.flag("allow_direct")) {
+      subjects.add(ApiSubjects.PREFIX + "DIRECT.GET." + config.text("name") + "._");
+    }
+    if (response.has("stream_name") && !config.has("deliver_subject")) {
+      subjects.add(
+          ApiSubjects.PREFIX
+              + "CONSUMER.MSG.NEXT."
+              + response.text("stream_name")
+              + '.'
+              + response.text("name"));
+    }
+    if (response.has("deliver_subject")) {
+      subjects.add(response.text("deliver_subject"));
+    }
+    return subjects;
+  }
+}

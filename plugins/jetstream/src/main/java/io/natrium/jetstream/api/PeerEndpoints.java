@@ -1,0 +1,189 @@
+package io.natrium.jetstream.api;
+
+import io.natrium.jetstream.cluster.Decision;
+import io.natrium.jetstream.cluster.JetStreamCluster;
+import io.natrium.jetstream.cluster.Leadership;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Placement;
+import io.natrium.jetstream.config.StreamConfigJson;
+import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.peer.Peer;
+import io.natrium.spi.json.JsonOut;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Requests about leaders and servers (JS-011, JS-012, JS-020 to JS-023, JS-031). A consumer shares
+ * the group of its stream, so a request about a consumer acts on the stream. Thread: any.
+ */
+final class PeerEndpoints {
+
+  private final JetStreamCluster cluster;
+  private final AssignmentEndpoints assignments;
+
+  PeerEndpoints(JetStreamCluster cluster, AssignmentEndpoints assignments) {
+    this.cluster = cluster;
+    this.assignments = assignments;
+  }
+
+  /** The endpoints that any server answers. */
+  List<Endpoint> anywhere() {
+    return List.of(
+        Endpoint.request("STREAM.PEER.REMOVE", 1, "stream_remove_peer", this::replace),
+        Endpoint.request("STREAM.PEER.EVACUATE", 1, "stream_evacuate_peer", this::replace),
+        Endpoint.request(
+            "STREAM.CANCEL_MOVE",
+            1,
+            "stream_cancel_move",
+            call -> relocate(Decision.CANCEL, call.streamId(), Map.of())));
+  }
+
+  /** The endpoints that the leader of the stream answers. */
+  List<Endpoint> atLeader() {
+    return List.of(
+        Endpoint.request("STREAM.LEADER.STEPDOWN", 1, "stream_leader_stepdown", this::stepDown),
+        Endpoint.request(
+            "CONSUMER.LEADER.STEPDOWN", 2, "consumer_leader_stepdown", ofConsumer(this::stepDown)),
+        Endpoint.request(
+            "CONSUMER.PEER.REMOVE", 2, "consumer_remove_peer", ofConsumer(this::replace)),
+        Endpoint.request(
+            "CONSUMER.PEER.EVACUATE", 2, "consumer_evacuate_peer", ofConsumer(this::replace)));
+  }
+
+  /** The endpoints that only the system account has. */
+  List<Endpoint> ofSystem() {
+    return List.of(
+        Endpoint.request(
+            "META.LEADER.STEPDOWN",
+            0,
+            "meta_leader_stepdown",
+            call -> success(cluster.leadership().stepDownMeta(wish(call)))),
+        Endpoint.request("META.RESCUE", 0, "meta_rescue", this::rescue),
+        Endpoint.request("SERVER.REMOVE", 0, "meta_server_remove", this::removeServer),
+        Endpoint.request(
+            "SERVER.EVACUATE",
+            0,
+            "meta_server_evacuate",
+            call -> success(ask(Decision.EVACUATE_SERVER, Map.of("peer", server(call))))),
+        Endpoint.request("ACCOUNT.PURGE", 1, "account_purge", this::purge),
+        Endpoint.request("ACCOUNT.STREAM.MOVE", 2, "stream_update", this::move),
+        Endpoint.request(
+            "ACCOUNT.STREAM.CANCEL_MOVE",
+            2,
+            "stream_update",
+            call -> relocate(Decision.CANCEL, named(call), Map.of())));
+  }
+
+  private Endpoint.Handler ofConsumer(Endpoint.Handler ofStream) {
+    return call ->
+        call.served()
+            .consumers()
+            .info(call.stream(), call.consumer())
+            .thenComposeAsync(found -> ofStream.answer(call), cluster.control());
+  }
+
+  private CompletionStage<?> ask(Decision decision, Map<String, Object> arguments) {
+    return cluster.ask(decision, arguments, Deadline.ofRequest());
+  }
+
+  private static CompletionStage<Consumer<JsonOut>> success(CompletionStage<?> work) {
+    return work.thenApply(done -> out -> out.name("success").value(true));
+  }
+
+  private static Placement wish(ApiCall call) {
+    return call.readOptional(fields -> fields.object("placement").map(StreamConfigJson::placement))
+        .orElse(Leadership.ANYWHERE);
+  }
+
+  private CompletionStage<Consumer<JsonOut>> stepDown(ApiCall call) {
+    return success(cluster.leadership().stepDown(call.streamId(), wish(call)));
+  }
+
+  private CompletionStage<Consumer<JsonOut>> replace(ApiCall call) {
+    String peer = call.read(fields -> fields.text("peer"));
+    ErrorCode.BAD_REQUEST.when(peer.isEmpty());
+    Map<String, Object> arguments = call.streamId().fields();
+    arguments.put("peer", peer);
+    return success(ask(Decision.REPLACE_PEER, arguments));
+  }
+
+  /** The stream of a subject that names its account first. */
+  private static StreamId named(ApiCall call) {
+    return new StreamId(call.names().get(0), call.names().get(1));
+  }
+
+  private CompletionStage<Consumer<JsonOut>> move(ApiCall call) {
+    return relocate(
+        Decision.MOVE,
+        named(call),
+        call.read(
+            fields -> {
+              // Names of servers are unique in a domain, so these two add nothing.
+              fields.text("cluster");
+              fields.text("domain");
+              return Map.of("peer", fields.text("server"), "tags", fields.texts("tags"));
+            }));
+  }
+
+  private CompletionStage<Consumer<JsonOut>> relocate(
+      Decision decision, StreamId id, Map<String, Object> more) {
+    Map<String, Object> arguments = id.fields();
+    arguments.putAll(more);
+    return ask(decision, arguments)
+        .thenCompose(changed -> assignments.describe(id, Deadline.ofRequest()));
+  }
+
+  /** The peer id of the server that a request names. */
+  private static String server(ApiCall call) {
+    call.requireBody();
+    return call.read(
+        fields -> {
+          String name = fields.text("peer");
+          return fields.text("peer_id").isEmpty() ? Peer.idOf(name) : fields.text("peer_id");
+        });
+  }
+
+  private CompletionStage<Consumer<JsonOut>> removeServer(ApiCall call) {
+    String id = server(call);
+    return success(
+        ask(Decision.REMOVE_SERVER, Map.of("peer", id))
+            .thenRun(
+                () ->
+                    cluster
+                        .peers()
+                        .get(id)
+                        .ifPresent(
+                            peer ->
+                                call.advisories()
+                                    .tell("SERVER.REMOVED", "server_removed", peer::identify))));
+  }
+
+  private CompletionStage<Consumer<JsonOut>> purge(ApiCall call) {
+    return ask(Decision.PURGE_ACCOUNT, Map.of("account", call.names().get(0)))
+        .thenApply(changed -> out -> out.name("initiated").value(true));
+  }
+
+  private CompletionStage<Consumer<JsonOut>> rescue(ApiCall call) {
+    call.requireBody();
+    return cluster
+        .leadership()
+        .rescue(call.read(fields -> fields.integer("quorum_needed")))
+        .thenApply(
+            rescue -> {
+              Peer own = cluster.peers().own();
+              Consumer<JsonOut> quorum =
+                  out ->
+                      out.name("prev_quorum")
+                          .value(rescue.before())
+                          .name("new_quorum")
+                          .value(rescue.after());
+              call.advisories()
+                  .tell("SERVER.META_RESCUE", "meta_rescue", quorum.andThen(own::identify));
+              return quorum.andThen(
+                  out -> out.name("server").value(own.name()).name("server_id").value(own.run()));
+            });
+  }
+}

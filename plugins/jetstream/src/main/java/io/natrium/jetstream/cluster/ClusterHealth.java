@@ -1,0 +1,111 @@
+package io.natrium.jetstream.cluster;
+
+import io.natrium.jetstream.consensus.ConsensusGroup;
+import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.MetaGroup;
+import io.natrium.jetstream.meta.MetaMembership;
+import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.stream.Replicas;
+import io.natrium.spi.monitor.HealthCheck;
+import io.natrium.spi.monitor.MonitorRequest;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Tells whether this server is current in the meta group and in the groups of its streams (MON-10).
+ * Thread: any.
+ */
+record ClusterHealth(Node node, MetaMembership membership, Reconciler reconciler)
+    implements HealthCheck {
+
+  @Override
+  public Optional<Problem> problem(MonitorRequest request) {
+    if (request.flag("js-enabled-only") || request.flag("js-server-only")) {
+      return Optional.empty();
+    }
+    return meta()
+        .or(
+            () ->
+                request.flag("js-meta-only")
+                    ? Optional.empty()
+                    : streams(request.text("account"), request.text("stream")));
+  }
+
+  private Optional<Problem> meta() {
+    MetaGroup meta = node.meta();
+    if (!node.state().fault().isEmpty()) {
+      return problem("meta layer apply error: " + node.state().fault(), "upgrade this server");
+    }
+    if (membership.isRemoved()) {
+      return problem(
+          "meta layer is not running",
+          "this server was removed; it joins again when it starts five minutes later");
+    }
+    if (!membership.conflict().isEmpty()) {
+      return problem(
+          "of server " + membership.conflict() + " has another meta group",
+          "give one side another domain, or an empty store");
+    }
+    if (!node.peers().isOnline(meta.leader()) || !meta.isEstablished()) {
+      return problem(
+          "has not established contact with a meta leader",
+          "start a majority of the servers, and check their routes");
+    }
+    boolean isCurrent =
+        meta.hasSynced()
+            && node.state().server(node.self()).isPresent()
+            && meta.group().filter(group -> !group.status().isCatchingUp()).isPresent();
+    return isCurrent ? Optional.empty() : problem("is not current with the meta leader", "");
+  }
+
+  private Optional<Problem> streams(String account, String stream) {
+    return Stream.concat(
+            node.state().streams().stream()
+                .filter(each -> each.peers().contains(node.self()))
+                .map(Assignment::id),
+            node.replicas().all().stream()
+                .map(replica -> new StreamId(replica.account(), replica.stream())))
+        .distinct()
+        .filter(
+            id ->
+                (account.isEmpty() || account.equals(id.account()))
+                    && (stream.isEmpty() || stream.equals(id.name())))
+        .flatMap(
+            id ->
+                trouble(id)
+                    .flatMap(why -> problem("stream " + id + " is not current: " + why, ""))
+                    .stream())
+        .findFirst();
+  }
+
+  private Optional<String> trouble(StreamId id) {
+    Optional<Assignment> assigned =
+        node.state().stream(id).filter(stream -> stream.peers().contains(node.self()));
+    Optional<Replicas.Local> replica = node.replica(id);
+    if (reconciler.isBuried(id)
+        || assigned
+            .filter(
+                stream -> !stream.isSupported() || !stream.target().peers().contains(node.self()))
+            .isPresent()) {
+      return Optional.empty();
+    }
+    if (replica.isEmpty()) {
+      return assigned.map(stream -> reconciler.failure(id).orElse("stream not found"));
+    }
+    if (assigned.filter(stream -> stream.created() == replica.get().created()).isEmpty()) {
+      return Optional.of(
+          "the store has a stream that the cluster has not assigned to this server"
+              + reconciler.failure(id).map(why -> " (" + why + ")").orElse(""));
+    }
+    return replica
+        .get()
+        .group()
+        .map(ConsensusGroup::status)
+        .filter(status -> status.isCatchingUp() || !node.peers().isOnline(status.leader()))
+        .map(status -> status.isCatchingUp() ? "stream catching up" : "group has no leader");
+  }
+
+  private static Optional<Problem> problem(String text, String remedy) {
+    return Optional.of(new Problem("JetStream " + text).remedy(remedy));
+  }
+}

@@ -1,0 +1,164 @@
+package io.natrium.jetstream.cluster;
+
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.meta.AssignedConfig;
+import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.store.Record;
+import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.jetstream.stream.CopyingStream;
+import io.natrium.jetstream.stream.StoredMessages;
+import io.natrium.jetstream.stream.StreamInfo;
+import io.natrium.spi.session.Message;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The streams of an account as code sees them that runs beside one of them: it knows the
+ * configurations of the whole cluster, and reads and writes the replicas of this server. Only a
+ * restore creates, updates and deletes by this way. Thread: any.
+ */
+record ClusterStreams(String account, Node node, Decisions decisions, StreamLeaders leaders)
+    implements AccountStreams {
+
+  private static final String PUBLISH = "publish";
+
+  /** Takes what other servers publish to the streams that this server leads. */
+  static void serve(Node node, StreamLeaders leaders) {
+    leaders.serve(
+        PUBLISH,
+        fields -> {
+          StreamId id = StreamId.read(fields);
+          Base64.Decoder base64 = Base64.getDecoder();
+          node.local()
+              .streams(id.account())
+              .publish(
+                  id.name(),
+                  Message.of(
+                      fields.text("subject"),
+                      fields.text("reply"),
+                      base64.decode(fields.text("headers")),
+                      base64.decode(fields.text("payload"))));
+          return CompletableFuture.completedStage(Map.of());
+        });
+  }
+
+  private AccountStreams local() {
+    return node.local().streams(account);
+  }
+
+  @Override
+  public List<String> names() {
+    return node.state().streams(account).stream().map(stream -> stream.id().name()).toList();
+  }
+
+  @Override
+  public Optional<StreamConfig> config(String name) {
+    return node.state().stream(new StreamId(account, name))
+        .map(Assignment::config)
+        .or(() -> local().config(name));
+  }
+
+  @Override
+  public CompletionStage<StreamInfo> create(StreamConfig config) {
+    return assign(Decision.RESTORE, config);
+  }
+
+  @Override
+  public CompletionStage<StreamInfo> update(StreamConfig config) {
+    return assign(Decision.UPDATE, config);
+  }
+
+  private CompletionStage<StreamInfo> assign(Decision decision, StreamConfig config) {
+    StreamId id = new StreamId(account, config.name());
+    Map<String, Object> arguments = id.fields();
+    arguments.putAll(Map.of("config", AssignedConfig.of(config).json(), "peer", node.self()));
+    Deadline deadline = Deadline.ofRequest();
+    return decisions
+        .ask(decision, arguments, deadline)
+        .thenCompose(
+            changed ->
+                node.control()
+                    .await(
+                        () ->
+                            node.isConfigured(node.state().require(id))
+                                && node.state().require(id).change().isEmpty(),
+                        deadline))
+        .thenCompose(settled -> info(config.name()));
+  }
+
+  @Override
+  public CompletionStage<Void> delete(String name) {
+    return decisions
+        .ask(Decision.DELETE, new StreamId(account, name).fields(), Deadline.ofRequest())
+        .thenAccept(changed -> {});
+  }
+
+  /** A message that does not arrive gets no acknowledgement, and its publisher sends it again. */
+  @Override
+  public boolean publish(String name, Message message) {
+    StreamId id = new StreamId(account, name);
+    if (node.leads(id)) {
+      return local().publish(name, message);
+    }
+    if (node.state().stream(id).isEmpty()) {
+      return false;
+    }
+    Base64.Encoder base64 = Base64.getEncoder();
+    Map<String, Object> fields =
+        Map.of(
+            "subject",
+            message.subject(),
+            "reply",
+            Objects.toString(message.reply(), ""),
+            "headers",
+            message.headerLength() == 0 ? "" : base64.encodeToString(message.headers()),
+            "payload",
+            base64.encodeToString(message.payload()));
+    leaders.call(id, PUBLISH, fields, StreamLeaders.Need.ONCE, Deadline.ofRequest());
+    return true;
+  }
+
+  @Override
+  public Usage usage() {
+    return local().usage();
+  }
+
+  @Override
+  public CompletionStage<StreamInfo> info(String name) {
+    return local().info(name);
+  }
+
+  @Override
+  public CompletionStage<Long> purge(String name, Purge purge) {
+    return local().purge(name, purge);
+  }
+
+  @Override
+  public CompletionStage<Void> deleteMessage(String name, long sequence, boolean erase) {
+    return local().deleteMessage(name, sequence, erase);
+  }
+
+  @Override
+  public CompletionStage<Void> copy(String name, Consumer<CopyingStream> body) {
+    return local().copy(name, body);
+  }
+
+  @Override
+  public <T> CompletionStage<T> get(String name, Get get, Function<Record, T> reader) {
+    return local().get(name, get, reader);
+  }
+
+  @Override
+  public <T> CompletionStage<T> read(String name, Function<StoredMessages, T> body) {
+    return local().read(name, body);
+  }
+}

@@ -1,0 +1,106 @@
+package io.natrium.jetstream.cluster;
+
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.MetaChange;
+import io.natrium.jetstream.meta.MetaMembership;
+import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.peer.Deadline;
+import io.natrium.spi.json.JsonObject;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+/** Takes a {@link Decision} to the meta leader, and commits it there. Owner: the control thread. */
+final class Decisions {
+
+  private static final String REVISION = "revision";
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  private final Node node;
+  private final MetaMembership membership;
+  private final StreamPlanner streams;
+  private final PeerPlanner peers;
+
+  Decisions(Node node, MetaMembership membership) {
+    this.node = node;
+    this.membership = membership;
+    this.streams = new StreamPlanner(node);
+    this.peers = new PeerPlanner(node);
+    for (Decision decision : Decision.values()) {
+      node.calls().serve(decision.name(), arguments -> decide(decision, arguments));
+    }
+  }
+
+  /**
+   * Asks the leader. Thread: any.
+   *
+   * @return completes when the state of this server has the result; with false if nothing had to
+   *     change
+   */
+  CompletionStage<Boolean> ask(
+      Decision decision, Map<String, Object> arguments, Deadline deadline) {
+    return node.meta()
+        .callLeader(decision.name(), arguments, deadline)
+        .thenCompose(
+            result ->
+                node.meta()
+                    .reach(result.number(REVISION), deadline)
+                    .thenApply(reached -> result.flag("changed")));
+  }
+
+  private CompletionStage<Map<String, Object>> decide(Decision decision, JsonObject arguments) {
+    ErrorCode.CLUSTER_NOT_LEADER.when(!node.meta().leads() || !node.meta().isEstablished());
+    BooleanSupplier isPrepared =
+        () ->
+            !arguments.has("config")
+                || (node.local().resolve(arguments.text("account")) && !membership.isGrowing());
+    return node.control()
+        .await(isPrepared, Deadline.in(PATIENCE))
+        .thenCompose(
+            prepared -> node.meta().change(change -> !plan(decision, arguments, change).isEmpty()))
+        .thenApply(changed -> Map.of("changed", changed, REVISION, node.state().revision()));
+  }
+
+  private MetaChange plan(Decision decision, JsonObject arguments, MetaChange change) {
+    StreamId id = StreamId.read(arguments);
+    String peer = arguments.text("peer");
+    return switch (decision) {
+      case CREATE -> streams.create(id, arguments).map(change::put).orElse(change);
+      case UPDATE -> change.put(streams.update(supported(id), arguments));
+      case DELETE -> change.delete(node.state().require(id).id());
+      case RESTORE -> change.put(streams.restore(id, arguments));
+      case ADOPT -> change.put(streams.adopt(id, arguments));
+      case RENEW -> unchanged(id, arguments).map(streams::renew).map(change::put).orElse(change);
+      case SETTLE ->
+          unchanged(id, arguments).map(Assignment::settled).map(change::put).orElse(change);
+      case REPLACE_PEER -> change.put(peers.replace(supported(id), peer));
+      case MOVE -> change.put(peers.move(supported(id), peer, arguments.texts("tags")));
+      case CANCEL -> change.put(PeerPlanner.cancel(supported(id)));
+      case EVACUATE_SERVER -> peers.evacuate(peer, change);
+      case REMOVE_SERVER -> peers.remove(peer, change);
+      case PURGE_ACCOUNT -> {
+        node.state().streams(id.account()).forEach(stream -> change.delete(stream.id()));
+        yield change;
+      }
+    };
+  }
+
+  private Assignment supported(StreamId id) {
+    return node.state().require(id).requireSupported();
+  }
+
+  private Optional<Assignment> unchanged(StreamId id, JsonObject arguments) {
+    return node.state().stream(id)
+        .filter(stream -> stream.revision() == arguments.number(REVISION));
+  }
+
+  /** At the leader, finds servers for the streams that have lost one to a removal. */
+  void replenish() {
+    if (node.meta().leads() && !peers.replenish(new MetaChange()).isEmpty()) {
+      node.meta().change(peers::replenish); // if it fails, the next call tries again
+    }
+  }
+}

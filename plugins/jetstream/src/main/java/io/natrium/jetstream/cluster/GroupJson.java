@@ -1,0 +1,269 @@
+package io.natrium.jetstream.cluster;
+
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.StreamConfigJson;
+import io.natrium.jetstream.consensus.ConsensusGroup;
+import io.natrium.jetstream.consensus.GroupStatus;
+import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.MetaMembership;
+import io.natrium.jetstream.meta.Reconfiguration;
+import io.natrium.jetstream.meta.StreamId;
+import io.natrium.spi.config.GoDuration;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.MonitorEndpoint;
+import io.natrium.spi.monitor.MonitorRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Writes groups as the API and the monitoring documents show them (JSC-13, JSC-28, JS-070). Thread:
+ * any.
+ */
+public final class GroupJson implements MonitorEndpoint {
+
+  private final Node node;
+  private final String system;
+  private final Function<StreamId, Optional<Instant>> leaderSince;
+
+  GroupJson(Node node, String system, Function<StreamId, Optional<Instant>> leaderSince) {
+    this.node = node;
+    this.system = system;
+    this.leaderSince = leaderSince;
+  }
+
+  /** Whether this server leads a stream. */
+  public boolean leads(StreamId id) {
+    return node.leads(id);
+  }
+
+  public boolean leadsMeta() {
+    return node.meta().leads();
+  }
+
+  /** The name of the group of a stream, empty if it has none. */
+  public String groupOf(StreamId id) {
+    return node.group(id).map(ConsensusGroup::name).orElse("");
+  }
+
+  /** How many groups have a member here, the meta group included. */
+  public long groups() {
+    return 1
+        + node.replicas().all().stream().filter(replica -> replica.group().isPresent()).count();
+  }
+
+  /** Writes the field {@code cluster} of a stream or of one of its consumers. */
+  public void cluster(StreamId id, JsonOut out) {
+    Optional<Assignment> assigned = node.state().stream(id);
+    Optional<GroupStatus> status = node.group(id).map(ConsensusGroup::status);
+    String leader = status.map(GroupStatus::leader).orElse(node.leads(id) ? node.self() : "");
+    List<String> peers = assigned.map(Assignment::peers).orElse(List.of());
+    out.name("cluster").beginObject();
+    out.name("name")
+        .value(
+            assigned
+                .map(stream -> stream.holders().cluster())
+                .orElseGet(() -> node.peers().own().cluster()));
+    out.optional("leader", leader.isEmpty() ? "" : node.nameOf(leader));
+    if (peers.size() > 1) {
+      out.name("raft_group").value(assigned.orElseThrow().founding().group());
+      leaderSince.apply(id).ifPresent(time -> out.name("leader_since").value(time.toString()));
+      out.name("system_account").value(true).name("traffic_account").value(system);
+    }
+    replicas(peers.stream().filter(peer -> !peer.equals(leader)).toList(), status, out);
+    assigned.flatMap(Assignment::change).ifPresent(change -> desired(change, status, out));
+    out.endObject();
+  }
+
+  /** If a stream has mirrors, writes it and them, those in the nearest cluster first (JSC-24). */
+  public void alternates(StreamId id, String nearest, JsonOut out) {
+    List<Assignment> copies =
+        node.state().streams(id.account()).stream()
+            .filter(
+                each ->
+                    each.id().equals(id)
+                        || each.config()
+                            .mirror()
+                            .filter(
+                                origin ->
+                                    origin.name().equals(id.name()) && origin.external().isEmpty())
+                            .isPresent())
+            .sorted(Comparator.comparing(each -> !each.holders().cluster().equals(nearest)))
+            .toList();
+    if (copies.size() > 1) {
+      out.name("alternates").beginArray();
+      for (Assignment copy : copies) {
+        out.beginObject()
+            .name("name")
+            .value(copy.id().name())
+            .optional("domain", node.options().get().domain());
+        out.name("cluster").value(copy.holders().cluster()).endObject();
+      }
+      out.endArray();
+    }
+  }
+
+  /** Writes the field {@code replicas} with all members but the leader. */
+  void replicas(GroupStatus status, JsonOut out) {
+    replicas(
+        status.members().stream()
+            .map(GroupStatus.Member::peer)
+            .filter(peer -> !peer.equals(status.leader()))
+            .toList(),
+        Optional.of(status),
+        out);
+  }
+
+  private void replicas(List<String> peers, Optional<GroupStatus> status, JsonOut out) {
+    if (peers.isEmpty()) {
+      return;
+    }
+    out.name("replicas").beginArray();
+    for (String peer : peers.stream().sorted(Comparator.comparing(node::nameOf)).toList()) {
+      Optional<GroupStatus.Member> member =
+          status.stream()
+              .flatMap(group -> group.members().stream())
+              .filter(each -> each.peer().equals(peer))
+              .findFirst();
+      peer(peer, out);
+      out.name("current")
+          .value(
+              node.peers().isOnline(peer)
+                  && member.filter(each -> each.isCurrent() && each.isVoter()).isPresent());
+      out.name("active")
+          .value(member.flatMap(GroupStatus.Member::silence).orElse(Duration.ZERO).toNanos());
+      out.optional("lag", member.map(GroupStatus.Member::lag).orElse(0L)).endObject();
+    }
+    out.endArray();
+  }
+
+  private JsonOut peer(String peer, JsonOut out) {
+    out.beginObject().name("name").value(node.nameOf(peer)).name("peer").value(peer);
+    return out.optional("offline", !node.peers().isOnline(peer));
+  }
+
+  private void desired(Reconfiguration change, Optional<GroupStatus> status, JsonOut out) {
+    out.name("desired")
+        .beginObject()
+        .name("created")
+        .value(Instant.ofEpochSecond(0, change.since()).toString());
+    out.name("name").value(change.target().cluster()).name("replicas").beginArray();
+    change.target().peers().forEach(peer -> peer(peer, out).endObject());
+    StreamConfig origin = change.originConfig().known();
+    out.endArray().name("origin").beginObject().name("replicas").value(origin.numReplicas());
+    origin
+        .placement()
+        .ifPresent(placement -> StreamConfigJson.write(placement, out.name("placement")));
+    out.endObject();
+    status
+        .filter(GroupStatus::isLeader)
+        .ifPresent(
+            group ->
+                Migration.next(change.target().peers(), group).step().write(out.name("status")));
+    out.endObject();
+  }
+
+  /**
+   * Writes the meta group as an object.
+   *
+   * @param pending requests to the API that have no answer yet
+   */
+  public void meta(int pending, JsonOut out) {
+    Optional<GroupStatus> status =
+        node.meta()
+            .group()
+            .map(ConsensusGroup::status)
+            .filter(group -> node.meta().isEstablished());
+    out.beginObject().name("name").value(node.peers().own().cluster());
+    status
+        .map(GroupStatus::leader)
+        .filter(leader -> !leader.isEmpty())
+        .ifPresent(
+            leader -> out.name("leader").value(node.nameOf(leader)).name("peer").value(leader));
+    status.filter(GroupStatus::isLeader).ifPresent(group -> replicas(group, out));
+    int size =
+        status
+            .map(group -> Reconciler.voters(group).size())
+            .orElse(node.options().get().cluster().expectedServers());
+    out.name("cluster_size").value(size).name("quorum_needed").value(size / 2 + 1);
+    out.name("pending").value(pending).endObject();
+  }
+
+  @Override
+  public String name() {
+    return "RAFTZ";
+  }
+
+  @Override
+  public void answer(MonitorRequest request, JsonOut out) {
+    String account =
+        Stream.of(request.text("acc"), request.text("account"), system)
+            .filter(name -> !name.isEmpty())
+            .findFirst()
+            .orElseThrow();
+    Map<String, ConsensusGroup> groups = new TreeMap<>();
+    node.meta()
+        .group()
+        .filter(group -> account.equals(system))
+        .ifPresent(group -> groups.put(MetaMembership.NAME, group));
+    node.replicas().all().stream()
+        .filter(replica -> replica.account().equals(account))
+        .flatMap(replica -> replica.group().stream())
+        .forEach(group -> groups.put(group.name(), group));
+    if (!request.text("group").isEmpty()) {
+      groups.keySet().retainAll(Set.of(request.text("group")));
+    }
+    out.beginObject();
+    if (!groups.isEmpty()) {
+      out.name(account).beginObject();
+      groups.forEach((name, group) -> raft(group.status(), out.name(name)));
+      out.endObject();
+    }
+    out.endObject();
+  }
+
+  private void raft(GroupStatus status, JsonOut out) {
+    int size = Reconciler.voters(status).size();
+    out.beginObject()
+        .name("id")
+        .value(node.self())
+        .name("state")
+        .value(status.isLeader() ? "LEADER" : "FOLLOWER");
+    out.name("size").value(size).name("quorum_needed").value(size / 2 + 1);
+    out.name("committed").value(status.committed()).name("applied").value(status.applied());
+    out.optional("catching_up", status.isCatchingUp()).optional("leader", status.leader());
+    out.name("ever_had_leader")
+        .value(status.last() > 0)
+        .name("term")
+        .value(status.term())
+        .name("pindex")
+        .value(status.last());
+    out.name("system_account")
+        .value(true)
+        .name("traffic_account")
+        .value(system)
+        .name("peers")
+        .beginObject();
+    for (GroupStatus.Member member : status.members()) {
+      if (!member.peer().equals(node.self())) {
+        out.name(member.peer())
+            .beginObject()
+            .name("name")
+            .value(node.nameOf(member.peer()))
+            .name("known")
+            .value(member.isVoter());
+        out.optional(
+            "last_replicated_index", status.isLeader() ? status.committed() - member.lag() : 0);
+        out.optional("last_seen", member.silence().map(GoDuration::format).orElse("")).endObject();
+      }
+    }
+    out.endObject().endObject();
+  }
+}

@@ -1,0 +1,327 @@
+package io.natrium.jetstream.cluster;
+
+import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.Versions;
+import io.natrium.jetstream.consensus.ConsensusGroup;
+import io.natrium.jetstream.consensus.LocalPeer;
+import io.natrium.jetstream.consumer.AccountConsumers;
+import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.KnownServer;
+import io.natrium.jetstream.meta.MetaGroup;
+import io.natrium.jetstream.meta.MetaMembership;
+import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.peer.Census;
+import io.natrium.jetstream.peer.ControlThread;
+import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.peer.Peer;
+import io.natrium.jetstream.peer.PeerCalls;
+import io.natrium.jetstream.peer.Peers;
+import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.jetstream.stream.Replicas;
+import io.natrium.jetstream.stream.StreamHost;
+import io.natrium.spi.Registration;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.monitor.Monitoring;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerIdentity;
+import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.session.InternalClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * This server's part in clustered JetStream: it makes the other parts and keeps their time. Thread:
+ * any; the work runs on the control thread.
+ */
+public final class JetStreamCluster {
+
+  private static final long TICK_MILLIS = 100;
+  private static final long EAGER_TICK_MILLIS = 25;
+  private static final Duration BEAT = Duration.ofSeconds(1);
+  private static final Duration EAGER_BEAT = Duration.ofMillis(100);
+  private static final Duration LONGEST_HANDOVER = Duration.ofSeconds(2);
+  private static final String DISCARD = "discard";
+
+  private final ServerIdentity server;
+  private final Supplier<ServerProfile> profile;
+  private final InternalClient system;
+  private final InternalClient replication;
+  private final ControlThread control;
+  private final Node node;
+  private final MetaMembership membership;
+  private final Decisions decisions;
+  private final Reconciler reconciler;
+  private final StreamLeaders leaders;
+  private final Leadership leadership;
+  private final ClusterUsage usage;
+  private final ClusterEvents events;
+  private Deadline nextBeat = Deadline.in(Duration.ZERO);
+  private CompletableFuture<?> firstSync = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> handover = CompletableFuture.completedFuture(null);
+  private boolean isStarted;
+  private boolean isLeaving;
+
+  /**
+   * Makes the parts.
+   *
+   * @param options in force
+   * @param host not opened yet
+   */
+  public JetStreamCluster(
+      PluginContext context,
+      Supplier<ServerProfile> profile,
+      Supplier<JetStreamOptions> options,
+      StreamHost host,
+      LocalAccounts local) {
+    this.server = context.server();
+    this.profile = profile;
+    String account = context.accounts().system();
+    system = context.sessions().internal(account, "JetStream cluster");
+    replication = context.sessions().internal(account, "JetStream replication");
+    control = new ControlThread(context.executors().pool("cluster", 1));
+    String domain = options.get().domain();
+    String prefix = "$JSC.NATRIUM." + (domain.isEmpty() ? "_" : domain);
+    Peers peers = new Peers(system, prefix, server.name());
+    PeerCalls calls = new PeerCalls(system, peers, control);
+    Duration heartbeat = options.get().cluster().heartbeat().orElse(LocalPeer.HEARTBEAT);
+    Replicas replicas =
+        host.replicate(
+            new LocalPeer(peers.self(), replication, prefix + ".RAFT", heartbeat),
+            (owner, stream, status) -> control.execute(() -> review(new StreamId(owner, stream))));
+    node =
+        new Node(
+            options,
+            control,
+            peers,
+            calls,
+            new MetaGroup(replicas, peers, calls, control),
+            replicas,
+            local);
+    membership =
+        new MetaMembership(
+            node.meta(),
+            peers,
+            new Census(system, peers, control),
+            () -> options.get().cluster(),
+            control);
+    decisions = new Decisions(node, membership);
+    reconciler = new Reconciler(node, decisions);
+    leaders = new StreamLeaders(node);
+    leadership = new Leadership(node);
+    usage = new ClusterUsage(node);
+    events = new ClusterEvents(node, system, account);
+    host.allow(usage::allowance);
+    ClusterStreams.serve(node, leaders);
+    calls.serve(DISCARD, this::discard);
+    node.state().onChange(id -> control.execute(() -> review(id)));
+  }
+
+  /** Begins to talk to the other servers, once the store is open. Blocks briefly. */
+  public void start() {
+    CompletableFuture.runAsync(
+            () -> {
+              isStarted = true;
+              node.calls().start();
+              node.peers().start(this::describe, control);
+              node.replicas()
+                  .all()
+                  .forEach(replica -> review(new StreamId(replica.account(), replica.stream())));
+              tick();
+            },
+            control)
+        .join();
+  }
+
+  /** Adds {@code RAFTZ} and the health of the groups. */
+  public List<Registration> describeIn(Monitoring monitoring) {
+    return List.of(
+        monitoring.register(json()),
+        monitoring.health("jetstream cluster", new ClusterHealth(node, membership, reconciler)));
+  }
+
+  private Peer describe() {
+    Peer.Meta part =
+        new Peer.Meta(
+            node.meta().group().map(ConsensusGroup::name).orElse(""),
+            !node.options().get().cluster().extendsDomain(),
+            node.state().isUsed(),
+            reconciler.discarded());
+    String cluster = profile.get().cluster();
+    return new Peer(
+        server.name(),
+        server.id(),
+        cluster.isEmpty() ? server.name() : cluster,
+        profile.get().tags(),
+        Versions.LEVEL,
+        node.local().room(Storage.MEMORY),
+        node.local().room(Storage.FILE),
+        part,
+        isLeaving || membership.isRetired());
+  }
+
+  private void review(StreamId id) {
+    if (isStarted) {
+      reconciler.review(id);
+      events.review(id);
+      usage.changed(id.account());
+      if (node.state().stream(id).isEmpty()) {
+        leaders.forget(id);
+      }
+    }
+  }
+
+  private void tick() {
+    boolean isJoining = !node.meta().hasSynced();
+    control.after(isJoining ? EAGER_TICK_MILLIS : TICK_MILLIS, this::tick);
+    node.peers().expire();
+    node.calls().expire();
+    if (nextBeat.isOver()) {
+      nextBeat = Deadline.in(isJoining ? EAGER_BEAT : BEAT);
+      node.peers().beat();
+      usage.sample();
+      decisions.replenish();
+      handOverIfLeaving(); // it may have been elected again
+    }
+    if (isJoining && firstSync.isDone() && !node.meta().leader().isEmpty()) {
+      firstSync = node.meta().sync(Deadline.in(BEAT)).toCompletableFuture();
+    }
+    membership.tick();
+    reconciler.tick();
+    events.tick();
+  }
+
+  private void handOverIfLeaving() {
+    if (isLeaving && handover.isDone()) {
+      handover = leadership.handOver();
+    }
+  }
+
+  /**
+   * Asks the meta leader for a decision.
+   *
+   * @return completes when the meta state of this server has the result; with false if nothing had
+   *     to change
+   */
+  public CompletionStage<Boolean> ask(
+      Decision decision, Map<String, Object> arguments, Deadline deadline) {
+    return decisions.ask(decision, arguments, deadline);
+  }
+
+  /**
+   * Deletes a stream. Completes when its servers have deleted it too, as far as they answer soon.
+   */
+  public CompletionStage<?> delete(StreamId id) {
+    List<String> peers = node.state().stream(id).map(Assignment::peers).orElse(List.of());
+    return ask(Decision.DELETE, id.fields(), Deadline.ofRequest())
+        .thenComposeAsync(
+            changed -> {
+              Map<String, Object> arguments = id.fields();
+              arguments.put("revision", node.state().revision());
+              return Stages.successes(
+                  peers.stream()
+                      .map(peer -> node.calls().call(peer, DISCARD, arguments, Deadline.in(BEAT)))
+                      .toList());
+            },
+            control);
+  }
+
+  private CompletionStage<Map<String, Object>> discard(JsonObject arguments) {
+    return control
+        .await(
+            () ->
+                node.state().revision() >= arguments.number("revision")
+                    && !reconciler.isBuried(StreamId.read(arguments)),
+            Deadline.in(BEAT))
+        .thenApply(done -> Map.of());
+  }
+
+  /** The id of the server that should restore a stream. Thread: the control thread. */
+  public String hostFor(StreamId id, StreamConfig config) {
+    StreamConfig counted =
+        config.toBuilder().numReplicas(Math.max(1, config.numReplicas())).build();
+    return new Placer(node).place(id, counted, node.peers().own().cluster()).peers().get(0);
+  }
+
+  /** If an operator has removed this server, the id of one that answers its clients. */
+  public Optional<String> deputy() {
+    return membership.isRemoved()
+        ? node.state().members().stream().map(KnownServer::id).filter(node::isStaying).findFirst()
+        : Optional.empty();
+  }
+
+  /** Completes when this server has an account, or with false if no resolver brings it in time. */
+  public CompletionStage<Boolean> resolve(String account) {
+    return control.await(() -> node.local().resolve(account), Deadline.ofRequest());
+  }
+
+  /** The streams of an account with the configurations of the whole cluster. */
+  public AccountStreams streams(String account) {
+    return new ClusterStreams(account, node, decisions, leaders);
+  }
+
+  /** The consumers that an account has on this server. */
+  public AccountConsumers consumers(String account) {
+    return node.local().consumers(account);
+  }
+
+  public MetaGroup meta() {
+    return node.meta();
+  }
+
+  public Peers peers() {
+    return node.peers();
+  }
+
+  public PeerCalls calls() {
+    return node.calls();
+  }
+
+  public ControlThread control() {
+    return control;
+  }
+
+  public StreamLeaders leaders() {
+    return leaders;
+  }
+
+  public Leadership leadership() {
+    return leadership;
+  }
+
+  public ClusterUsage usage() {
+    return usage;
+  }
+
+  public GroupJson json() {
+    return events.json();
+  }
+
+  /** Takes no new streams and hands over all leaders. Completes within two seconds. */
+  public CompletionStage<?> leave() {
+    return control.begin(
+        () -> {
+          isLeaving = true;
+          node.peers().beat();
+          handOverIfLeaving();
+          return control.await(() -> handover.isDone(), Deadline.in(LONGEST_HANDOVER));
+        });
+  }
+
+  /** Stops changing replicas and answering other servers, before the store closes. */
+  public void stop() {
+    control.execute(system::close);
+    control.close();
+  }
+
+  /** Ends replication, after the store has closed. */
+  public void close() {
+    replication.close();
+  }
+}

@@ -1,0 +1,78 @@
+package io.natrium.jetstream.cluster;
+
+import io.natrium.jetstream.consensus.ConsensusGroup;
+import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.KnownServer;
+import io.natrium.jetstream.meta.MetaGroup;
+import io.natrium.jetstream.meta.MetaState;
+import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.peer.ControlThread;
+import io.natrium.jetstream.peer.Peer;
+import io.natrium.jetstream.peer.PeerCalls;
+import io.natrium.jetstream.peer.Peers;
+import io.natrium.jetstream.stream.Replicas;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * What the parts of clustered JetStream on one server share. Immutable; each part names its thread.
+ *
+ * @param options in force
+ * @param local gives the streams and consumers that an account has on this server
+ */
+record Node(
+    Supplier<JetStreamOptions> options,
+    ControlThread control,
+    Peers peers,
+    PeerCalls calls,
+    MetaGroup meta,
+    Replicas replicas,
+    LocalAccounts local) {
+
+  MetaState state() {
+    return meta.state();
+  }
+
+  String self() {
+    return peers.self();
+  }
+
+  Optional<Replicas.Local> replica(StreamId id) {
+    return replicas.find(id.account(), id.name());
+  }
+
+  /** Empty if the stream is not here, or is not replicated. */
+  Optional<ConsensusGroup> group(StreamId id) {
+    return replica(id).flatMap(Replicas.Local::group);
+  }
+
+  boolean leads(StreamId id) {
+    return replica(id)
+        .filter(replica -> replica.group().map(group -> group.status().isLeader()).orElse(true))
+        .isPresent();
+  }
+
+  /** Whether the replica here has the configuration of its assignment. */
+  boolean isConfigured(Assignment stream) {
+    return local
+        .streams(stream.id().account())
+        .config(stream.id().name())
+        .filter(stream.config()::equals)
+        .isPresent();
+  }
+
+  /** The {@code server_name} of a peer. */
+  String nameOf(String peer) {
+    return peers
+        .get(peer)
+        .map(Peer::name)
+        .or(() -> state().server(peer).map(KnownServer::name))
+        .orElse("Server name unknown at this time (peerID: " + peer + ")");
+  }
+
+  /** Whether a server is online and not about to stop. */
+  boolean isStaying(String peer) {
+    return peers.isOnline(peer) && peers.get(peer).filter(Peer::isLeaving).isEmpty();
+  }
+}

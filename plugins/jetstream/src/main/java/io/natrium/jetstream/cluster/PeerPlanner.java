@@ -1,0 +1,149 @@
+package io.natrium.jetstream.cluster;
+
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Placement;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.KnownServer;
+import io.natrium.jetstream.meta.MetaChange;
+import io.natrium.jetstream.meta.PeerSet;
+import io.natrium.jetstream.meta.Reconfiguration;
+import io.natrium.jetstream.peer.Peer;
+import io.natrium.jetstream.placement.PeerSelection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the meta leader decides when streams have to leave a server (JSC-09, JSC-12). Rejections are
+ * thrown. Owner: the control thread.
+ */
+final class PeerPlanner {
+
+  private final Node node;
+
+  PeerPlanner(Node node) {
+    this.node = node;
+  }
+
+  static void requireSettled(Assignment stream) {
+    ErrorCode.STREAM_MOVE_IN_PROGRESS.when(stream.isMoving());
+    ErrorCode.STREAM_RECONFIGURE_IN_PROGRESS.when(stream.change().isPresent());
+  }
+
+  /** Requests name a server by its name or by its peer id. */
+  private String idOf(String server) {
+    return node.state().server(server).isPresent() ? server : Peer.idOf(server);
+  }
+
+  private KnownServer member(String server) {
+    return node.state()
+        .server(idOf(server))
+        .filter(KnownServer::isMember)
+        .orElseThrow(ErrorCode.CLUSTER_SERVER_NOT_MEMBER::exception);
+  }
+
+  private static List<String> without(String peer, Assignment stream) {
+    return stream.target().peers().stream().filter(each -> !each.equals(peer)).toList();
+  }
+
+  private static Assignment retarget(Assignment stream, PeerSet target) {
+    return stream.towards(target, stream.isMoving(), StreamPlanner.now());
+  }
+
+  private static Optional<Assignment> replacement(Assignment stream, String peer, Placer placer) {
+    Optional<Assignment> next =
+        placer
+            .without(peer, stream, stream.config())
+            .in(stream.target().cluster(), without(peer, stream))
+            .map(target -> retarget(stream, target));
+    next.ifPresent(placer::count);
+    return next;
+  }
+
+  Assignment replace(Assignment stream, String server) {
+    String peer = idOf(server);
+    ErrorCode.CLUSTER_PEER_NOT_MEMBER.when(!stream.peers().contains(peer));
+    return replacement(stream, peer, new Placer(node)).orElseThrow(ErrorCode.PEER_REMAP::exception);
+  }
+
+  /**
+   * Replaces one server within its cluster. If that fails, the whole stream goes to another
+   * cluster.
+   */
+  Assignment move(Assignment stream, String server, List<String> moreTags) {
+    String peer = server.isEmpty() ? stream.peers().get(0) : member(server).id();
+    ErrorCode.CLUSTER_PEER_NOT_MEMBER.when(!stream.peers().contains(peer));
+    requireSettled(stream);
+    List<String> tags = new ArrayList<>(moreTags);
+    stream.config().placement().ifPresent(placement -> tags.addAll(placement.tags()));
+    StreamConfig wanted =
+        stream.config().toBuilder().placement(Optional.of(new Placement("", tags, ""))).build();
+    PeerSelection selection = new Placer(node).without(peer, stream, wanted);
+    String cluster = stream.holders().cluster();
+    PeerSet target =
+        selection
+            .in(cluster, without(peer, stream))
+            .or(() -> selection.anywhere(cluster))
+            .orElseThrow(selection::failure);
+    return stream.towards(target, true, StreamPlanner.now());
+  }
+
+  static Assignment cancel(Assignment stream) {
+    Reconfiguration change =
+        stream.change().orElseThrow(ErrorCode.STREAM_RECONFIGURE_NOT_IN_PROGRESS::exception);
+    StreamConfig origin = change.originConfig().known();
+    return retarget(stream, change.origin())
+        .with(
+            stream.config().toBuilder()
+                .numReplicas(origin.numReplicas())
+                .placement(origin.placement())
+                .build());
+  }
+
+  /** A stream for which there is no other server stays. */
+  MetaChange evacuate(String server, MetaChange change) {
+    String peer = member(server).id();
+    Placer placer = new Placer(node);
+    streamsOf(peer).forEach(stream -> replacement(stream, peer, placer).ifPresent(change::put));
+    return change;
+  }
+
+  /**
+   * A stream for which there is no other server goes on with fewer replicas, but keeps its last
+   * one.
+   */
+  MetaChange remove(String server, MetaChange change) {
+    KnownServer removed = member(server);
+    ErrorCode.RAFT_FAILED.when(
+        node.state().members().size() == 1, "raft: cannot remove the last peer");
+    Placer placer = new Placer(node);
+    for (Assignment stream : streamsOf(removed.id())) {
+      PeerSet rest = new PeerSet(stream.target().cluster(), without(removed.id(), stream));
+      replacement(stream, removed.id(), placer)
+          .or(() -> rest.peers().isEmpty() ? Optional.empty() : Optional.of(retarget(stream, rest)))
+          .ifPresent(change::put);
+    }
+    return change.put(removed.removedAt(System.currentTimeMillis()));
+  }
+
+  private List<Assignment> streamsOf(String peer) {
+    return node.state().streams().stream()
+        .filter(stream -> stream.isSupported() && stream.target().peers().contains(peer))
+        .toList();
+  }
+
+  /** Adds servers to the streams that have fewer than their configuration asks for. */
+  MetaChange replenish(MetaChange change) {
+    List<Assignment> lacking =
+        node.state().streams().stream()
+            .filter(stream -> stream.target().peers().size() < stream.config().numReplicas())
+            .filter(stream -> stream.isSupported() && !stream.config().isRestoring())
+            .toList();
+    if (!lacking.isEmpty()) {
+      Placer placer = new Placer(node);
+      lacking.forEach(stream -> replacement(stream, "", placer).ifPresent(change::put));
+    }
+    return change;
+  }
+}

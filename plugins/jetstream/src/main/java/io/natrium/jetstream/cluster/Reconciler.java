@@ -1,0 +1,271 @@
+package io.natrium.jetstream.cluster;
+
+import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.consensus.ConsensusGroup;
+import io.natrium.jetstream.consensus.GroupSpec;
+import io.natrium.jetstream.consensus.GroupStatus;
+import io.natrium.jetstream.meta.AssignedConfig;
+import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.KnownServer;
+import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.meta.Tombstone;
+import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.stream.Replicas;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings the replicas of this server into line with their assignments, one step at a time for each
+ * stream. Before each step it reads the current meta state, so an old assignment never deletes or
+ * changes anything. Owner: the control thread.
+ */
+final class Reconciler {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
+  private static final long RETRY_MILLIS = 500;
+
+  /** Begins one step. */
+  @FunctionalInterface
+  private interface Step {
+    CompletionStage<?> take();
+  }
+
+  private final Node node;
+  private final Decisions decisions;
+  private final Set<StreamId> waiting = new HashSet<>();
+  private final Set<StreamId> busy = new HashSet<>();
+  private final Map<StreamId, String> failures = new ConcurrentHashMap<>();
+  private long discarded;
+
+  Reconciler(Node node, Decisions decisions) {
+    this.node = node;
+    this.decisions = decisions;
+  }
+
+  /** Why the last step for a stream failed; empty if it did not. Thread: any. */
+  Optional<String> failure(StreamId id) {
+    return Optional.ofNullable(failures.get(id));
+  }
+
+  /** The revision up to which this server has obeyed its tombstones. */
+  long discarded() {
+    long revision = node.state().revision();
+    if (!node.meta().hasSynced()) {
+      discarded = 0;
+    } else if (node.state().tombstones(node.self(), revision).stream()
+        .map(Tombstone::stream)
+        .noneMatch(id -> busy.contains(id) || isBuried(id))) {
+      discarded = revision;
+    }
+    return discarded;
+  }
+
+  /** Whether this server has a replica that it must delete. */
+  boolean isBuried(StreamId id) {
+    return node.replica(id)
+        .filter(replica -> node.state().has(new Tombstone(node.self(), id, replica.created())))
+        .isPresent();
+  }
+
+  /** Looks again at the streams that wait for something. */
+  void tick() {
+    if (node.meta().hasSynced()) {
+      List.copyOf(waiting).forEach(this::review);
+    }
+  }
+
+  /** Looks at a stream whose assignment or group has changed. */
+  void review(StreamId id) {
+    waiting.add(id);
+    if (!node.meta().hasSynced() || busy.contains(id)) {
+      return;
+    }
+    if (next(id).isEmpty()) {
+      failures.remove(id);
+      if (assignment(id).flatMap(Assignment::change).isEmpty()) {
+        waiting.remove(id);
+      }
+      return;
+    }
+    busy.add(id);
+    long revision = node.state().revision();
+    node.meta()
+        .sync(Deadline.ofRequest())
+        .thenCompose(current -> next(id).map(Step::take).orElseGet(Reconciler::done))
+        .whenCompleteAsync((result, failure) -> ended(id, revision, failure), node.control());
+  }
+
+  private static CompletionStage<?> done() {
+    return CompletableFuture.completedStage(null);
+  }
+
+  private void ended(StreamId id, long revision, Throwable failure) {
+    if (failure == null) {
+      busy.remove(id);
+      if (node.state().revision() != revision) {
+        review(id); // else at the next tick, so that a step without effect does not spin
+      }
+      return;
+    }
+    String why = String.valueOf(ApiError.cause(failure).getMessage());
+    if (!why.equals(failures.put(id, why))) {
+      LOG.warn("JetStream stream {} does not match its assignment yet: {}", id, why);
+    }
+    node.control().after(RETRY_MILLIS, () -> busy.remove(id));
+  }
+
+  private Optional<Assignment> assignment(StreamId id) {
+    return node.state().stream(id).filter(stream -> stream.peers().contains(node.self()));
+  }
+
+  private Optional<Step> next(StreamId id) {
+    if (isBuried(id)) {
+      return Optional.of(() -> node.local().streams(id.account()).delete(id.name()));
+    }
+    Optional<Replicas.Local> replica = node.replica(id);
+    Optional<Assignment> assigned = assignment(id).filter(Assignment::isSupported);
+    if (replica.isEmpty()) {
+      return assigned.map(stream -> () -> open(stream));
+    }
+    if (node.state().stream(id).isEmpty()) {
+      return replica.filter(orphan -> node.leads(id)).map(orphan -> () -> offer(id, orphan));
+    }
+    return assigned
+        .filter(stream -> stream.created() == replica.get().created())
+        .flatMap(this::adjust);
+  }
+
+  private CompletionStage<?> open(Assignment stream) {
+    Assignment.Founding founding = stream.founding();
+    if (founding.runs().contains(node.peers().own().run())) {
+      return founding.peers().size() == 1
+          ? node.replicas().create(stream.id().account(), stream.config(), stream.created())
+          : open(stream, founding.peers(), true);
+    }
+    if (stream.peers().size() > 1) {
+      return open(stream, stream.peers(), false);
+    }
+    if (stream.config().isRestoring()) {
+      return ask(Decision.DELETE, stream);
+    }
+    if (stream.config().storage() == Storage.FILE) {
+      LOG.warn("JetStream stream {} is not in the store and begins anew", stream.id());
+    }
+    return ask(Decision.RENEW, stream);
+  }
+
+  private CompletionStage<?> open(Assignment stream, List<String> peers, boolean isFounder) {
+    GroupSpec spec = new GroupSpec(stream.founding().group(), peers, isFounder, "");
+    return node.replicas().open(stream.id().account(), stream.config(), stream.created(), spec);
+  }
+
+  /** Asks for the assignment of a stream from a time before the cluster, or before a rescue. */
+  private CompletionStage<?> offer(StreamId id, Replicas.Local orphan) {
+    Map<String, Object> arguments = id.fields();
+    arguments.put(
+        "config",
+        AssignedConfig.of(node.local().streams(id.account()).config(id.name()).orElseThrow())
+            .json());
+    arguments.put("created", orphan.created());
+    arguments.put(
+        "peers", orphan.group().map(group -> voters(group.status())).orElse(List.of(node.self())));
+    orphan.group().ifPresent(group -> arguments.put("group", group.name()));
+    return decisions
+        .ask(Decision.ADOPT, arguments, Deadline.ofRequest())
+        .thenRun(() -> LOG.info("JetStream stream {} is now a stream of the cluster", id));
+  }
+
+  static List<String> voters(GroupStatus status) {
+    return status.members().stream()
+        .filter(GroupStatus.Member::isVoter)
+        .map(GroupStatus.Member::peer)
+        .toList();
+  }
+
+  private Optional<Step> adjust(Assignment stream) {
+    StreamId id = stream.id();
+    Optional<ConsensusGroup> group = node.group(id);
+    if (!node.leads(id)) {
+      return group
+          .filter(member -> isLastVoter(stream, member.status()))
+          .map(
+              member ->
+                  () -> {
+                    LOG.warn(
+                        "JetStream stream {} goes on with the replica of this server alone", id);
+                    return member.forceMembers(List.of(node.self()));
+                  });
+    }
+    if (!node.isConfigured(stream)) {
+      return Optional.of(() -> node.local().streams(id.account()).update(stream.config()));
+    }
+    if (group.isPresent()) {
+      return migrate(stream, group.get());
+    }
+    return stream.peers().size() > 1
+        ? Optional.of(() -> open(stream, List.of(node.self()), true))
+        : settle(stream);
+  }
+
+  /**
+   * Whether an operator has given up all other voters. Of two voters each has every committed
+   * entry. Of more, only the removal of their servers says that a loss is accepted.
+   */
+  private boolean isLastVoter(Assignment stream, GroupStatus status) {
+    List<String> target = stream.target().peers();
+    List<String> others = new ArrayList<>(voters(status));
+    return others.remove(node.self())
+        && !others.isEmpty()
+        && target.contains(node.self())
+        && status.leader().isEmpty()
+        && !status.isCatchingUp()
+        && others.stream().noneMatch(peer -> target.contains(peer) || node.peers().isOnline(peer))
+        && ((others.size() == 1
+                && stream
+                    .change()
+                    .filter(change -> change.origin().peers().size() == 2)
+                    .isPresent())
+            || others.stream()
+                .noneMatch(
+                    peer -> node.state().server(peer).filter(KnownServer::isMember).isPresent()));
+  }
+
+  private Optional<Step> migrate(Assignment stream, ConsensusGroup group) {
+    Migration next = Migration.next(stream.target().peers(), group.status());
+    return switch (next.step()) {
+      case ADD ->
+          Optional.of(
+              () -> {
+                group.addMember(
+                    next.peer()); // not awaited: the target may change during the catch-up
+                return done();
+              });
+      case HAND_OVER -> Optional.of(() -> group.transferLeadership(next.peer()));
+      case REMOVE -> Optional.of(() -> group.removeMember(next.peer()));
+      case AWAIT_CATCHUP, AWAIT_QUORUM -> Optional.empty();
+      // The barrier shows that the members are committed, before others delete their replicas.
+      case SETTLE ->
+          settle(stream).map(step -> () -> group.barrier().thenCompose(confirmed -> step.take()));
+    };
+  }
+
+  private Optional<Step> settle(Assignment stream) {
+    return stream.change().map(change -> () -> ask(Decision.SETTLE, stream));
+  }
+
+  private CompletionStage<?> ask(Decision decision, Assignment stream) {
+    Map<String, Object> arguments = stream.id().fields();
+    arguments.put("revision", stream.revision());
+    return decisions.ask(decision, arguments, Deadline.ofRequest());
+  }
+}

@@ -1,0 +1,175 @@
+package io.natrium.jetstream.cluster;
+
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.consensus.ConsensusGroup;
+import io.natrium.jetstream.consensus.GroupStatus;
+import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.peer.PeerCalls;
+import io.natrium.spi.json.JsonObject;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Takes calls to the leader of a stream. A caller tries the servers of the stream in turn and
+ * remembers which one answered, so it needs no meta leader. Owner: the control thread, on which the
+ * stages complete; any thread may call.
+ */
+public final class StreamLeaders {
+
+  private static final String CREATED = "created";
+  private static final String REVISION = "revision";
+  private static final String ANY_REPLICA = "any_replica";
+
+  /** What a call needs. */
+  public enum Need {
+    /** The leader, at most once. */
+    ONCE,
+    /** The leader; the call only reads, so it may be repeated. */
+    READ,
+    /** As {@link #READ}, but without a majority any replica answers. */
+    DESCRIPTION,
+    /** As {@link #READ}, once the leader has the configuration that the caller knows. */
+    CONFIGURED
+  }
+
+  private final Node node;
+  private final Map<StreamId, String> guesses = new ConcurrentHashMap<>();
+
+  StreamLeaders(Node node) {
+    this.node = node;
+  }
+
+  /** Adds a service that runs only where a majority has just confirmed the leader. */
+  public void serve(String name, PeerCalls.Service service) {
+    node.calls()
+        .serve(
+            name,
+            arguments -> confirm(arguments).thenCompose(confirmed -> service.answer(arguments)));
+  }
+
+  private CompletionStage<Void> confirm(JsonObject arguments) {
+    StreamId id = StreamId.read(arguments);
+    Optional<Assignment> assigned = node.state().stream(id).map(Assignment::requireSupported);
+    ErrorCode.CLUSTER_NOT_LEADER.when(
+        node.replica(id).filter(replica -> replica.created() == arguments.number(CREATED)).isEmpty()
+            || !node.local().resolve(id.account()));
+    ErrorCode.CLUSTER_NOT_LEADER.when(
+        arguments.has(REVISION)
+            && assigned
+                .filter(
+                    stream ->
+                        stream.revision() >= arguments.number(REVISION)
+                            && node.isConfigured(stream))
+                .isEmpty());
+    Optional<ConsensusGroup> group = node.group(id);
+    if (group.isEmpty() || arguments.flag(ANY_REPLICA)) {
+      return CompletableFuture.completedStage(null);
+    }
+    ErrorCode.CLUSTER_NOT_LEADER.when(!node.leads(id));
+    return group
+        .get()
+        .barrier()
+        .handleAsync(
+            (confirmed, failure) -> {
+              ErrorCode.CLUSTER_NOT_LEADER.when(failure != null);
+              return null;
+            },
+            node.control());
+  }
+
+  /** Calls a service, and waits for an election if one can succeed. */
+  public CompletionStage<JsonObject> call(
+      StreamId id, String service, Map<String, Object> arguments, Need need, Deadline deadline) {
+    CompletionStage<Void> known =
+        node.state().stream(id).isPresent()
+            ? CompletableFuture.completedStage(null)
+            : node.meta().sync(deadline);
+    return known
+        .thenCompose(
+            current ->
+                node.control()
+                    .repeat(
+                        () ->
+                            attempt(
+                                node.state().require(id),
+                                service,
+                                new HashMap<>(arguments),
+                                need,
+                                deadline),
+                        (result, failure) -> isWorthRepeating(id, need, failure),
+                        deadline))
+        .exceptionally(PeerCalls::unavailable);
+  }
+
+  private boolean isWorthRepeating(StreamId id, Need need, Throwable failure) {
+    if (ErrorCode.STREAM_OFFLINE.isCauseOf(failure)) {
+      return !node.meta().hasSynced(); // after a start the others may not have been heard yet
+    }
+    return (ErrorCode.CLUSTER_NOT_LEADER.isCauseOf(failure)
+            || (need != Need.ONCE && ErrorCode.CLUSTER_NOT_AVAILABLE.isCauseOf(failure)))
+        && (!node.meta().hasSynced()
+            || node.state().stream(id).filter(this::lacksMajority).isEmpty());
+  }
+
+  private boolean lacksMajority(Assignment stream) {
+    return stream.change().isEmpty() && online(stream).size() <= stream.peers().size() / 2;
+  }
+
+  private List<String> online(Assignment stream) {
+    return stream.peers().stream().filter(node.peers()::isOnline).toList();
+  }
+
+  private CompletionStage<JsonObject> attempt(
+      Assignment stream,
+      String service,
+      Map<String, Object> arguments,
+      Need need,
+      Deadline deadline) {
+    StreamId id = stream.id();
+    List<String> online = online(stream);
+    ErrorCode.STREAM_OFFLINE.when(online.isEmpty());
+    arguments.putAll(id.fields());
+    arguments.put(CREATED, stream.created());
+    if (need == Need.CONFIGURED) {
+      arguments.put(REVISION, stream.revision());
+    }
+    arguments.put(
+        ANY_REPLICA,
+        need == Need.DESCRIPTION
+            && (deadline.isNear() || (node.meta().hasSynced() && lacksMajority(stream))));
+    int at = Math.max(0, online.indexOf(guess(id)));
+    return node.calls()
+        .call(online.get(at), service, arguments, deadline)
+        .whenComplete(
+            (result, failure) -> {
+              if (node.state().stream(id).isPresent()) {
+                guesses.put(id, online.get(failure == null ? at : (at + 1) % online.size()));
+              }
+            });
+  }
+
+  /** The id of the server that most likely leads a stream, empty if nothing is known. */
+  public String guess(StreamId id) {
+    return node.group(id)
+        .map(ConsensusGroup::status)
+        .filter(
+            status ->
+                node.state().stream(id)
+                    .flatMap(Assignment::change)
+                    .isEmpty()) // else it may be no member any more
+        .map(GroupStatus::leader)
+        .filter(node.peers()::isOnline)
+        .orElseGet(() -> guesses.getOrDefault(id, ""));
+  }
+
+  void forget(StreamId id) {
+    guesses.remove(id);
+  }
+}

@@ -1,0 +1,264 @@
+package io.natrium.jetstream.meta;
+
+import io.natrium.jetstream.consensus.ConsensusGroup;
+import io.natrium.jetstream.consensus.GroupSpec;
+import io.natrium.jetstream.consensus.GroupStatus;
+import io.natrium.jetstream.options.ClusterSettings;
+import io.natrium.jetstream.peer.Census;
+import io.natrium.jetstream.peer.ControlThread;
+import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.peer.Peer;
+import io.natrium.jetstream.peer.Peers;
+import io.natrium.spi.subject.AccountHash;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Founds the meta group, joins it, and at its leader keeps its members in step with the servers
+ * there are (JSC-01).
+ *
+ * <p>A server joins any group that it hears of. If nobody has a group and a majority of the
+ * expected servers is there, the one with the lowest id founds it. Each founding has a name of its
+ * own, so groups that were founded apart never mix their logs.
+ *
+ * <p>Owner: the control thread.
+ */
+public final class MetaMembership {
+
+  /** What the name of a meta group begins with. */
+  public static final String NAME = "_meta_";
+
+  private static final Logger LOG = LoggerFactory.getLogger(MetaMembership.class);
+  private static final Duration BAN = Duration.ofMinutes(5);
+
+  /** How long a founder waits for a server that may have a group already. */
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  private final MetaGroup meta;
+  private final MetaState state;
+  private final Peers peers;
+  private final Census census;
+  private final Supplier<ClusterSettings> settings;
+  private final ControlThread control;
+  private final long started = System.currentTimeMillis();
+  private final Deadline patience = Deadline.in(PATIENCE);
+  private Deadline nextCensus = patience;
+  private boolean isBusy;
+  private boolean isRecovered;
+  private volatile String conflict = "";
+
+  public MetaMembership(
+      MetaGroup meta,
+      Peers peers,
+      Census census,
+      Supplier<ClusterSettings> settings,
+      ControlThread control) {
+    this.meta = meta;
+    this.state = meta.state();
+    this.peers = peers;
+    this.census = census;
+    this.settings = settings;
+    this.control = control;
+  }
+
+  /** Takes the next step, unless one is under way. */
+  public void tick() {
+    if (isBusy) {
+      return;
+    }
+    meta.group()
+        .map(this::maintain)
+        .orElseGet(this::enter)
+        .ifPresent(
+            step -> {
+              isBusy = true;
+              step.whenCompleteAsync(
+                  (done, failure) -> {
+                    isBusy = false;
+                    if (failure != null) {
+                      LOG.debug("The JetStream meta group repeats a step: {}", failure.toString());
+                    }
+                  },
+                  control);
+            });
+  }
+
+  /** Whether an operator has removed this server. Thread: any. */
+  public boolean isRemoved() {
+    return removal() > 0;
+  }
+
+  /** Whether this server stays out of the group until its next start. */
+  public boolean isRetired() {
+    return removal() >= started;
+  }
+
+  private long removal() {
+    return state.server(peers.self()).map(KnownServer::removed).orElse(0L);
+  }
+
+  /**
+   * Names a server that has another meta group with streams, empty if there is none. Thread: any.
+   */
+  public String conflict() {
+    return conflict;
+  }
+
+  /** Whether a server is online that the leader is about to add. */
+  public boolean isGrowing() {
+    return peers.online().stream()
+        .anyMatch(
+            peer ->
+                isWelcome(peer)
+                    && state.server(peer.id()).isEmpty()
+                    && !peer.name().equals(conflict));
+  }
+
+  private int foundingQuorum() {
+    int expected = settings.get().expectedServers() - census.serversWithoutJetStream();
+    return Math.max(2, expected / 2 + 1);
+  }
+
+  private Optional<CompletionStage<?>> enter() {
+    isRecovered = meta.isStored();
+    List<Peer> online = peers.online();
+    Optional<String> existing =
+        isRecovered ? Optional.of(NAME) : bestOther("").map(peer -> peer.meta().group());
+    if (existing.isPresent()) {
+      return Optional.of(meta.open(new GroupSpec(existing.get(), List.of(), false, "")));
+    }
+    if (nextCensus.isOver()) {
+      nextCensus = Deadline.in(PATIENCE);
+      census.ask();
+      LOG.info(
+          "JetStream waits for {} servers to form its meta group and hears {}",
+          foundingQuorum(),
+          online.size());
+    }
+    boolean isEnough =
+        online.size() >= (patience.isOver() ? foundingQuorum() : settings.get().expectedServers());
+    boolean isFounder =
+        online.stream()
+            .filter(peer -> peer.meta().mayFound())
+            .limit(1)
+            .anyMatch(peer -> peer.id().equals(peers.self()));
+    if (!isEnough || !isFounder) {
+      return Optional.empty();
+    }
+    LOG.info("JetStream founds its meta group");
+    String name = NAME + AccountHash.of(UUID.randomUUID().toString());
+    return Optional.of(meta.open(new GroupSpec(name, List.of(peers.self()), true, "")));
+  }
+
+  /** The server with the strongest claim among those that have another group than the named one. */
+  private Optional<Peer> bestOther(String own) {
+    return peers.online().stream()
+        .filter(peer -> !peer.id().equals(peers.self()))
+        .filter(peer -> !peer.meta().group().isEmpty() && !peer.meta().group().equals(own))
+        .max(
+            Comparator.comparing((Peer peer) -> peer.meta().isUsed())
+                .thenComparing(peer -> peer.meta().group()));
+  }
+
+  private Optional<CompletionStage<?>> maintain(ConsensusGroup group) {
+    GroupStatus status = group.status();
+    Optional<Peer> rival = bestOther(group.name());
+    boolean isBlank =
+        !state.isUsed()
+            && status.applied() >= status.last()
+            && state.fault().isEmpty()
+            && peers.online().stream()
+                .map(Peer::meta)
+                .noneMatch(part -> part.isUsed() && part.group().equals(group.name()));
+    boolean yields =
+        isBlank
+            && rival
+                .map(Peer::meta)
+                .filter(other -> other.isUsed() || other.group().compareTo(group.name()) > 0)
+                .isPresent();
+    if (yields
+        || (isRecovered && isRemoved() && !isRetired() && status.applied() >= status.last())) {
+      LOG.info("JetStream joins the meta group anew");
+      return Optional.of(meta.abandon());
+    }
+    noteConflict(rival.filter(peer -> peer.meta().isUsed()).map(Peer::name).orElse(""));
+    return status.isLeader() ? lead(group, status) : Optional.empty();
+  }
+
+  private void noteConflict(String server) {
+    if (!server.isEmpty() && conflict.isEmpty()) {
+      LOG.error(
+          "Server {} has another JetStream meta group with streams: give one side another domain, or an empty store",
+          server);
+    }
+    conflict = server;
+  }
+
+  private Optional<CompletionStage<?>> lead(ConsensusGroup group, GroupStatus status) {
+    if (isRemoved() || !state.fault().isEmpty()) {
+      return Optional.of(group.transferLeadership(""));
+    }
+    Map<String, Boolean> votes = new HashMap<>();
+    status.members().forEach(member -> votes.put(member.peer(), member.isVoter()));
+    List<Peer> joined =
+        peers.online().stream()
+            .filter(peer -> peer.meta().group().equals(group.name()) && isWelcome(peer))
+            .toList();
+    // Not awaited: a server that never catches up must not hold up the others.
+    joined.stream().map(Peer::id).filter(id -> !votes.containsKey(id)).forEach(group::addMember);
+    for (String id : votes.keySet()) {
+      if (mayGo(id) && joined.stream().noneMatch(peer -> peer.id().equals(id))) {
+        return Optional.of(group.removeMember(id));
+      }
+    }
+    List<Peer> voters =
+        joined.stream().filter(peer -> votes.getOrDefault(peer.id(), false)).toList();
+    if ((!meta.isEstablished() && voters.size() < foundingQuorum())
+        || news(voters, new MetaChange()).isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(meta.change(change -> news(voters, change)));
+  }
+
+  private boolean isWelcome(Peer peer) {
+    long removed = state.server(peer.id()).map(KnownServer::removed).orElse(0L);
+    return !peer.isLeaving() && System.currentTimeMillis() - removed > BAN.toMillis();
+  }
+
+  /** A removed server that runs stays a member until it has handed over its streams. */
+  private boolean mayGo(String id) {
+    if (state.server(id).filter(server -> !server.isMember()).isEmpty()) {
+      return false;
+    }
+    return !peers.isOnline(id)
+        || (peers.get(id).filter(Peer::isLeaving).isPresent()
+            && state.tombstones(id, Long.MAX_VALUE).isEmpty()
+            && state.streams().stream().noneMatch(stream -> stream.peers().contains(id)));
+  }
+
+  /** Adds what heartbeats say and the state lacks. */
+  private MetaChange news(List<Peer> voters, MetaChange change) {
+    for (Peer peer : voters) {
+      KnownServer server = KnownServer.of(peer);
+      if (isWelcome(peer) && state.server(peer.id()).filter(server::equals).isEmpty()) {
+        change.put(server);
+      }
+    }
+    for (Peer peer : peers.online()) {
+      if (peer.meta().group().equals(peers.own().meta().group())
+          && !state.tombstones(peer.id(), peer.meta().discarded()).isEmpty()) {
+        change.discarded(peer.id(), peer.meta().discarded());
+      }
+    }
+    return change;
+  }
+}

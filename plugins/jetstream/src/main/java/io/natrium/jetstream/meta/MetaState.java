@@ -1,0 +1,228 @@
+package io.natrium.jetstream.meta;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.spi.json.JsonException;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the meta group agrees on: servers, assignments and tombstones. Entries and snapshots are
+ * JSON with a format number. A state that meets a newer format stops and says so.
+ *
+ * <p>Thread: that of the group changes it, any reads it; its lock guards it.
+ */
+public final class MetaState {
+
+  /** Changes only when a former release would misread an entry or a snapshot. */
+  static final int FORMAT = 1;
+
+  private static final Logger LOG = LoggerFactory.getLogger(MetaState.class);
+
+  private final Map<String, SortedMap<String, Assignment>> accounts = new TreeMap<>();
+  private final Map<String, KnownServer> servers = new TreeMap<>();
+  private final Map<Tombstone, Long> tombstones = new LinkedHashMap<>();
+  private Consumer<StreamId> listener = stream -> {};
+  private long revision;
+  private boolean isUsed;
+  private String fault = "";
+
+  /** Sets who learns of each stream that changes. It runs under the lock and must not block. */
+  public synchronized void onChange(Consumer<StreamId> changed) {
+    listener = changed;
+  }
+
+  /** Applies an entry. False if the entry was decided on another revision, or is unreadable. */
+  synchronized boolean apply(byte[] entry) {
+    long before = revision;
+    read(
+        "entry",
+        entry,
+        change -> {
+          if (change.number("after") == revision) {
+            change(change);
+          }
+        });
+    return revision != before;
+  }
+
+  private void change(JsonObject change) {
+    long next = revision + 1;
+    readServers(change);
+    for (JsonObject fields : change.objects("streams")) {
+      Assignment assignment = Assignment.read(fields, next);
+      // A stream that begins anew orders no deletion: its former disk may come back.
+      stream(assignment.id())
+          .filter(former -> former.created() == assignment.created())
+          .ifPresent(former -> bury(former, next));
+      put(assignment);
+      assignment.peers().forEach(peer -> tombstones.remove(tombstone(peer, assignment)));
+    }
+    for (JsonObject fields : change.objects("deleted")) {
+      stream(StreamId.read(fields)).ifPresent(former -> delete(former, next));
+    }
+    for (JsonObject done : change.objects("discarded")) {
+      tombstones
+          .entrySet()
+          .removeIf(
+              each ->
+                  each.getKey().peer().equals(done.text("peer"))
+                      && each.getValue() <= done.number("revision"));
+    }
+    revision = next;
+  }
+
+  private void readServers(JsonObject from) {
+    from.objects("servers").stream()
+        .map(KnownServer::read)
+        .forEach(server -> servers.put(server.id(), server));
+  }
+
+  private void put(Assignment assignment) {
+    StreamId id = assignment.id();
+    accounts.computeIfAbsent(id.account(), name -> new TreeMap<>()).put(id.name(), assignment);
+    isUsed = true;
+    listener.accept(id);
+  }
+
+  private void delete(Assignment former, long at) {
+    bury(former, at);
+    accounts.get(former.id().account()).remove(former.id().name());
+    accounts.remove(former.id().account(), Map.of());
+    listener.accept(former.id());
+  }
+
+  private void bury(Assignment former, long at) {
+    former.peers().forEach(peer -> tombstones.put(tombstone(peer, former), at));
+  }
+
+  private static Tombstone tombstone(String peer, Assignment of) {
+    return new Tombstone(peer, of.id(), of.created());
+  }
+
+  synchronized byte[] snapshot() {
+    if (!fault.isEmpty()) { // a snapshot would replace the entries that a newer release can read
+      throw new IllegalStateException(fault);
+    }
+    JsonOut out = new JsonOut().beginObject().name("format").value(FORMAT);
+    out.name("revision").value(revision).name("used").value(isUsed);
+    out.name("servers").tree(servers.values().stream().map(KnownServer::fields).toList());
+    out.name("streams").tree(streams().stream().map(Assignment::fields).toList());
+    out.name("tombstones").beginArray();
+    tombstones.forEach((tombstone, at) -> out.tree(tombstone.fields(at)));
+    return out.endArray().endObject().bytes();
+  }
+
+  synchronized void restore(byte[] snapshot) {
+    read(
+        "snapshot",
+        snapshot,
+        all -> {
+          clear();
+          readServers(all);
+          all.objects("streams")
+              .forEach(each -> put(Assignment.read(each, each.number("revision"))));
+          all.objects("tombstones")
+              .forEach(each -> tombstones.put(Tombstone.read(each), each.number("revision")));
+          tombstones.keySet().forEach(tombstone -> listener.accept(tombstone.stream()));
+          isUsed = all.flag("used");
+          revision = all.number("revision");
+        });
+  }
+
+  synchronized void clear() {
+    accounts.clear();
+    servers.clear();
+    tombstones.clear();
+    revision = 0;
+    isUsed = false;
+  }
+
+  private void read(String what, byte[] json, Consumer<JsonObject> reader) {
+    if (!fault.isEmpty()) {
+      return;
+    }
+    try {
+      JsonObject fields = JsonObject.read(new String(json, UTF_8));
+      if (fields.number("format") > FORMAT) {
+        throw new JsonException(
+            "it has format " + fields.number("format") + ", which needs a newer release");
+      }
+      reader.accept(fields);
+    } catch (JsonException unreadable) {
+      fault =
+          "cannot read the "
+              + what
+              + " after revision "
+              + revision
+              + ": "
+              + unreadable.getMessage();
+      LOG.error("The JetStream meta group {}", fault);
+    }
+  }
+
+  /** Why the state has stopped, empty if it has not. */
+  public synchronized String fault() {
+    return fault;
+  }
+
+  /** How many changes have taken effect. */
+  public synchronized long revision() {
+    return revision;
+  }
+
+  /** Whether there has ever been a stream. */
+  public synchronized boolean isUsed() {
+    return isUsed;
+  }
+
+  public synchronized Optional<Assignment> stream(StreamId id) {
+    return Optional.ofNullable(accounts.get(id.account())).map(streams -> streams.get(id.name()));
+  }
+
+  /** The assignment of a stream that a request names. Rejects the request if there is none. */
+  public Assignment require(StreamId id) {
+    return stream(id).orElseThrow(ErrorCode.STREAM_NOT_FOUND::exception);
+  }
+
+  /** The streams of an account, by name. */
+  public synchronized List<Assignment> streams(String account) {
+    return accounts.containsKey(account) ? List.copyOf(accounts.get(account).values()) : List.of();
+  }
+
+  /** The streams of all accounts. */
+  public synchronized List<Assignment> streams() {
+    return accounts.values().stream().flatMap(streams -> streams.values().stream()).toList();
+  }
+
+  public synchronized Optional<KnownServer> server(String id) {
+    return Optional.ofNullable(servers.get(id));
+  }
+
+  /** The servers that no operator has removed. */
+  public synchronized List<KnownServer> members() {
+    return servers.values().stream().filter(KnownServer::isMember).toList();
+  }
+
+  public synchronized boolean has(Tombstone tombstone) {
+    return tombstones.containsKey(tombstone);
+  }
+
+  /** The tombstones for a server up to a revision. */
+  public synchronized List<Tombstone> tombstones(String peer, long upTo) {
+    return tombstones.entrySet().stream()
+        .filter(each -> each.getKey().peer().equals(peer) && each.getValue() <= upTo)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+}

@@ -1,0 +1,125 @@
+package io.natrium.jetstream.options;
+
+import io.natrium.spi.config.ConfigFields;
+import io.natrium.spi.config.ConfigList;
+import io.natrium.spi.config.ConfigMap;
+import io.natrium.spi.config.HostPort;
+import io.natrium.spi.config.Problems;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * How JetStream works together with other servers. Immutable.
+ *
+ * @param expectedServers how many servers the configured routes and gateways name, at least 2; 0
+ *     for a server that stands alone
+ * @param extendsDomain whether the server only joins the meta group behind its leaf node
+ *     connection, and never founds one
+ * @param uniqueTag prefix of a tag in which the replicas of a stream must differ, in lower case;
+ *     empty for none
+ * @param maxHaAssets most replicated streams of a server, 0 for any number
+ * @param heartbeat time between the heartbeats of Raft groups, empty for the default
+ * @param maxCatchup bytes that may be under way to replicas that catch up, 0 for the default
+ * @param metaCompact entries after which the meta group takes a snapshot, 0 for the default
+ * @param metaCompactSize bytes of entries after which it does, 0 for the default
+ */
+public record ClusterSettings(
+    int expectedServers,
+    boolean extendsDomain,
+    String uniqueTag,
+    int maxHaAssets,
+    Optional<Duration> heartbeat,
+    long maxCatchup,
+    long metaCompact,
+    long metaCompactSize) {
+
+  /** A server that stands alone and sets nothing. */
+  public static final ClusterSettings NONE =
+      new ClusterSettings(0, false, "", 0, Optional.empty(), 0, 0, 0);
+
+  private static final String HEARTBEAT = "raft_heartbeat";
+  private static final Duration SHORTEST_HEARTBEAT = Duration.ofMillis(10);
+
+  public boolean isClustered() {
+    return expectedServers > 0;
+  }
+
+  /**
+   * Reads the keys of the block {@code jetstream}, and the blocks of routes and gateways in {@code
+   * root}.
+   */
+  static ClusterSettings read(ConfigFields fields, ConfigMap root) {
+    boolean extendsDomain =
+        fields.text("extension_hint").map(ConfigMap::fold).orElse("").equals("will_extend");
+    Optional<Duration> heartbeat = fields.duration(HEARTBEAT);
+    if (heartbeat.filter(time -> time.compareTo(SHORTEST_HEARTBEAT) < 0).isPresent()) {
+      fields.error(HEARTBEAT, HEARTBEAT + " must be at least 10ms");
+    }
+    fields.bool("meta_compact_sync"); // snapshots are always taken between two entries
+    ConfigFields cluster = block(root, "cluster");
+    ConfigFields gateway = block(root, "gateway");
+    int named = Set.copyOf(cluster.texts("routes").orElse(List.of())).size() + gatewayUrls(gateway);
+    return new ClusterSettings(
+        listens(cluster) || listens(gateway) || extendsDomain ? Math.max(2, named) : 0,
+        extendsDomain,
+        fields.text("unique_tag").orElse("").strip().toLowerCase(Locale.ROOT),
+        fields
+            .map()
+            .block("limits")
+            .map(
+                limits ->
+                    ConfigFields.of(limits, fields.problems())
+                        .smallInteger("max_ha_assets")
+                        .orElse(0))
+            .orElse(0),
+        heartbeat,
+        fields.size("max_outstanding_catchup").orElse(0),
+        fields.integer("meta_compact").orElse(0),
+        fields.size("meta_compact_size").orElse(0));
+  }
+
+  /** Says what a server of a cluster lacks. */
+  Optional<String> problem(ConfigMap root) {
+    if (!isClustered()) {
+      return Optional.empty();
+    }
+    if (peek(root).text("server_name").orElse("").isEmpty()) {
+      return Optional.of("jetstream cluster requires `server_name` to be set");
+    }
+    if (!extendsDomain
+        && !block(root, "cluster").has("name")
+        && !block(root, "gateway").has("name")) {
+      return Optional.of("jetstream cluster requires `cluster.name` to be set");
+    }
+    return peek(root)
+        .bool("no_system_account", "no_system", "no_sys_acc")
+        .filter(none -> none)
+        .map(none -> "jetstream cluster requires a system account: remove no_system_account");
+  }
+
+  private static ConfigFields block(ConfigMap root, String key) {
+    return peek(root.block(key).orElse(ConfigMap.empty()));
+  }
+
+  /** Reads keys whose owner reports what is wrong with them. */
+  private static ConfigFields peek(ConfigMap map) {
+    return ConfigFields.of(map, new Problems());
+  }
+
+  private static boolean listens(ConfigFields block) {
+    return block.smallInteger("port").orElse(block.listen("listen").map(HostPort::port).orElse(0))
+        != 0;
+  }
+
+  private static int gatewayUrls(ConfigFields gateway) {
+    return gateway.list("gateways").map(ConfigList::values).orElse(List.of()).stream()
+        .filter(ConfigMap.class::isInstance)
+        .map(remote -> peek((ConfigMap) remote))
+        .filter(remote -> !remote.text("name").equals(gateway.text("name")))
+        .mapToInt(remote -> remote.texts("url", "urls").orElse(List.of()).size())
+        .sum();
+  }
+}

@@ -1,0 +1,55 @@
+package io.natrium.jetstream.peer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.spi.json.JsonException;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts the servers without JetStream. Configured routes may lead to them, and the first meta
+ * group must not wait for them (JSC-01). Owner: the control thread.
+ */
+public final class Census {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Census.class);
+  private static final int MOST_SERVERS = 4_096;
+
+  private final InternalClient system;
+  private final String inbox;
+  private final Set<String> without = new HashSet<>();
+
+  public Census(InternalClient system, Peers peers, Executor control) {
+    this.system = system;
+    this.inbox = peers.subjectOf(peers.self()) + ".CENSUS";
+    system.subscribe(inbox, null, control, this::count);
+  }
+
+  /** Asks all servers. The answers come later. */
+  public void ask() {
+    system.publish(Message.of("$SYS.REQ.SERVER.PING", inbox, null, new byte[0]));
+  }
+
+  private void count(Message answer) {
+    try {
+      JsonObject server = JsonObject.read(new String(answer.payload(), UTF_8)).object("server");
+      if (server.flag("jetstream")) {
+        without.remove(server.text("name"));
+      } else if (server.has("name") && without.size() < MOST_SERVERS) {
+        without.add(server.text("name"));
+      }
+    } catch (JsonException invalid) {
+      LOG.debug("JetStream ignores an invalid answer to its ping: {}", invalid.getMessage());
+    }
+  }
+
+  public int serversWithoutJetStream() {
+    return without.size();
+  }
+}

@@ -1,0 +1,105 @@
+package io.natrium.jetstream.peer;
+
+import io.natrium.jetstream.config.Storage;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.subject.AccountHash;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A server with JetStream, as its heartbeat describes it. Immutable.
+ *
+ * @param name its {@code server_name}
+ * @param run its server id, which is new at each start
+ * @param cluster name of its cluster
+ * @param tags its {@code server_tags} in lower case
+ * @param level its level of the API
+ * @param memory its room for streams in memory
+ * @param storage its room for streams in files
+ * @param meta its part in the meta group
+ * @param isLeaving true from the beginning of a planned stop
+ */
+public record Peer(
+    String name,
+    String run,
+    String cluster,
+    List<String> tags,
+    int level,
+    Room memory,
+    Room storage,
+    Meta meta,
+    boolean isLeaving) {
+
+  /**
+   * The room of a server for streams of one kind.
+   *
+   * @param most bytes that all streams may take
+   * @param used bytes that they take
+   */
+  public record Room(long most, long used) {}
+
+  /**
+   * The part of a server in the meta group.
+   *
+   * @param group name of the group, empty while the server has none
+   * @param mayFound whether the server may found a group
+   * @param isUsed whether the group has ever had a stream
+   * @param discarded the revision up to which the server has deleted the replicas that it had to
+   */
+  public record Meta(String group, boolean mayFound, boolean isUsed, long discarded) {}
+
+  public Peer {
+    tags = tags.stream().map(tag -> tag.toLowerCase(Locale.ROOT)).toList();
+  }
+
+  /** The peer id for a server name. nats-server computes the same id. */
+  public static String idOf(String name) {
+    return AccountHash.of(name);
+  }
+
+  /** The id under which the server is a member of groups. */
+  public String id() {
+    return idOf(name);
+  }
+
+  public Room room(Storage kind) {
+    return kind == Storage.MEMORY ? memory : storage;
+  }
+
+  public boolean hasTag(String tag) {
+    return tags.contains(tag.toLowerCase(Locale.ROOT));
+  }
+
+  /** Writes the fields by which advisories name a server. */
+  public void identify(JsonOut out) {
+    out.name("server").value(name).name("server_id").value(run).name("cluster").value(cluster);
+  }
+
+  byte[] heartbeat() {
+    JsonOut out = new JsonOut().beginObject().name("name").value(name).name("run").value(run);
+    out.name("cluster").value(cluster).optional("tags", tags).name("level").value(level);
+    out.name("max_memory").value(memory.most()).name("memory").value(memory.used());
+    out.name("max_storage").value(storage.most()).name("storage").value(storage.used());
+    out.optional("group", meta.group()).optional("may_found", meta.mayFound());
+    out.optional("used", meta.isUsed()).optional("discarded", meta.discarded());
+    return out.optional("leaving", isLeaving).endObject().bytes();
+  }
+
+  static Peer read(JsonObject beat) {
+    return new Peer(
+        beat.text("name"),
+        beat.text("run"),
+        beat.text("cluster"),
+        beat.texts("tags"),
+        (int) beat.number("level"),
+        new Room(beat.number("max_memory"), beat.number("memory")),
+        new Room(beat.number("max_storage"), beat.number("storage")),
+        new Meta(
+            beat.text("group"),
+            beat.flag("may_found"),
+            beat.flag("used"),
+            beat.number("discarded")),
+        beat.flag("leaving"));
+  }
+}

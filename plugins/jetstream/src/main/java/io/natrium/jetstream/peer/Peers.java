@@ -1,0 +1,135 @@
+package io.natrium.jetstream.peer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.spi.json.JsonException;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The servers with JetStream that this server hears, itself included. Each sends heartbeats in the
+ * system account. Owner: the control thread; any thread may ask.
+ */
+public final class Peers {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
+  private static final long LONGEST_SILENCE = TimeUnit.SECONDS.toNanos(5);
+  private static final int MOST_PEERS = 4_096;
+
+  private record Heard(Peer peer, long at) {}
+
+  private final InternalClient system;
+  private final String prefix;
+  private final String self;
+  private final Map<String, Heard> heard = new ConcurrentHashMap<>();
+  private final Set<String> online = ConcurrentHashMap.newKeySet();
+  private Supplier<Peer> own;
+
+  /**
+   * Makes the directory.
+   *
+   * @param system a client of the system account
+   * @param prefix first tokens of the subjects that the servers of this domain use
+   * @param name the {@code server_name} of this server
+   */
+  public Peers(InternalClient system, String prefix, String name) {
+    this.system = system;
+    this.prefix = prefix;
+    this.self = Peer.idOf(name);
+  }
+
+  /**
+   * Begins to listen, and sends the first heartbeat.
+   *
+   * @param description describes this server at each moment
+   */
+  public void start(Supplier<Peer> description, Executor control) {
+    own = description;
+    system.subscribe(prefix + ".BEAT", null, control, this::hear);
+    beat();
+  }
+
+  /** Tells the others about this server. */
+  public void beat() {
+    Peer now = own.get();
+    note(self, now);
+    system.publish(prefix + ".BEAT", now.heartbeat());
+  }
+
+  private boolean note(String id, Peer peer) {
+    heard.put(id, new Heard(peer, System.nanoTime()));
+    return online.add(id);
+  }
+
+  private void hear(Message message) {
+    Peer peer;
+    try {
+      peer = Peer.read(JsonObject.read(new String(message.payload(), UTF_8)));
+    } catch (JsonException invalid) {
+      LOG.debug("JetStream ignores an invalid heartbeat: {}", invalid.getMessage());
+      return;
+    }
+    String id = peer.id();
+    if (id.equals(self)) {
+      if (!peer.run().equals(own().run())) {
+        LOG.error(
+            "Another server with JetStream has the name {}: change one server_name", peer.name());
+      }
+    } else if (!peer.name().isEmpty()
+        && (heard.size() < MOST_PEERS || heard.containsKey(id))
+        && note(id, peer)) {
+      beat(); // so that a server that has just come need not wait
+    }
+  }
+
+  /** Marks the servers offline that are silent, or whose route is closed. */
+  public void expire() {
+    long now = System.nanoTime();
+    online.removeIf(id -> !id.equals(self) && isGone(id, heard.get(id), now));
+  }
+
+  private boolean isGone(String id, Heard last, long now) {
+    return now - last.at() > LONGEST_SILENCE
+        || (last.peer().cluster().equals(own().cluster()) && !system.hasInterest(subjectOf(id)));
+  }
+
+  /** The subject on which a server takes calls and their results. */
+  String subjectOf(String id) {
+    return prefix + ".CALL." + id;
+  }
+
+  /** The id of this server. */
+  public String self() {
+    return self;
+  }
+
+  /** This server at its last heartbeat. */
+  public Peer own() {
+    return heard.get(self).peer();
+  }
+
+  public boolean isOnline(String id) {
+    return online.contains(id);
+  }
+
+  /** A server at its last heartbeat; empty if none has come since this server started. */
+  public Optional<Peer> get(String id) {
+    return Optional.ofNullable(heard.get(id)).map(Heard::peer);
+  }
+
+  /** The servers that are online, by id. */
+  public List<Peer> online() {
+    return online.stream().sorted().map(id -> heard.get(id).peer()).toList();
+  }
+}

@@ -1,0 +1,89 @@
+package io.natrium.jetstream.meta;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.jetstream.config.ApiException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class MetaStateTest {
+
+  private static final StreamId ID = new StreamId("A", "S");
+
+  private final MetaState state = new MetaState();
+
+  private static Assignment stream(long created, String config, String... peers) {
+    return new Assignment(
+        ID,
+        new Assignment.Founding(created, "G", List.of(peers), List.of("run")),
+        0,
+        AssignedConfig.read(config.replace('\'', '"')),
+        new PeerSet("C", List.of(peers)),
+        Optional.empty());
+  }
+
+  private void commit(MetaChange change) {
+    assertTrue(state.apply(change.entry(state.revision())));
+  }
+
+  private MetaState copy() {
+    MetaState copy = new MetaState();
+    copy.restore(state.snapshot());
+    return copy;
+  }
+
+  @Test
+  void shouldIgnoreAChangeThatWasDecidedOnAnOlderState() {
+    commit(new MetaChange().put(stream(1, "{}", "a")));
+    assertFalse(state.apply(new MetaChange().delete(ID).entry(0)));
+    assertTrue(state.stream(ID).isPresent());
+  }
+
+  @Test
+  void shouldKeepATombstoneFromTheEndOfAMoveUntilItIsObeyed() {
+    commit(
+        new MetaChange()
+            .put(stream(1, "{}", "a").towards(new PeerSet("C", List.of("b")), true, 5)));
+    assertEquals(state.streams(), copy().streams());
+    assertFalse(state.has(new Tombstone("a", ID, 1)));
+    commit(new MetaChange().put(state.require(ID).settled()));
+    commit(new MetaChange().discarded("a", 1));
+    assertTrue(copy().has(new Tombstone("a", ID, 1)));
+    assertFalse(state.has(new Tombstone("b", ID, 1)));
+    commit(new MetaChange().discarded("a", 2));
+    assertFalse(state.has(new Tombstone("a", ID, 1)));
+  }
+
+  @Test
+  void shouldNotOrderTheDeletionOfAStreamThatWasOnlyLost() {
+    commit(new MetaChange().put(stream(1, "{}", "a")));
+    commit(new MetaChange().put(stream(2, "{}", "a")));
+    assertEquals(List.of(), state.tombstones("a", Long.MAX_VALUE));
+  }
+
+  @Test
+  void shouldPassOnTheStreamOfANewerReleaseUnchanged() {
+    for (String config :
+        List.of(
+            "{'future':1}", "{'retention':'future'}", "{'metadata':{'_nats.req.level':'99'}}")) {
+      commit(new MetaChange().put(stream(1, config, "a")));
+      Assignment kept = copy().require(ID);
+      assertEquals(config.replace('\'', '"'), kept.assigned().json());
+      assertEquals(
+          10194, assertThrows(ApiException.class, kept::requireSupported).error().errCode());
+    }
+  }
+
+  @Test
+  void shouldStopAtANewerFormatAndWriteNoSnapshot() {
+    assertFalse(state.apply("{\"format\":2,\"after\":0}".getBytes(UTF_8)));
+    assertFalse(state.apply(new MetaChange().delete(ID).entry(0)));
+    assertTrue(state.fault().contains("needs a newer release"));
+    assertThrows(IllegalStateException.class, state::snapshot);
+  }
+}
