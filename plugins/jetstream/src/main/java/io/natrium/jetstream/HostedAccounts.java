@@ -51,7 +51,7 @@ record HostedAccounts(
     long used = host.used(kind);
     long limit = host.limit(kind);
     long free = kind == Storage.FILE ? disk.room() : limit;
-return new Peer.Room(limit < 0 || free == 0 ? used + free : limit, used);
+    return new Peer.Room(limit < 0 || free == 0 ? used + free : limit, used);
   }
 
   @Override

@@ -100,7 +100,9 @@ public final class JetStreamPlugin implements ServerPlugin {
   private synchronized void follow() throws IOException {
     if (options.enabled() && running == null && !isEnding) {
       MachineLimits bounded = new MachineLimits(() -> options, directory());
-running = new RunningJetStream(context, () -> profile.orElseThrow(), bounded, directory(), journals, kernel);
+      running =
+          new RunningJetStream(
+              context, () -> profile.orElseThrow(), bounded, directory(), journals, kernel);
     } else if (!options.enabled() && running != null && !isEnding) {
       RunningJetStream former = running;
       running = null;

@@ -64,7 +64,9 @@ final class RunningJetStream {
             context.sessions(),
             context.executors(),
             entitled::limits,
-            shard -> new HostedConsumers(shard, this::reachable, consumers, options.get().domain(), longAcks),
+            shard ->
+                new HostedConsumers(
+                    shard, this::reachable, consumers, options.get().domain(), longAcks),
             shard -> new HostedSources(shard, options.get().domain()));
     StoreDisk disk = new StoreDisk(directory.getParent());
     HostedAccounts accounts =
@@ -74,7 +76,7 @@ final class RunningJetStream {
             ? Optional.of(new JetStreamCluster(context, profile, options, streams, accounts))
             : Optional.empty();
     services.add(kernel.accounts().observe(streams::onAccountChanged));
-streams.use(journals);
+    streams.use(journals);
     try {
       streams.open();
     } catch (IOException | RuntimeException e) {

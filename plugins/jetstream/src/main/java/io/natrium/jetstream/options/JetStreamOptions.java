@@ -73,6 +73,7 @@ public record JetStreamOptions(
         infoQueueLimit,
         maxBufferedMsgs,
         maxBufferedSize,
-        changed, cluster);
+        changed,
+        cluster);
   }
 }

@@ -139,7 +139,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
     }
     ConfigFields limits = block.get();
     limits.skip("max_ha_assets"); // ClusterSettings reads it
-int consumers = limits.smallInteger("default_max_consumers").orElse(0);
+    int consumers = limits.smallInteger("default_max_consumers").orElse(0);
     ServerLimits read =
         new ServerLimits(
             memory,

@@ -16,7 +16,7 @@ final class StorageUsage {
 
   private final StorageUsage server;
   private final ToLongBiFunction<Storage, Integer> limits;
-private final HeapBudget heap;
+  private final HeapBudget heap;
   private final AtomicLong memory = new AtomicLong();
   private final AtomicLong storage = new AtomicLong();
   private final AtomicLongArray most = new AtomicLongArray(2 * MOST_REPLICAS);

@@ -1,0 +1,94 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/nats-io/nats.go"
+)
+
+// timeout is how long a client waits before it takes the outcome of an operation as unknown.
+const timeout = time.Second
+
+// workloads runs a set, a queue and a register, each with one client at each server.
+type workloads struct {
+	set       *set
+	queue     *queue
+	register  *register
+	failovers []time.Duration
+	successes []*atomic.Int64
+	stopped   atomic.Bool
+	clients   sync.WaitGroup
+}
+
+func startWorkloads(c *cluster, replicas int) *workloads {
+	var contexts []nats.JetStreamContext
+	for _, s := range c.servers {
+		contexts = append(contexts, must(c.connect(s).JetStream(nats.MaxWait(timeout))))
+	}
+	admin := must(c.clients[0].JetStream())
+	addStream(admin, &nats.StreamConfig{Name: "BALLAST", Subjects: []string{"ballast"}, Replicas: replicas})
+	w := &workloads{set: newSet(c, admin, replicas), queue: newQueue(admin, replicas), register: newRegister(admin, replicas)}
+	for client, js := range contexts {
+		w.repeat(20*time.Millisecond, w.set.adder(client, js))
+		w.repeat(100*time.Millisecond, w.queue.producer(client, js))
+		w.repeat(50*time.Millisecond, w.queue.consumer(c.clients[client]))
+		w.repeat(30*time.Millisecond, w.register.client(client, js))
+	}
+	return w
+}
+
+func addStream(js nats.JetStreamContext, config *nats.StreamConfig) {
+	await(config.Name+" is created", func() error {
+		_, err := js.AddStream(config)
+		return err
+	})
+}
+
+func (w *workloads) repeat(pause time.Duration, operation func() error) {
+	count := &atomic.Int64{}
+	w.successes = append(w.successes, count)
+	w.clients.Go(func() {
+		for ; !w.stopped.Load(); time.Sleep(pause) {
+			if operation() == nil {
+				count.Add(1)
+			}
+		}
+	})
+}
+
+// awaitProgress waits until each client has had another success.
+func (w *workloads) awaitProgress() {
+	for client, count := range w.successes {
+		before := count.Load()
+		await(fmt.Sprint("client ", client, " goes on"), func() error {
+			if count.Load() == before {
+				return errors.New("no operation succeeds")
+			}
+			return nil
+		})
+	}
+}
+
+func (w *workloads) stop() {
+	w.stopped.Store(true)
+	w.clients.Wait()
+}
+
+func (w *workloads) check(c *cluster, recovered bool) bool {
+	if count := len(w.failovers); count > 0 {
+		slices.Sort(w.failovers)
+		fmt.Printf("  writes go on after %.1f s (median of %d), at most %.1f s\n",
+			w.failovers[count/2].Seconds(), count, w.failovers[count-1].Seconds())
+	}
+	return !slices.Contains([]bool{w.register.check(), w.set.check(recovered), w.queue.check(c.clients[0])}, false)
+}
+
+func verdict(ok bool, format string, values ...any) bool {
+	fmt.Printf("  %-7s%s\n", map[bool]string{true: "ok", false: "FAILED"}[ok], fmt.Sprintf(format, values...))
+	return ok
+}
