@@ -23,6 +23,7 @@
     <module>plugins/websocket</module>
     <module>plugins/monitoring</module>
     <module>plugins/cluster</module>
+    <module>plugins/leafnode</module>
     <module>plugins/jetstream</module>
     <module>plugins/mqtt</module>
     <module>plugins/store-chronicle</module>
@@ -105,6 +106,11 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-plugin-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-leafnode</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

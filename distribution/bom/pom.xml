@@ -93,6 +93,11 @@
         <artifactId>natrium-plugin-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-leafnode</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <!-- What a server with a plugins directory needs beside the kernel. -->
       <dependency>
         <groupId>org.pf4j</groupId>

@@ -33,6 +33,14 @@
       <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-auth-basic</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-leafnode</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-jetstream</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-leafnode</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-jetstream</artifactId>
     </dependency>
     <dependency>
@@ -220,6 +224,37 @@
                   <Plugin-Id>cluster</Plugin-Id>
                   <Plugin-Version>${project.version}</Plugin-Version>
                   <Plugin-Class>io.natrium.cluster.ClusterPlugin</Plugin-Class>
+                  <Plugin-Dependencies>tcp</Plugin-Dependencies>
+                  <Natrium-Java>17</Natrium-Java>
+                  <Natrium-Prepared>true</Natrium-Prepared>
+                  <Natrium-Start>configured</Natrium-Start>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+          <execution>
+            <id>plugin-leafnode</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <finalName>natrium-plugin-leafnode-${project.version}</finalName>
+              <outputDirectory>${project.build.directory}/plugins</outputDirectory>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <descriptors>
+                <descriptor>src/main/assembly/plugin-leafnode.xml</descriptor>
+              </descriptors>
+              <!-- a stored jar loads faster, and the archives around it compress it anyway -->
+              <archiverConfig>
+                <compress>false</compress>
+              </archiverConfig>
+              <archive>
+                <manifestEntries>
+                  <Plugin-Id>leafnode</Plugin-Id>
+                  <Plugin-Version>${project.version}</Plugin-Version>
+                  <Plugin-Class>io.natrium.leafnode.LeafNodePlugin</Plugin-Class>
                   <Plugin-Dependencies>tcp</Plugin-Dependencies>
                   <Natrium-Java>17</Natrium-Java>
                   <Natrium-Prepared>true</Natrium-Prepared>

@@ -19,8 +19,6 @@
 set -u
 ROOT=$(cd "$(dirname "$0")/../../.." && pwd)
 HERE=$ROOT/distribution/verify/scripts
-# The server behind a wrapper that takes out what only a plugin to come can do, and these tests do not need.
-BEFORE=$HERE/without-absent-plugins/nats-server
 LISTS=$ROOT/distribution/verify/conformance
 SUITES=$(cd "${1:?usage: $(basename "$0") SUITES_FOLDER [EXECUTABLE]}" && pwd) || exit 2
 EXE=${2:-}
@@ -115,7 +113,7 @@ make_cache() {
 prepare() { # suite
   case $1 in
     nats-java | nats-py | nats-js)
-      REAL=$EXE timeout --kill-after=15 420 bash "$SUITES/run-$1.sh" "$BEFORE" '^nothing$' >"$WORK/log/$1.prepare.log" 2>&1
+      timeout --kill-after=15 420 bash "$SUITES/run-$1.sh" "$EXE" '^nothing$' >"$WORK/log/$1.prepare.log" 2>&1
       ! grep -q '^error:' "$WORK/log/$1.prepare.log"
       ;;
   esac
@@ -163,7 +161,7 @@ run_suite() { # suite seconds
       ;;
     nats-js)
       filter=$(sed 's,^\./,,; s/\.ts\..*/.ts/' "$names" | alternatives)
-      REAL=$EXE timeout --kill-after=15 "$limit" bash "$SUITES/run-nats-js.sh" "$BEFORE" "$filter"
+      timeout --kill-after=15 "$limit" bash "$SUITES/run-nats-js.sh" "$EXE" "$filter"
       ;;
   esac >"$WORK/log/$suite.log" 2>&1 </dev/null
   rc=$?

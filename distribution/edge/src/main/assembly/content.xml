@@ -80,5 +80,29 @@
       </includes>
       <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}${dashClassifier?}.${artifact.extension}</outputFileNameMapping>
     </dependencySet>
+    <!-- Leaf nodes, with the libraries of links. -->
+    <dependencySet>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <includes>
+        <include>io.natrium:natrium-plugin-leafnode</include>
+        <include>io.natrium:natrium-link</include>
+        <include>io.natrium:natrium-s2</include>
+      </includes>
+      <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}.${artifact.extension}</outputFileNameMapping>
+    </dependencySet>
+    <!-- Who wants streams moves this jar into lib. -->
+    <dependencySet>
+      <outputDirectory>optional</outputDirectory>
+      <fileMode>0644</fileMode>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <includes>
+        <include>io.natrium:natrium-plugin-jetstream</include>
+      </includes>
+      <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}.${artifact.extension}</outputFileNameMapping>
+    </dependencySet>
   </dependencySets>
 </component>

@@ -45,10 +45,10 @@ final class KnownKeys {
         "monitoring",
         "http https http_port monitor_port https_port http_base_path monitoring prof_port"
             + " prof_block_rate");
-    own(owners, "jetstream", "jetstream default_js_domain");
+    own(owners, "jetstream", "jetstream");
     own(owners, "cluster", "cluster");
     own(owners, "gateway", "gateway");
-    own(owners, "leafnode", "leafnodes leaf");
+    own(owners, "leafnode", "leafnodes leaf default_js_domain");
     own(owners, "websocket", "websocket ws");
     own(owners, "mqtt", "mqtt");
     return Map.copyOf(owners);

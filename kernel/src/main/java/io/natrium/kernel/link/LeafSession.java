@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 final class LeafSession implements LeafPort {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeafSession.class);
+  private static final String ACCOUNT_FULL = "maximum account active connections exceeded";
 
   private final SessionEnvironment environment;
   private final InterestLedger ledger;
@@ -85,11 +86,9 @@ final class LeafSession implements LeafPort {
       return Optional.of(grant);
     }
     if (admission == Admission.ACCOUNT_FULL) {
-      session
-          .announcements()
-          .expel(
-              "maximum account active connections exceeded",
-              CloseReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED);
+      LOG.error("{} - {}", session.label(), ACCOUNT_FULL);
+      session.sendLastError(ACCOUNT_FULL);
+      session.close(CloseReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED);
     } else {
       if (decision instanceof AuthDecision.Admit admit) {
         environment
@@ -100,8 +99,8 @@ final class LeafSession implements LeafPort {
           decision instanceof AuthDecision.Deny deny ? deny : new AuthDecision.Deny("no account");
       session.reject(
           new AuthError(peer, request == null ? "" : request.credentials().shownAs(), verdict));
-      link.endBatch();
     }
+    link.endBatch();
     return Optional.empty();
   }
 

@@ -172,7 +172,7 @@ final class FrameCodec extends ChannelDuplexHandler
       context.fireChannelRead(payload);
       return;
     }
-    int most = Math.max(1, protocol.maxMessage());
+    int most = Math.max(1, protocol.maxMessage(handler));
     long mostPacked = Math.min(MOST_PACKED, (long) most * PACKED_MULTIPLE);
     boolean whole = end && packed == null;
     if (payload.readableBytes() + (packed == null ? 0 : packed.readableBytes()) > mostPacked) {

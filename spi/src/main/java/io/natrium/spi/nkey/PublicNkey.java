@@ -1,6 +1,7 @@
 package io.natrium.spi.nkey;
 
 import io.natrium.spi.Stable;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -70,11 +71,29 @@ public final class PublicNkey {
     if (text.length() != CHARACTERS || text.charAt(0) != kind.letter) {
       return Optional.empty();
     }
-    byte[] bytes = new byte[DECODED];
+    return key(text, new byte[] {(byte) ((kind.letter - 'A') << 3)});
+  }
+
+  /**
+   * Reads the seed that a key is derived from.
+   *
+   * @return its 32 secret bytes; empty if the text is no seed of the kind or its checksum is wrong
+   */
+  public static Optional<byte[]> decodeSeed(String text, Kind kind) {
+    int prefix = ('S' - 'A') << 11 | (kind.letter - 'A') << 6;
+    return text.length() == CHARACTERS + 2
+        ? key(text, new byte[] {(byte) (prefix >> 8), (byte) prefix})
+        : Optional.empty();
+  }
+
+  /** The bytes between a prefix and the checksum. */
+  private static Optional<byte[]> key(String text, byte[] prefix) {
+    int end = prefix.length + KEY;
+    byte[] bytes = new byte[end + 2];
     int held = 0;
     int bits = 0;
     int at = 0;
-    for (int i = 0; i < CHARACTERS; i++) {
+    for (int i = 0; i < text.length(); i++) {
       int value = ALPHABET.indexOf(text.charAt(i));
       if (value < 0) {
         return Optional.empty();
@@ -87,14 +106,11 @@ public final class PublicNkey {
         held &= (1 << bits) - 1;
       }
     }
-    int sum = (bytes[DECODED - 2] & 0xff) | (bytes[DECODED - 1] & 0xff) << 8;
-    int kindByte = (kind.letter - 'A') << 3;
-    if ((bytes[0] & 0xff) != kindByte || checksum(bytes, DECODED - 2) != sum) {
+    int sum = (bytes[end] & 0xff) | (bytes[end + 1] & 0xff) << 8;
+    if (Arrays.mismatch(bytes, prefix) < prefix.length || checksum(bytes, end) != sum) {
       return Optional.empty();
     }
-    byte[] key = new byte[KEY];
-    System.arraycopy(bytes, 1, key, 0, KEY);
-    return Optional.of(key);
+    return Optional.of(Arrays.copyOfRange(bytes, prefix.length, end));
   }
 
   /**

@@ -25,6 +25,11 @@ public interface ProtocolProvider {
     return 1024 * 1024;
   }
 
+  /** The same for one peer, which may send more once it has authenticated. Thread: its loop. */
+  default int maxMessage(StreamHandler peer) {
+    return maxMessage();
+  }
+
   /**
    * Called by a transport for a new peer. Thread: the peer's loop; must not block.
    *

@@ -60,6 +60,23 @@ public final class AccountHash {
    */
   public static String fill(String subject, String account, String exporter)
       throws TransformException {
+    return fill(subject, account, "-import", exporter);
+  }
+
+  /**
+   * Puts the hash in the place of each function, in a subject that a remote of a leaf node denies.
+   *
+   * @param account name of the account that has the remote
+   * @param remote name of the account at the hub, for {@code {{account-hash-leaf-remote()}}}
+   * @throws TransformException for arguments, and for a function that stands for another account
+   */
+  public static String fillForLeaf(String subject, String account, String remote)
+      throws TransformException {
+    return fill(subject, account, "-leaf-remote", remote);
+  }
+
+  private static String fill(String subject, String account, String suffix, String other)
+      throws TransformException {
     if (!subject.contains("{{")) {
       return subject;
     }
@@ -67,14 +84,15 @@ public final class AccountHash {
     for (int i = 0; i < tokens.length; i++) {
       Matcher call = CALL.matcher(tokens[i]);
       if (TransformToken.looksLikeCall(tokens[i]) && call.find()) {
-        tokens[i] = of(named(tokens[i], call, account, exporter));
+        tokens[i] = of(named(tokens[i], call, account, suffix, other));
       }
     }
     return String.join(".", tokens);
   }
 
   /** The account that a function stands for. */
-  private static String named(String token, Matcher call, String account, String exporter)
+  private static String named(
+      String token, Matcher call, String account, String suffix, String other)
       throws TransformException {
     if (!call.group(2).isBlank()) {
       throw TransformToken.problem("too many arguments passed to the function", token);
@@ -82,9 +100,9 @@ public final class AccountHash {
     if (call.group(1) == null) {
       return account;
     }
-    if (exporter == null || !call.group(1).equalsIgnoreCase("-import")) {
+    if (other == null || !call.group(1).equalsIgnoreCase(suffix)) {
       throw TransformToken.problem("function is not available in this context", token);
     }
-    return exporter;
+    return other;
   }
 }

@@ -42,6 +42,17 @@ public interface StreamChannel {
    */
   CompletionStage<TlsInfo> startTls(TlsOptions tls, boolean asClient, byte[] received);
 
+  /**
+   * Says that the peer is a proxy, which passes all further bytes to another peer. The channel
+   * counts as clear again, and {@link #startTls} makes a handshake with that peer. Thread: loop.
+   *
+   * @param certificateName the name that the certificate of that peer has to show
+   * @throws UnsupportedOperationException if the transport does not dial through proxies
+   */
+  default void tunnel(String certificateName) {
+    throw new UnsupportedOperationException("this transport has no tunnels");
+  }
+
   /** The result of the handshake, empty while the channel is in clear. Thread: loop. */
   Optional<TlsInfo> tls();
 

@@ -1,6 +1,7 @@
 package io.natrium.auth.basic;
 
 import io.natrium.spi.account.ConfiguredUsers;
+import io.natrium.spi.account.UserCheck;
 import io.natrium.spi.auth.PasswordCheck;
 import io.natrium.spi.auth.TrustedProxies;
 import io.natrium.spi.plugin.ConfigHandle;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /**
  * Lets peers in by the users, passwords, keys and tokens of the configuration file.
@@ -37,6 +39,7 @@ public final class BasicAuthPlugin implements ServerPlugin {
     trustedKeys = declaration.section(new ProxySection());
     declaration.provides(TrustedProxies.class);
     declaration.provides(PasswordCheck.class);
+    declaration.provides(UserCheck.class);
     declaration.uses(ConfiguredUsers.class, false);
     declaration.uses(ServerProfile.class, false);
   }
@@ -51,13 +54,22 @@ public final class BasicAuthPlugin implements ServerPlugin {
     context.monitoring().describe("proxies", out -> trustedKeys.get().describe(out));
     context.publish(
         PasswordCheck.class, (configured, shown) -> Secret.of(configured).matches(shown));
+    Executor hashing = context.executors().pool("hashing", HASHING_THREADS);
+    context.publish(
+        UserCheck.class,
+        users -> {
+          AuthorizationOptions own =
+              new AuthorizationOptions("", "", "", users, Optional.empty(), "", false, true);
+          return new BasicAuthenticator(
+              () -> own, () -> ConfiguredUsers.NONE, proxies, Set::of, hashing);
+        });
     BasicAuthenticator authenticator =
         new BasicAuthenticator(
             options::get,
             () -> accounts,
             proxies,
             () -> profile.map(ServerProfile::certificateWays).orElse(Set.of()),
-            context.executors().pool("hashing", HASHING_THREADS));
+            hashing);
     authenticator.prepare();
     context.auth().register(authenticator);
   }

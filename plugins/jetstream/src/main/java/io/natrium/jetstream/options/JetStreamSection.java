@@ -42,7 +42,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
 
   @Override
   public Set<String> keys() {
-    return Set.of("jetstream", "default_js_domain");
+    return Set.of("jetstream");
   }
 
   @Override
@@ -52,7 +52,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
 
   @Override
   public JetStreamOptions read(ConfigFields fields, Problems problems) {
-    fields.skip("default_js_domain"); // for accounts of leaf nodes
+
     Optional<ConfigValue> value = fields.value("jetstream");
     if (value.isEmpty()) {
       return defaults();

@@ -38,6 +38,9 @@ final class OriginConsumer {
   private static final long LATEST = TimeUnit.SECONDS.toNanos(5);
   private static final long NEVER = Long.MAX_VALUE;
 
+  /** A request that nobody hears stays in this server, so it may look often for the link. */
+  private static final long WHILE_UNLINKED = TimeUnit.SECONDS.toNanos(1);
+
   /** Failures after which the log has it. At a start the first ones are normal. */
   private static final int TOLD = 4;
 
@@ -123,7 +126,7 @@ final class OriginConsumer {
 
   private void answered(Message answer, Throwable failure, long now) {
     if (failure != null) {
-      fail(unreachable(failure), now);
+      unreachable(failure, now);
       return;
     }
     try {
@@ -140,12 +143,14 @@ final class OriginConsumer {
     }
   }
 
-  private ApiError unreachable(Throwable failure) {
+  private void unreachable(Throwable failure, long now) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return origin.failed(
-        cause instanceof NoRespondersException
-            ? "nobody answers on " + origin.api("CONSUMER.CREATE")
-            : "no answer in time");
+    if (cause instanceof NoRespondersException) {
+      fail(origin.failed("nobody answers on " + origin.api("CONSUMER.CREATE")), now);
+      askAt(Math.min(due, now + WHILE_UNLINKED));
+    } else {
+      fail(origin.failed("no answer in time"), now);
+    }
   }
 
   private void rejected(JsonFields rejection, long now) {

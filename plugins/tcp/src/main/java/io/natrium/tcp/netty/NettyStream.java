@@ -104,6 +104,7 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
   private StreamHandler handler;
   private StreamWriter writer;
   private TlsUpgrade upgrade;
+  private String tunnelledTo;
   private State state = State.NEW;
   private CloseCause cause;
   private Registration closeTimer;
@@ -189,7 +190,13 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
     }
     upgrade = new TlsUpgrade(this, contexts, spec, asClient, received);
     applyReads();
-    return upgrade.start();
+    return upgrade.start(tunnelledTo);
+  }
+
+  @Override
+  public void tunnel(String certificateName) {
+    tunnelledTo = certificateName;
+    upgrade = null;
   }
 
   @Override
@@ -254,7 +261,7 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
 
   /** Whether bytes come from the socket to the handler with nothing in between. */
   boolean readsStraight() {
-    return !framed && (upgrade == null || !upgrade.installed());
+    return !framed && tunnelledTo == null && (upgrade == null || !upgrade.installed());
   }
 
   /** Whether the socket must not be read now, even if it insists. */
@@ -542,7 +549,7 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
   void shut(CloseCause why, boolean flushFirst) {
     if (state == State.NEW || state == State.CLOSED) {
       noteCause(why);
-      closePipeline();
+      channel.close(); // by way of the codecs, which may send a last word
       return;
     }
     noteCause(why);
@@ -562,7 +569,7 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
       return;
     }
     if (endOfInput || !readsStraight() || upgrade != null) {
-      closePipeline();
+      channel.close(); // by way of the codecs, which may send a last word
       return;
     }
     // Closing a socket with unread bytes resets it, and the reset overtakes what was just sent.
@@ -573,16 +580,11 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
     applyReads();
   }
 
-  /** Closes by way of the codecs, which may send a last word. */
-  private void closePipeline() {
-    channel.close();
-  }
-
   /** Closes the socket now. */
   private void cutOff() {
     cancelTimer();
     if (!readsStraight() && channel.isWritable() && upgrade != null && upgrade.done()) {
-      closePipeline();
+      channel.close(); // by way of the codecs, which may send a last word
     } else {
       channel.unsafe().close(channel.unsafe().voidPromise());
     }

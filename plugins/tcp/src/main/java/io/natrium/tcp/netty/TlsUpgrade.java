@@ -7,6 +7,7 @@ import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.TlsInfo;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
@@ -34,6 +35,7 @@ final class TlsUpgrade {
   private final boolean asClient;
   private byte[] received;
   private final CompletableFuture<TlsInfo> handshake = new CompletableFuture<>();
+  private String name;
   private Registration timer;
   private TlsContext context;
   private boolean clearSent;
@@ -59,7 +61,13 @@ final class TlsUpgrade {
     this.received = received;
   }
 
-  CompletionStage<TlsInfo> start() {
+  /** Begins; {@code behindProxy} is the name of the peer behind a proxy, null without one. */
+  CompletionStage<TlsInfo> start(String behindProxy) {
+    PeerInfo peer = stream.peer();
+    name =
+        behindProxy != null
+            ? behindProxy
+            : peer.attributes().getOrDefault(PeerInfo.CERTIFICATE_NAME, peer.host());
     timer =
         stream
             .loop()
@@ -126,10 +134,7 @@ final class TlsUpgrade {
         context.newHandler(
             stream.context().alloc(),
             contexts.handshakes(stream.loop()),
-            stream
-                .peer()
-                .attributes()
-                .getOrDefault(PeerInfo.CERTIFICATE_NAME, stream.peer().host()),
+            name,
             stream.peer().port());
     handler.setHandshakeTimeoutMillis(0);
     handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
@@ -144,7 +149,12 @@ final class TlsUpgrade {
                 failed(done.cause());
               }
             });
-    stream.context().pipeline().addFirst("tls", handler);
+    ChannelPipeline pipeline = stream.context().pipeline();
+    if (pipeline.get("tls") == null) {
+      pipeline.addFirst("tls", handler);
+    } else {
+      pipeline.addAfter("tls", "tls in a tunnel", handler);
+    }
     if (received.length > 0) {
       replay(stream.context().pipeline().context(handler), handler);
     }

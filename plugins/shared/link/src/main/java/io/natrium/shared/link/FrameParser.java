@@ -31,6 +31,11 @@ public final class FrameParser {
      * @param queues the groups of which this server picks a member
      */
     void message(String origin, String account, Message message, List<byte[]> queues);
+
+    /** Says whether a message may have so many bytes; if not, it has closed the connection. */
+    default boolean takes(int size) {
+      return true;
+    }
   }
 
   private static final byte[] NOTHING = {};
@@ -182,6 +187,9 @@ public final class FrameParser {
     int headers = withHeaders ? words.number(sizes) : 0;
     if (total < 0 || headers < 0 || headers > total || total > LARGEST_BODY) {
       throw badMessage(buffer, at, body);
+    }
+    if (!frames.takes(total)) {
+      return end;
     }
     int next = body + total + 2;
     if (next > end) {

@@ -153,21 +153,29 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
     channel = opened;
     link = port;
     outbound = new LinkOutbound(port.outbound());
-    handshake =
-        channel
-            .loop()
-            .schedule(
-                () -> fail("Authentication Timeout"), timeout.toNanos(), TimeUnit.NANOSECONDS);
+    expireAfter(timeout, () -> fail("Authentication Timeout"));
+  }
+
+  /** Sets what happens unless {@link #establish} comes in time, in place of the former limit. */
+  protected final void expireAfter(Duration timeout, Runnable step) {
+    handshake.close();
+    handshake = channel.loop().schedule(step, timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Makes the TLS handshake, if there are options for one, and goes on with {@code then}. */
   protected final void secure(Optional<TlsOptions> tls, boolean asClient, Runnable then) {
+    secure(tls, asClient, NOTHING, then);
+  }
+
+  /** The same where the first bytes of the handshake have been read. */
+  protected final void secure(
+      Optional<TlsOptions> tls, boolean asClient, byte[] received, Runnable then) {
     if (tls.isEmpty()) {
       then.run();
       return;
     }
     channel
-        .startTls(tls.get(), asClient, NOTHING)
+        .startTls(tls.get(), asClient, received)
         .whenComplete(
             (agreed, failure) -> {
               if (failure == null) {

@@ -33,10 +33,18 @@ public record LinkUrl(String host, int port, String user, String password) {
     }
     String host = uri.getHost();
     String credentials = uri.getRawUserInfo() == null ? "" : uri.getRawUserInfo();
+    return of(
+        new HostPort(
+            host.startsWith("[") ? host.substring(1, host.length() - 1) : host, uri.getPort()),
+        credentials);
+  }
+
+  /** An address with {@code user:password} as a URL has them, empty for none. */
+  public static LinkUrl of(HostPort address, String credentials) {
     int colon = credentials.indexOf(':');
     return new LinkUrl(
-        host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
-        uri.getPort(),
+        address.host(),
+        address.port(),
         decode(colon < 0 ? credentials : credentials.substring(0, colon)),
         colon < 0 ? "" : decode(credentials.substring(colon + 1)));
   }

@@ -1,0 +1,69 @@
+package io.natrium.leafnode;
+
+import io.natrium.leafnode.config.LeafOptions;
+import io.natrium.leafnode.config.LeafSection;
+import io.natrium.spi.account.UserCheck;
+import io.natrium.spi.config.ReloadPlan;
+import io.natrium.spi.link.ClusterGossip;
+import io.natrium.spi.plugin.ConfigHandle;
+import io.natrium.spi.plugin.Declaration;
+import io.natrium.spi.plugin.DrainReason;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.plugin.ServerReady;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Accepts leaf nodes, and connects this server as a leaf node to others.
+ *
+ * <p>Thread: the plugin's control thread; connections live on the loops of the transport.
+ */
+public final class LeafNodePlugin implements ServerPlugin {
+
+  private ConfigHandle<Optional<LeafOptions>> configured;
+
+  /** Null while the plugin does not run. */
+  private volatile LeafNodes running;
+
+  /** Makes the plugin. */
+  public LeafNodePlugin() {}
+
+  @Override
+  public void declare(Declaration declaration) {
+    configured = declaration.section(new LeafSection(this::plan));
+    declaration.uses(ServerProfile.class, true);
+    declaration.uses(ServerReady.class, false);
+    declaration.uses(UserCheck.class, false);
+    declaration.uses(ClusterGossip.class, false);
+  }
+
+  @Override
+  public void start(PluginContext context) throws IOException {
+    running = new LeafNodes(context, configured.get().orElseGet(LeafSection::none));
+    running.start();
+  }
+
+  /** Thread: the conductor's. */
+  private ReloadPlan plan(LeafOptions next) {
+    LeafNodes now = running;
+    return now == null ? ReloadPlan.apply(() -> {}) : now.plan(next);
+  }
+
+  @Override
+  public CompletionStage<Void> drain(DrainReason reason, Duration grace) {
+    return running == null ? CompletableFuture.completedStage(null) : running.drain(reason);
+  }
+
+  @Override
+  public void stop() {
+    if (running != null) {
+      running.stop();
+    }
+    running = null;
+  }
+}

@@ -1,0 +1,118 @@
+package io.natrium.leafnode;
+
+import io.natrium.leafnode.accept.LeafListener;
+import io.natrium.leafnode.config.LeafOptions;
+import io.natrium.leafnode.config.LeafSection;
+import io.natrium.leafnode.link.LeafTable;
+import io.natrium.leafnode.link.LocalServer;
+import io.natrium.leafnode.monitor.LeafDescription;
+import io.natrium.leafnode.solicit.Remotes;
+import io.natrium.spi.account.UserCheck;
+import io.natrium.spi.config.ReloadPlan;
+import io.natrium.spi.link.ClusterGossip;
+import io.natrium.spi.plugin.DrainReason;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.plugin.ServerReady;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * The listener and the remotes from one start of the plugin to its stop. Thread: the control
+ * thread.
+ */
+final class LeafNodes {
+
+  private final PluginContext context;
+  private final LocalServer server;
+  private final Remotes remotes;
+  private final Optional<LeafListener> listener;
+  private volatile LeafOptions options;
+
+  LeafNodes(PluginContext context, LeafOptions first) {
+    AtomicReference<ServerProfile> profile = new AtomicReference<>();
+    context.whenAvailable(ServerProfile.class, found -> found.ifPresent(profile::set));
+    this.context = context;
+    this.options = first;
+    this.server =
+        new LocalServer(
+            context,
+            profile.get(),
+            () -> options,
+            new LeafTable(),
+            context.executors().pool("remotes", 1));
+    this.remotes = new Remotes(server);
+    this.listener =
+        first.listener().listens() ? Optional.of(new LeafListener(server)) : Optional.empty();
+  }
+
+  void start() throws IOException {
+    Optional<String> unreadable = LeafSection.unreadableFile(options);
+    if (unreadable.isPresent()) {
+      throw new IOException(unreadable.get());
+    }
+    if (listener.isPresent()) {
+      listener
+          .get()
+          .listen(
+              context
+                  .transports()
+                  .byScheme("tcp")
+                  .orElseThrow(() -> new IOException("leaf nodes need the plugin tcp")));
+      context.whenAvailable(ClusterGossip.class, listener.get()::gossipWith);
+      if (!options.listener().access().users().isEmpty()) {
+        context.whenAvailable(UserCheck.class, listener.get()::checkUsersWith);
+      }
+    }
+    new LeafDescription(server, remotes, listener.map(LeafListener::port).orElse(0)).register();
+    context.whenAvailable(ServerReady.class, ready -> ready.ifPresent(sign -> begin()));
+  }
+
+  /** Streams have their subjects by now, so the first interest that a hub learns is whole. */
+  private void begin() {
+    options
+        .defaultDomains()
+        .forEach((account, domain) -> new DefaultDomain(domain).apply(context, account));
+    listener.ifPresent(LeafListener::begin);
+    remotes.follow();
+  }
+
+  /** Thread: the conductor's. */
+  ReloadPlan plan(LeafOptions next) {
+    try {
+      if (listener.isPresent()) {
+        listener.get().prepare(next.listener());
+      }
+    } catch (IOException wrong) {
+      return ReloadPlan.reject("leafnodes: " + wrong.getMessage());
+    }
+    return ReloadPlan.apply(
+        () -> {
+          options = next;
+          listener.ifPresent(LeafListener::review);
+          remotes.follow();
+        });
+  }
+
+  /** In lame duck mode and at a shutdown, the server closes the connections with its clients. */
+  CompletionStage<Void> drain(DrainReason reason) {
+    remotes.stop();
+    CompletionStage<Void> stopped =
+        listener
+            .map(LeafListener::stopAccepting)
+            .orElseGet(() -> CompletableFuture.completedStage(null));
+    if (reason == DrainReason.UNLOAD || reason == DrainReason.RELOAD) {
+      server.table().close();
+    }
+    return stopped;
+  }
+
+  void stop() {
+    remotes.stop();
+    listener.ifPresent(open -> open.gossipWith(Optional.empty()));
+    server.table().close();
+  }
+}

@@ -1,0 +1,2 @@
+/** The block {@code leafnodes} and {@code default_js_domain}: reading, checks, reload rules. */
+package io.natrium.leafnode.config;

@@ -1,0 +1,48 @@
+package io.natrium.leafnode.link;
+
+import io.natrium.spi.link.Advertisement;
+import io.natrium.spi.wire.Quoted;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the JetStream of each side to itself: only {@code $JS.<domain>.API.>} reaches the other one
+ * (LEAF-09). Immutable.
+ *
+ * @param denied subjects that cross in neither direction
+ * @param ownApi the API of this server's domain, whose requests stay here; empty without a domain
+ */
+record DomainRules(List<String> denied, List<String> ownApi) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DomainRules.class);
+
+  static DomainRules of(LocalServer server, String account, LeafPeer.Abilities peer) {
+    if ("".equals(server.options().defaultDomains().get(account))) {
+      return new DomainRules(List.of(), List.of()); // the account uses whichever JetStream answers
+    }
+    Advertisement own = server.place();
+    List<String> denied = new ArrayList<>(List.of("$JS.API.>", "$KV.>", "$OBJ.>"));
+    // Clients write objects without the prefix of a domain, so a side without JetStream needs
+    // these.
+    if (own.jetStream() && peer.jetStream() && !server.options().sharesObjectStores()) {
+      denied.add("$O.>");
+    }
+    if (account.equals(server.context().accounts().system())) {
+      denied.addAll(List.of("$JSC.>", "$NRG.>"));
+    }
+    if (own.jetStream() && peer.jetStream() && own.domain().equals(peer.domain())) {
+      LOG.warn(
+          "Both sides have the JetStream domain {}, and stay apart: give each a domain of its own to reach the streams of the other",
+          Quoted.of(own.domain()));
+    } else if (own.jetStream() || peer.jetStream()) {
+      LOG.info(
+          "JetStream using domains: local {}, remote {}",
+          Quoted.of(own.domain()),
+          Quoted.of(peer.domain()));
+    }
+    return new DomainRules(
+        denied, own.domain().isEmpty() ? List.of() : List.of("$JS." + own.domain() + ".API.>"));
+  }
+}

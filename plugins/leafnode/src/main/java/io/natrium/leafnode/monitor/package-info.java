@@ -1,0 +1,2 @@
+/** Leaf node connections in {@code LEAFZ}, {@code VARZ} and {@code HEALTHZ}. */
+package io.natrium.leafnode.monitor;

@@ -1,0 +1,226 @@
+package io.natrium.leafnode.solicit;
+
+import io.natrium.leafnode.config.RemoteOptions;
+import io.natrium.leafnode.config.RemoteUrl;
+import io.natrium.leafnode.link.LocalServer;
+import io.natrium.leafnode.tunnel.HttpTunnel;
+import io.natrium.leafnode.tunnel.ProxyTunnel;
+import io.natrium.leafnode.tunnel.WebsocketTunnel;
+import io.natrium.shared.link.Backoff;
+import io.natrium.spi.config.ConfigMap;
+import io.natrium.spi.config.GoDuration;
+import io.natrium.spi.config.Position;
+import io.natrium.spi.config.Problems;
+import io.natrium.spi.config.TlsOptions;
+import io.natrium.spi.link.LeafPort;
+import io.natrium.spi.session.CloseReason;
+import io.natrium.spi.transport.DialSpec;
+import io.natrium.spi.transport.StreamHandler;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Keeps one remote connected: dials its URLs in turn, and again when the connection ends. Owned by
+ * the executor of the plugin; the methods that are not private may be called by any thread.
+ */
+final class Remote {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Remote.class);
+
+  /** Trusts the authorities of the platform. */
+  static final TlsOptions DEFAULT_TLS =
+      TlsOptions.read(
+          new ConfigMap.Entry("tls", Position.none(), ConfigMap.empty(), false),
+          new Problems(),
+          true);
+
+  private static final long ACCOUNT_WAIT_MILLIS = 100;
+
+  private final LocalServer server;
+  private final HubAddresses addresses;
+  private final Backoff attempts = new Backoff();
+  private boolean askedForAccount;
+  private volatile RemoteOptions options;
+  private volatile SolicitedConnection connection;
+  private volatile boolean stopped;
+
+  /** Once a hub has asked for TLS, no later one gets the credentials in clear. */
+  private volatile boolean secure;
+
+  Remote(LocalServer server, RemoteOptions options) {
+    this.server = server;
+    this.options = options;
+    this.addresses = new HubAddresses(options.name().urls(), options.dialing().shuffles());
+    this.secure = options.name().urls().stream().anyMatch(RemoteUrl::isSecure);
+  }
+
+  RemoteOptions options() {
+    return options;
+  }
+
+  /** Takes the options of a reload; false if they need a new connection. */
+  boolean adopt(RemoteOptions next) {
+    boolean fits =
+        next.traffic().equals(options.traffic())
+            && next.dialing().equals(options.dialing())
+            && next.compression().equals(options.compression());
+    if (fits) {
+      options = next;
+    }
+    return fits;
+  }
+
+  /** The TLS for the next connection; {@code asked} is true if its hub demands TLS. */
+  Optional<TlsOptions> tls(boolean asked) {
+    if (asked) {
+      secure = true;
+    }
+    return secure ? options.tls().or(() -> Optional.of(DEFAULT_TLS)) : options.tls();
+  }
+
+  boolean isConnected() {
+    SolicitedConnection now = connection;
+    return now != null && now.isEstablished();
+  }
+
+  void start() {
+    later(0, this::dial);
+  }
+
+  private void later(long millis, Runnable step) {
+    try {
+      server.executor().schedule(step, millis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException ended) {
+      LOG.trace("The plugin has stopped", ended);
+    }
+  }
+
+  private void dial() {
+    if (stopped) {
+      return;
+    }
+    RemoteUrl url = addresses.next();
+    try {
+      if (awaitsAccount()) {
+        later(ACCOUNT_WAIT_MILLIS, this::dial);
+        return;
+      }
+      LOG.debug("Trying to connect as leafnode to remote server on {}", url);
+      connect(url, new SolicitedConnection(server, this, url, UserKey.of(options.name())));
+    } catch (IOException | GeneralSecurityException | RuntimeException failure) {
+      failed(url, failure.getMessage());
+    }
+  }
+
+  /** In operator mode, the first use of an account has the resolver fetch it. */
+  private boolean awaitsAccount() {
+    try {
+      server.context().sessions().internal(options.name().account(), LeafPort.PROTOCOL).close();
+      return false;
+    } catch (IllegalArgumentException absent) {
+      if (askedForAccount) {
+        throw absent;
+      }
+      askedForAccount = true;
+      return true;
+    }
+  }
+
+  private void connect(RemoteUrl url, SolicitedConnection next) throws IOException {
+    RemoteOptions.Dialing dialing = options.dialing();
+    Consumer<String> failure = why -> later(0, () -> failed(url, why));
+    String name = addresses.certificateName(url);
+    DialSpec spec =
+        new DialSpec(url.address().host(), url.address().port(), dialing.timeout(), name);
+    StreamHandler handler = next;
+    if (url.isWebsocket()) {
+      handler =
+          new WebsocketTunnel(
+              new HttpTunnel.Way(tls(false), dialing.firstInfoTimeout(), next, failure),
+              url,
+              dialing);
+    }
+    if (dialing.proxy().isPresent()) {
+      RemoteUrl proxy = dialing.proxy().get();
+      Optional<TlsOptions> tls =
+          proxy.isSecure()
+              ? options.proxyTls().or(() -> Optional.of(DEFAULT_TLS))
+              : Optional.empty();
+      handler =
+          new ProxyTunnel(
+              new HttpTunnel.Way(tls, dialing.timeout(), handler, failure), proxy.address(), spec);
+      spec = new DialSpec(proxy.address().host(), proxy.address().port(), dialing.timeout());
+    }
+    server
+        .context()
+        .transports()
+        .byScheme("tcp")
+        .orElseThrow(() -> new IOException("the plugin tcp is away"))
+        .dial(spec, handler)
+        .whenComplete(
+            (channel, refused) -> {
+              if (refused != null) {
+                failure.accept(refused.getMessage());
+              }
+            });
+  }
+
+  private void failed(RemoteUrl url, String why) {
+    attempts.failed();
+    boolean reported = !stopped && attempts.isReported(Optional.of(server.profile()));
+    LOG.atLevel(reported ? Level.ERROR : Level.DEBUG)
+        .log(
+            "Error trying to connect as leafnode to remote server \"{}\" (attempt {}): {}",
+            url.address(),
+            attempts.failures(),
+            why);
+    long pause = server.options().reconnect().toMillis();
+    // The leaf nodes of a hub that comes back shall not all connect at once.
+    later(pause + ThreadLocalRandom.current().nextLong(pause + 1), this::dial);
+  }
+
+  /** A connection has reached a server; false if it is no longer wanted. */
+  boolean opened(SolicitedConnection opened) {
+    connection = opened;
+    later(0, attempts::succeeded);
+    return !stopped;
+  }
+
+  void discovered(List<String> found) {
+    if (options.dialing().discovers() && !found.isEmpty()) {
+      later(0, () -> addresses.discover(found));
+    }
+  }
+
+  void ended(Duration penalty) {
+    connection = null;
+    if (!penalty.isZero()) {
+      LOG.error("Delaying attempt to reconnect for {}", GoDuration.format(penalty));
+    }
+    later(server.options().reconnect().plus(penalty).toMillis(), this::dial);
+  }
+
+  /** Dials no more, and leaves the connection alone. */
+  void stop() {
+    stopped = true;
+  }
+
+  /** Dials no more, and closes the connection. */
+  void close() {
+    stop();
+    SolicitedConnection now = connection;
+    if (now != null) {
+      now.close(CloseReason.CLIENT_CLOSED.text());
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.natrium.leafnode.solicit;
+
+import io.natrium.leafnode.config.RemoteOptions;
+import io.natrium.leafnode.link.LocalServer;
+import io.natrium.spi.config.TlsOptions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The enabled remotes of the configuration in force. Thread: any. */
+public final class Remotes {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Remotes.class);
+
+  private final LocalServer server;
+  private Map<RemoteOptions.Name, Remote> running = new HashMap<>();
+  private boolean stopped;
+
+  public Remotes(LocalServer server) {
+    this.server = server;
+  }
+
+  /** Connects the remotes that are new or changed, and closes those that are gone (RLD-07). */
+  public synchronized void follow() {
+    if (stopped) {
+      return;
+    }
+    Map<RemoteOptions.Name, Remote> former = running;
+    List<Remote> added = new ArrayList<>();
+    running = new HashMap<>();
+    for (RemoteOptions options : enabled()) {
+      Remote remote = former.get(options.name());
+      if (remote != null && remote.adopt(options)) {
+        former.remove(options.name());
+      } else {
+        remote = new Remote(server, options);
+        added.add(remote);
+      }
+      running.put(options.name(), remote);
+    }
+    former.values().forEach(Remote::close);
+    for (Remote remote : added) {
+      if (remote.options().tls().filter(TlsOptions::insecure).isPresent()) {
+        LOG.warn(
+            "TLS certificate chain and hostname of solicited leafnodes will not be verified. DO NOT USE IN PRODUCTION!");
+      }
+      remote.start();
+    }
+  }
+
+  private List<RemoteOptions> enabled() {
+    return server.options().remotes().stream()
+        .filter(remote -> !remote.disabled() && !remote.name().urls().isEmpty())
+        .toList();
+  }
+
+  /** The enabled remotes that have no connection. */
+  public synchronized List<RemoteOptions.Name> disconnected() {
+    return enabled().stream()
+        .map(RemoteOptions::name)
+        .filter(name -> !running.containsKey(name) || !running.get(name).isConnected())
+        .toList();
+  }
+
+  /** Dials no more, and leaves the connections alone. */
+  public synchronized void stop() {
+    stopped = true;
+    running.values().forEach(Remote::stop);
+  }
+}
