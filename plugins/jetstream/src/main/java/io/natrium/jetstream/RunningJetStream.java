@@ -1,5 +1,6 @@
 package io.natrium.jetstream;
 
+import io.natrium.jetstream.store.JournalMeter;
 import io.natrium.jetstream.api.JetStreamApi;
 import io.natrium.jetstream.api.StoreDisk;
 import io.natrium.jetstream.cluster.JetStreamCluster;
@@ -38,6 +39,7 @@ final class RunningJetStream {
   private final JetStreamApi api;
   private final Optional<JetStreamCluster> cluster;
   private final List<Registration> services = new ArrayList<>();
+  private final JournalMeter meter = new JournalMeter();
   private CompletionStage<Void> closed;
 
   /**
@@ -76,7 +78,7 @@ final class RunningJetStream {
             ? Optional.of(new JetStreamCluster(context, profile, options, streams, accounts))
             : Optional.empty();
     services.add(kernel.accounts().observe(streams::onAccountChanged));
-    streams.use(journals);
+    streams.use(meter.around(journals));
     try {
       streams.open();
     } catch (IOException | RuntimeException e) {
@@ -104,6 +106,8 @@ final class RunningJetStream {
             cluster);
     cluster.ifPresent(JetStreamCluster::start);
     cluster.ifPresent(started -> services.addAll(started.describeIn(context.monitoring())));
+    services.add(context.monitoring().describe("journal", meter::describe));
+    services.add(context.monitoring().health("journal", meter));
     services.add(api.serve(context, disk));
   }
 
@@ -121,7 +125,7 @@ final class RunningJetStream {
 
   /** Writes streams in files with another kind of journal. Blocks. */
   void use(JournalProvider journals) {
-    streams.use(journals);
+    streams.use(meter.around(journals));
   }
 
   /**

@@ -11,40 +11,33 @@ import java.util.Map;
  * @param status HTTP status
  * @param headers beside those that every answer has
  * @param body what follows them
- * @param sent run once when the body is needed no more
  */
-record Answer(int status, Map<String, String> headers, byte[] body, Runnable sent) {
+record Answer(int status, Map<String, String> headers, byte[] body) {
 
   private static final String TYPE = "Content-Type";
-  private static final Runnable NOTHING = () -> {};
 
   /** The connection becomes one of a client. */
-  static final Answer UPGRADE = new Answer(101, Map.of(), new byte[0], NOTHING);
+  static final Answer UPGRADE = new Answer(101, Map.of(), new byte[0]);
 
   static Answer text(int status, String text) {
     return of(status, "text/plain; charset=utf-8", text.getBytes(UTF_8));
   }
 
   static Answer of(int status, String type, byte[] body) {
-    return new Answer(status, Map.of(TYPE, type), body, NOTHING);
+    return new Answer(status, Map.of(TYPE, type), body);
   }
 
   /** A JSON document, which pages of other sites may read too. */
-  static Answer document(int status, String json, Runnable sent) {
+  static Answer document(int status, String json) {
     return new Answer(
         status,
         Map.of(TYPE, "application/json", "Access-Control-Allow-Origin", "*"),
-        json.getBytes(UTF_8),
-        sent);
+        json.getBytes(UTF_8));
   }
 
   Answer with(String header, String value) {
     Map<String, String> more = new HashMap<>(headers);
     more.put(header, value);
-    return new Answer(status, more, body, sent);
-  }
-
-  void close() {
-    sent.run();
+    return new Answer(status, more, body);
   }
 }

@@ -31,6 +31,12 @@ record ClientAccess(Supplier<MonitoringOptions> options, Supplier<Optional<TlsOp
       return Optional.of(
           "clients of this server show certificates; set \"verify\" of \"monitoring\"");
     }
+    if (required
+        .filter(own -> !own.pinnedCerts().isEmpty() || own.ocspPeer().verify())
+        .isPresent()) {
+      return Optional.of(
+          "this port does not check \"pinned_certs\" and \"ocsp_peer\", as clients need");
+    }
     String host = request.header("Host");
     if (!isSameOrigin(request.header("Origin"), host)) {
       return Optional.of("the page comes from another site");

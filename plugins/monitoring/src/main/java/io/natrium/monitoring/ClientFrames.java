@@ -23,12 +23,13 @@ final class ClientFrames extends ChannelDuplexHandler {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     WebSocketFrame frame = (WebSocketFrame) message;
-    if (frame instanceof PingWebSocketFrame) {
+    // Pongs do not pile up for a peer that does not read.
+    if (frame instanceof PingWebSocketFrame && context.channel().isWritable()) {
       context.writeAndFlush(new PongWebSocketFrame(frame.content()));
     } else if (frame instanceof CloseWebSocketFrame) {
       closing = true;
       context.writeAndFlush(frame).addListener(ChannelFutureListener.CLOSE);
-    } else if (frame instanceof PongWebSocketFrame) {
+    } else if (frame instanceof PingWebSocketFrame || frame instanceof PongWebSocketFrame) {
       frame.release();
     } else {
       context.fireChannelRead(frame.content());

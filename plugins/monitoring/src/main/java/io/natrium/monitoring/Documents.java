@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The documents of the registry as pages: each at its name in lower case. Thread: that of the
- * plugin's documents; {@link #describe} any.
+ * The documents of the registry as pages: each at its name in lower case. Thread: one of the plugin
+ * for health, another for the rest; {@link #describe} any.
  */
 final class Documents {
 
@@ -32,21 +32,21 @@ final class Documents {
   private static final int OK = 200;
   private static final int BAD_REQUEST = 400;
   private static final int NOT_FOUND = 404;
-  private static final int UNAVAILABLE = 503;
+
   private static final long WAIT_NANOS = 5_000_000;
   private static final long LONGEST_WAIT_NANOS = 3_000_000_000L;
-  private static final Runnable NOTHING = () -> {};
+
   private static final Pattern HEALTH_STATUS = Pattern.compile(",\"status_code\":(\\d{3})");
 
   /** Characters of one document, and of all that peers have not taken yet. */
-  private static final int LARGEST =
+  static final int LARGEST =
       (int) Math.max(4 << 20, Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 32));
 
   private final Monitoring documents;
   private final Map<String, AtomicLong> requests = new ConcurrentSkipListMap<>();
-  private final AtomicLong unsent = new AtomicLong();
-  private boolean started; // documents
-  private String lastTrouble = ""; // documents
+
+  private volatile boolean started;
+  private String lastTrouble = ""; // the thread for health
 
   Documents(Monitoring documents) {
     this.documents = documents;
@@ -97,7 +97,8 @@ final class Documents {
           default -> path;
         };
     if (name.equals("stacksz")) {
-      return Answer.document(OK, RuntimeDocument.stacks(), NOTHING);
+      count("/stacksz");
+      return Answer.document(OK, RuntimeDocument.stacks());
     }
     Optional<MonitorEndpoint> document =
         name.equals(name.toLowerCase(Locale.ROOT))
@@ -107,9 +108,6 @@ final class Documents {
       return NOTHING_THERE;
     }
     count('/' + name);
-    if (unsent.get() > LARGEST) {
-      return Answer.text(UNAVAILABLE, "too many answers wait to be read; try again later");
-    }
     try {
       JsonOut out = new JsonOut(LARGEST);
       MonitorRequest wanted = Parameters.read(name, request.query());
@@ -127,10 +125,7 @@ final class Documents {
     if (name.equals("raftz") && json.equals("{}")) {
       return Answer.text(NOT_FOUND, "No Raft nodes registered");
     }
-    String indented = Indentation.of(json);
-    int length = indented.length();
-    unsent.addAndGet(length);
-    return Answer.document(OK, indented, () -> unsent.addAndGet(-length));
+    return Answer.document(OK, Indentation.of(json));
   }
 
   /** Over HTTP the status is that of the answer and does not stand in the document. */
@@ -142,7 +137,7 @@ final class Documents {
       LOG.warn("Healthcheck failed: {}", shown);
     }
     lastTrouble = code == OK ? "" : shown;
-    return Answer.document(code, shown, NOTHING);
+    return Answer.document(code, shown);
   }
 
   static boolean isHealth(String path) {
@@ -153,6 +148,6 @@ final class Documents {
   Answer healthAlone(String path, Request request) {
     Answer whole = answer(path, request);
     String status = whole.status() == OK ? "ok" : "unavailable";
-    return Answer.document(whole.status(), "{\"status\":\"" + status + "\"}", NOTHING);
+    return Answer.document(whole.status(), "{\"status\":\"" + status + "\"}");
   }
 }

@@ -22,7 +22,6 @@ import io.netty.util.ReferenceCountUtil;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +44,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private final HttpListener.Service service;
   private final ClientUpgrade clients;
   private Registration timer = () -> {};
-  private Answer answer; // what is being sent
+  private int unsent; // bytes of the answer that is being sent
   private boolean answering;
   private boolean last;
   private boolean inputOver;
@@ -64,6 +63,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void limit(ChannelHandlerContext context, long seconds) {
+    if (context.channel().isActive()) {
+      service.peers().active(context.channel(), unsent);
+    }
     timer.close();
     timer = loop.schedule(context::close, seconds, TimeUnit.SECONDS);
   }
@@ -73,6 +75,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     try {
       timer.close();
       answering = true;
+      service.peers().active(context.channel(), 0);
       context.channel().config().setAutoRead(false);
       take(context, (FullHttpRequest) message);
     } finally {
@@ -93,18 +96,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     FullHttpRequest head = request.replace(Unpooled.EMPTY_BUFFER); // outlives the bytes received
-    try {
-      service
-          .documents()
-          .execute(
-              () -> {
-                Answer written = service.site().answer(head, peer.host());
-                loop.execute(() -> answer(context, head, written));
-              });
-    } catch (RejectedExecutionException stopping) {
-      LOG.trace("The plugin is stopping", stopping);
-      context.close();
-    }
+    service
+        .site()
+        .answer(head, peer.host(), context.channel()::isActive)
+        .thenAcceptAsync(written -> answer(context, head, written), loop::execute)
+        .exceptionally(
+            failure -> {
+              exceptionCaught(context, failure);
+              return null;
+            });
   }
 
   private void answer(ChannelHandlerContext context, FullHttpRequest request, Answer written) {
@@ -117,10 +117,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
   private void send(ChannelHandlerContext context, Answer written) {
     if (!context.channel().isActive()) {
-      written.close();
+
       return;
     }
-    answer = written;
+    unsent = written.body().length;
     HttpResponse head =
         new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(written.status()));
     HttpHeaders headers = head.headers();
@@ -156,8 +156,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void answered(ChannelHandlerContext context) {
-    answer.close();
-    answer = null;
+    unsent = 0;
     answering = false;
     if (last) {
       context.close();
@@ -191,15 +190,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     timer.close();
-    if (answer != null) {
-      answer.close();
-      answer = null;
-    }
+
     context.fireChannelInactive();
   }
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
+    service.peers().forget(context.channel());
     timer.close();
   }
 }

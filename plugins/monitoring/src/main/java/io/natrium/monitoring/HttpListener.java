@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,7 +34,7 @@ import org.slf4j.LoggerFactory;
 final class HttpListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
-  private static final int MOST_CONNECTIONS = 256;
+
   private static final int MAX_LINE = 8 * 1024;
   private static final int MAX_HEADERS = 64 * 1024;
   private static final int MAX_BODY = 64 * 1024;
@@ -79,9 +78,9 @@ final class HttpListener {
    *
    * @param site what is served
    * @param protocols what a dashboard speaks as a client
-   * @param documents the thread on which answers are written
+   * @param peers the connections that speak HTTP
    */
-  record Service(Site site, Protocols protocols, Executor documents) {}
+  record Service(Site site, Protocols protocols, HttpPeers peers) {}
 
   /**
    * Opens a listener. Blocks while the system binds.
@@ -125,9 +124,6 @@ final class HttpListener {
   /** Fills the pipeline of a new connection. Thread: the accepting loop. */
   private void configure(ChannelPipeline pipeline, TcpLoop loop, PeerInfo peer) {
     Channel channel = pipeline.channel();
-    if (connections.size() >= MOST_CONNECTIONS) {
-      throw new RejectedExecutionException("too many connections for monitoring");
-    }
     if (encryption != null) {
       renew();
       SslHandler handler =
@@ -180,17 +176,16 @@ final class HttpListener {
     }
   }
 
-  /** Closes the listening socket and leaves connections alone. */
-  CompletionStage<Void> stopAccepting() {
-    return listener.stopAccepting();
+  /** Closes the listening socket, then the connections: an idle one would delay the shutdown. */
+  CompletionStage<Void> drain() {
+    closing = true;
+    return listener.stopAccepting().thenRun(() -> connections.forEach(Channel::close));
   }
 
   /** Closes everything. Blocks for some seconds at most. */
   void close() {
-    closing = true;
     try {
-      stopAccepting().toCompletableFuture().get(CLOSE_SECONDS, TimeUnit.SECONDS);
-      connections.forEach(Channel::close);
+      drain().toCompletableFuture().get(CLOSE_SECONDS, TimeUnit.SECONDS);
       if (connections.isEmpty()) {
         emptied.complete(null);
       }

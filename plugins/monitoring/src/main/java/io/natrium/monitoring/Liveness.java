@@ -25,6 +25,6 @@ record Liveness(Loops loops) {
       out.name("error").value("an event loop has not answered for " + seconds + " seconds");
       out.name("remedy").value("look at /stacksz for what holds it, and restart the server");
     }
-    return Answer.document(longest > PATIENCE ? UNAVAILABLE : OK, out.endObject().text(), () -> {});
+    return Answer.document(longest > PATIENCE ? UNAVAILABLE : OK, out.endObject().text());
   }
 }

@@ -3,6 +3,7 @@ package io.natrium.monitoring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
+import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Objects;
@@ -69,7 +70,9 @@ record Login(String user, String password, String token) {
 
   private static boolean matches(String secret, String guess) {
     return secret.startsWith(HASH)
-        ? BCrypt.verifyer().verify(guess.getBytes(UTF_8), secret.getBytes(UTF_8)).verified
+        ? BCrypt.verifyer(null, LongPasswordStrategies.truncate(BCrypt.Version.VERSION_2A))
+            .verify(guess.getBytes(UTF_8), secret.getBytes(UTF_8))
+            .verified
         : isSame(secret, guess);
   }
 

@@ -52,7 +52,13 @@ public final class MonitoringPlugin implements ServerPlugin {
     Documents documents = new Documents(context.monitoring());
     ClientAccess clients = new ClientAccess(options::get, this::tls);
     Site site =
-        new Site(wanted.basePath(), () -> options.get().login(), clients, documents, tcp.loops());
+        new Site(
+            wanted.basePath(),
+            () -> options.get().login(),
+            clients,
+            documents,
+            tcp.loops(),
+            context.executors());
     try {
       listener =
           HttpListener.open(
@@ -61,8 +67,7 @@ public final class MonitoringPlugin implements ServerPlugin {
               Math.max(0, wanted.port()),
               new HttpListener.Certificates(
                   wanted.encrypted() ? this::tls : Optional::empty, wanted.certificates()),
-              new HttpListener.Service(
-                  site, context.protocols(), context.executors().serial("documents")));
+              new HttpListener.Service(site, context.protocols(), new HttpPeers()));
     } catch (IOException e) {
       throw new IOException("can't listen to the monitor port: " + e.getMessage(), e);
     }
@@ -105,7 +110,7 @@ public final class MonitoringPlugin implements ServerPlugin {
     HttpListener open = listener;
     return open == null || reason == DrainReason.LAME_DUCK
         ? CompletableFuture.completedFuture(null)
-        : open.stopAccepting();
+        : open.drain();
   }
 
   @Override

@@ -1,12 +1,14 @@
 package io.natrium.monitoring;
 
 import io.natrium.spi.config.ConfigFields;
+import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.config.ConfigView;
 import io.natrium.spi.config.HostPort;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
+import io.natrium.spi.config.TlsOptions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -103,7 +105,18 @@ final class MonitoringSection implements ConfigSection<MonitoringOptions> {
     } else if (own.certificates() && !own.encrypted() && own.listens()) {
       problems.error(
           Position.none(), "\"verify\" of \"monitoring\" needs https_port in place of http_port");
+    } else if (own.certificates() && own.encrypted() && !verifiesClients(all)) {
+      problems.error(
+          all.root().find("monitoring").map(ConfigMap.Entry::keyPosition).orElse(Position.none()),
+          "\"verify\" of \"monitoring\" needs \"verify: true\" in the block \"tls\"");
     }
+  }
+
+  private static boolean verifiesClients(ConfigView all) {
+    return all.root()
+        .findLast("tls")
+        .filter(block -> TlsOptions.read(block, new Problems(), true).verify())
+        .isPresent();
   }
 
   @Override

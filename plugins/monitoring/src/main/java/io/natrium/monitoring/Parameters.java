@@ -21,6 +21,9 @@ final class Parameters {
       Map.ofEntries(
           Map.entry("varz", List.of()),
           Map.entry(
+              "metrics",
+              List.of(text("prefix"), text("jsz"), flag("connz_detailed"), flag("accountz"))),
+          Map.entry(
               "connz",
               List.of(
                   text("sort"),

@@ -1,18 +1,23 @@
 package io.natrium.monitoring;
 
 import io.natrium.monitoring.metrics.MetricsPage;
+import io.natrium.spi.json.JsonException;
+import io.natrium.spi.monitor.BadMonitorRequest;
+import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.tcp.netty.Loops;
 import io.netty.handler.codec.http.FullHttpRequest;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All that is served, by path, to those who may read it. Thread: that of the plugin's documents.
+ * All that is served, by path, to those who may read it. Liveness, health and the other pages have
+ * a thread each, so a long document or a slow disk does not fail a probe. Thread: any.
  */
 final class Site {
 
@@ -28,14 +33,16 @@ final class Site {
   private static final String LOGIN = "Basic realm=\"NATS monitoring\", charset=\"UTF-8\"";
 
   private final String root;
-  private final Supplier<Login> login;
+  private final String below;
+  private final LoginCheck login;
+  private final Executor forLiveness;
+  private final Executor forHealth;
+  private final Executor forDocuments;
   private final ClientAccess clients;
   private final Documents documents;
   private final Dashboard dashboard = new Dashboard();
   private final Loops loops;
   private MetricsPage metrics; // made when the first asks, since it takes a while
-  private Login judge;
-  private byte[] admitted;
 
   /** Makes a site whose root page is at a path; all others are below it. */
   Site(
@@ -43,36 +50,55 @@ final class Site {
       Supplier<Login> login,
       ClientAccess clients,
       Documents documents,
-      Loops loops) {
-    this.root = Path.of("/", basePath).normalize().toString();
-    this.login = login;
+      Loops loops,
+      PluginExecutors threads) {
+    this.root = Path.of("/", basePath).normalize().toString().replace('\\', '/');
+    this.below = root.equals("/") ? root : root + '/';
+    this.login = new LoginCheck(login, threads.serial("login"));
+    this.forLiveness = threads.serial("liveness");
+    this.forHealth = threads.serial("health");
+    this.forDocuments = threads.serial("documents");
     this.clients = clients;
     this.documents = documents;
     this.loops = loops;
   }
 
-  /** Answers a request, whatever happens. */
-  Answer answer(FullHttpRequest received, String peer) {
+  /**
+   * Answers a request, whatever happens. Does not block.
+   *
+   * @param waits whether the peer is still there; no page is written for one that has gone
+   */
+  CompletionStage<Answer> answer(FullHttpRequest received, String peer, BooleanSupplier waits) {
+    Request request;
     try {
-      Request request = Request.of(received);
-      String below = root.equals("/") ? root : root + '/';
-      String path = request.path();
-      boolean inside = path.startsWith(below);
-      String page = inside ? path.substring(below.length()) : "";
-      if (page.equals(LIVENESS)) {
-        return new Liveness(loops).answer();
-      }
-      if (!mayRead(request.header("Authorization"))) {
+      request = Request.of(received);
+    } catch (IllegalArgumentException malformed) {
+      return CompletableFuture.completedStage(Answer.text(BAD_REQUEST, "400 Bad Request"));
+    }
+    String page = request.path().startsWith(below) ? request.path().substring(below.length()) : "";
+    if (page.equals(LIVENESS)) {
+      return CompletableFuture.supplyAsync(new Liveness(loops)::answer, forLiveness);
+    }
+    return login
+        .admits(request.header("Authorization"), waits)
+        .thenApplyAsync(
+            mayRead ->
+                waits.getAsBoolean()
+                    ? answer(request, page, peer, mayRead)
+                    : Documents.NOTHING_THERE,
+            Documents.isHealth(page) ? forHealth : forDocuments);
+  }
+
+  private Answer answer(Request request, String page, String peer, boolean mayRead) {
+    try {
+      if (!mayRead) {
         return Documents.isHealth(page)
             ? documents.healthAlone(page, request)
             : Answer.text(UNAUTHORIZED, "401 Unauthorized\n").with("WWW-Authenticate", LOGIN);
       }
-      if (path.equals(root) || page.isEmpty() && inside) {
+      if (request.path().equals(root) || request.path().equals(below)) {
         documents.count("/");
         return dashboard.page(below);
-      }
-      if (!inside) {
-        return Documents.NOTHING_THERE;
       }
       return switch (page) {
         case Dashboard.FOLDER + Dashboard.CLIENT -> client(request, peer);
@@ -82,34 +108,11 @@ final class Site {
                 ? dashboard.file(page.substring(Dashboard.FOLDER.length()))
                 : documents.answer(page, request);
       };
-    } catch (IllegalArgumentException malformed) {
-      return Answer.text(BAD_REQUEST, "400 Bad Request");
+    } catch (JsonException | BadMonitorRequest refused) {
+      return Answer.text(BAD_REQUEST, refused.getMessage());
     } catch (RuntimeException | Error failure) { // of a plugin, which shall not end the thread
-      LOG.error("The page {} could not be written", received.uri(), failure);
+      LOG.error("The page {} could not be written", request.uri(), failure);
       return Answer.text(FAILED, "the document could not be written");
-    }
-  }
-
-  /** Remembers the last that was right: hashed passwords take long to compare, each time anew. */
-  private boolean mayRead(String authorization) {
-    Login now = login.get();
-    byte[] digest = sha256(authorization);
-    if (now == judge && MessageDigest.isEqual(digest, admitted)) {
-      return true;
-    }
-    if (!now.admits(authorization)) {
-      return false;
-    }
-    judge = now;
-    admitted = digest;
-    return true;
-  }
-
-  private static byte[] sha256(String text) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
     }
   }
 
@@ -118,7 +121,8 @@ final class Site {
     if (metrics == null) {
       metrics = new MetricsPage(documents::write, loops::all);
     }
-    MetricsPage.Text text = metrics.write(request.query(), request.header("Accept"));
+    MetricsPage.Text text =
+        metrics.write(Parameters.read(METRICS, request.query()), request.header("Accept"));
     return Answer.of(OK, text.type(), text.content());
   }
 

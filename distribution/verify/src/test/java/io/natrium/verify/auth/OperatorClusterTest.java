@@ -98,7 +98,8 @@ class OperatorClusterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"type: full, interval: \"50ms\"", "type: cache"})
+  @ValueSource(
+      strings = {"type: full, interval: \"50ms\"", "type: cache", "type: full, interval: \"1h\""})
   void shouldGetTokensFromOtherServers(String resolver, @TempDir Path first, @TempDir Path second)
       throws IOException {
     int port = freePort();

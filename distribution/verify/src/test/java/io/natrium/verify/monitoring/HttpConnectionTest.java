@@ -3,18 +3,20 @@ package io.natrium.verify.monitoring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.config.Overlay;
 import io.natrium.monitoring.MonitoringPlugin;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.RawClient;
 import io.natrium.verify.websocket.Certificates;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,7 +64,7 @@ class HttpConnectionTest {
       String answers =
           exchange(
               server,
-              "GET /ipqueuesz HTTP/1.1\r\n"
+              "GET /ipqueuesz?queues=none HTTP/1.1\r\n"
                   + "Host: a\r\n\r\n"
                   + "HEAD /varz HTTP/1.1\r\n"
                   + "Host: a\r\n\r\n"
@@ -96,17 +99,17 @@ class HttpConnectionTest {
   }
 
   @Test
-  void shouldCloseConnectionsBeyondItsLimitAndServeClients() throws IOException {
+  void shouldCloseTheLongestIdleConnectionForANewOne() throws IOException {
     List<Socket> idle = new ArrayList<>();
     try (EmbeddedServer server = start(HTTP)) {
-      for (int i = 0; i < 256; i++) {
+      idle.add(open(server));
+      idle.get(0).getOutputStream().write("GET /livez HTTP/1.1\r\n\r\n".getBytes(UTF_8));
+      assertEquals('H', idle.get(0).getInputStream().read());
+      for (int i = 0; i < 300; i++) {
         idle.add(open(server));
       }
-      try (Socket surplus = open(server)) {
-        assertEquals(-1, surplus.getInputStream().read());
-      } catch (SocketException reset) {
-        assertTrue(reset.getMessage().contains("reset"), reset::getMessage);
-      }
+      assertTrue(new String(idle.get(0).getInputStream().readAllBytes(), UTF_8).endsWith("}"));
+      assertTrue(exchange(server, "GET /healthz HTTP/1.0\r\n\r\n").startsWith("HTTP/1.1 200"));
       try (RawClient client = server.connect()) {
         assertEquals(1, server.statistics().totalConnections());
       }
@@ -156,5 +159,48 @@ class HttpConnectionTest {
           http.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString());
       assertEquals("{\"status\":\"ok\"}", answer.body());
     }
+  }
+
+  @Test
+  void shouldAnswerProbesWhileADocumentTakesLong() throws Exception {
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    ServerPlugin slow =
+        new ServerPlugin() {
+          @Override
+          public void start(PluginContext context) {
+            context
+                .monitoring()
+                .describe(
+                    "slow",
+                    out -> {
+                      begun.complete(null);
+                      released.join();
+                    });
+          }
+        };
+    try (EmbeddedServer server =
+            EmbeddedServer.start(
+                HTTP,
+                builder ->
+                    builder.plugin("monitoring", new MonitoringPlugin()).plugin("slow", slow));
+        Socket waiting = open(server)) {
+      waiting.getOutputStream().write("GET /varz HTTP/1.0\r\n\r\n".getBytes(UTF_8));
+      begun.get();
+      for (String probe : List.of("/livez", "/readyz", "/healthz")) {
+        assertTrue(exchange(server, "GET " + probe + " HTTP/1.0\r\n\r\n").contains(" 200 "), probe);
+      }
+      released.complete(null);
+    }
+  }
+
+  @Test
+  void shouldNotPromiseCertificatesThatNobodyIsAskedFor(@TempDir Path folder) throws Exception {
+    Certificates.install("ec", folder);
+    String config =
+        "port: -1, https_port: -1, monitoring { verify: true }, tls { cert_file: '%s', key_file: '%s' }"
+            .formatted(folder.resolve("cert.pem"), folder.resolve("key.pem"));
+    String refusal = assertThrows(RuntimeException.class, () -> start(config)).getMessage();
+    assertTrue(refusal.contains("needs \"verify: true\" in the block"), refusal);
   }
 }

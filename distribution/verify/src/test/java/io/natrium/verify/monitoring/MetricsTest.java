@@ -11,9 +11,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Metrics have the names and labels of prometheus-nats-exporter. */
 @Timeout(60)
@@ -38,6 +40,10 @@ class MetricsTest {
           "natrium_plugin_calls{",
           "natrium_loop_connections{",
           "jvm_memory_used_bytes{",
+          "jvm_gc_collection_seconds_sum{",
+          "natrium_journal_forces{",
+          "gnatsd_subsz_max_fanout{",
+          "jetstream_stream_source_lag{",
           "process_open_fds ",
           "process_cpu_seconds_total ");
 
@@ -54,10 +60,11 @@ class MetricsTest {
   }
 
   @Test
-  void shouldNameMetricsAsTheExporterDoes() throws Exception {
+  void shouldNameMetricsAsTheExporterDoes(@TempDir Path store) throws Exception {
     try (EmbeddedServer server =
             EmbeddedServer.start(
-                "port: -1\nhttp: \"127.0.0.1:-1\"\njetstream { max_mem: 1MB }\n",
+                "port: -1\nhttp: \"127.0.0.1:-1\"\njetstream { max_mem: 1MB, store_dir: '%s' }"
+                    .formatted(store),
                 builder ->
                     builder
                         .plugin("monitoring", new MonitoringPlugin())
@@ -70,6 +77,13 @@ class MetricsTest {
           "CONSUMER.DURABLE.CREATE.S.C",
           "{\"stream_name\":\"S\",\"config\":"
               + "{\"durable_name\":\"C\",\"ack_policy\":\"explicit\"}}");
+      request(
+          client,
+          "STREAM.CREATE.TWICE",
+          "{'name':'TWICE','sources':[{'name':'S','filter_subject':'a'},{'name':'S','filter_subject':'b'}]}"
+              .replace('\'', '"'));
+      String protobuf = "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily";
+      assertTrue(scrape(server, "", protobuf).startsWith("text/plain"));
       String text = scrape(server, "", "text/plain");
       assertTrue(text.startsWith("text/plain; version=0.0.4"), text);
       NAMES.forEach(name -> assertTrue(text.contains('\n' + name), () -> name + " in " + text));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.monitoring.MonitoringPlugin;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.RawClient;
 import io.natrium.websocket.WebsocketPlugin;
@@ -110,11 +111,31 @@ class MonitoringTest {
         "/healthz?details=1&stream=x | 400 |"
             + " {\"status\":\"error\",\"errors\":[{\"type\":\"BAD_REQUEST\",\"error\":\"\\\"account\\\""
             + " must not be empty when checking stream health\"}]}",
-        "/ipqueuesz | 200 | {}"
+        "/ipqueuesz?queues=none | 200 | {}",
+        "/connz?offset=99999999999999999999 | 400 | Error decoding int for 'offset': strconv.Atoi: parsing \"99999999999999999999\": value out of range"
       })
   void shouldAnswerAsTheReferenceDoes(String path, int status, String body) throws Exception {
     HttpResponse<String> answer = get(path);
     assertEquals(body, answer.body().strip());
     assertEquals(status, answer.statusCode());
+  }
+
+  @Test
+  void shouldListEachConnectionOnOnePage() throws Exception {
+    try (RawClient first = server.connect();
+        RawClient second = server.connect();
+        RawClient third = server.connect()) {
+      second.send("SUB a 1\r\nSUB b 2\r\n");
+      third.send("SUB c 1\r\n");
+      second.flush();
+      third.flush();
+      for (int offset = 0; offset < 3; offset++) {
+        JsonObject page = JsonObject.read(page("/connz?sort=subs&subs=1&limit=1&offset=" + offset));
+        assertEquals(
+            2 - offset, page.objects("connections").get(0).texts("subscriptions_list").size());
+      }
+      contains(page("/connz?limit=-1&offset=" + Long.MAX_VALUE), "\"connections\": []");
+      assertEquals(400, get("/connz?sort=" + "x".repeat(7000)).statusCode());
+    }
   }
 }

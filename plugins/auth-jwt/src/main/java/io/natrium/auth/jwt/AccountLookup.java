@@ -4,13 +4,16 @@ import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.ImportClaim;
 import io.natrium.spi.nkey.PublicNkey;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,17 +24,28 @@ import org.slf4j.LoggerFactory;
 final class AccountLookup {
 
   private static final Logger LOG = LoggerFactory.getLogger(AccountLookup.class);
-  private static final int MOST_WANTED = 4096;
+  private static final int MOST_WANTED = 65_536;
 
   private final ClaimedAccounts accounts;
   private final AccountResolver resolver;
   private final Clock clock;
   private final Map<String, CompletableFuture<ClaimedAccount>> wanted = new ConcurrentHashMap<>();
 
+  /** Accounts whose exporters are being looked for. Their users wait, or would miss imports. */
+  private final Map<String, CompletableFuture<ClaimedAccount>> arriving = new ConcurrentHashMap<>();
+
+  /** When the missing exporters of an account may be looked for again. */
+  private final Map<String, Instant> retries = new ConcurrentHashMap<>();
+
   AccountLookup(ClaimedAccounts accounts, AccountResolver resolver, Clock clock) {
     this.accounts = accounts;
     this.resolver = resolver;
     this.clock = clock;
+    accounts.onUpdate(this::withImports);
+  }
+
+  boolean isSystem(String name) {
+    return accounts.isSystem(name);
   }
 
   /**
@@ -41,12 +55,24 @@ final class AccountLookup {
    */
   CompletionStage<ClaimedAccount> find(String name) {
     ClaimedAccount known = accounts.get(name);
-    if (known != null && !known.isExpired(clock.instant())) {
-      return CompletableFuture.completedStage(known);
+    if (known == null || known.isExpired(clock.instant()) || arriving.containsKey(name)) {
+      return once(arriving, name, () -> load(name).thenCompose(this::withImports))
+          .thenCompose(
+              found -> Objects.requireNonNullElse(accounts.get(name), found).whenApplied());
     }
+    if (accounts.isComplete(known)) {
+      retries.remove(name);
+    } else if (clock.instant().isAfter(retries.getOrDefault(name, Instant.MIN))) {
+      retries.put(name, clock.instant().plusSeconds(1));
+      withImports(known);
+    }
+    return known.whenApplied();
+  }
+
+  private CompletionStage<ClaimedAccount> withImports(ClaimedAccount found) {
     Set<String> visited = ConcurrentHashMap.newKeySet();
-    visited.add(name);
-    return load(name).thenCompose(found -> withImports(found, visited));
+    visited.add(found.name());
+    return withImports(found, visited);
   }
 
   private CompletionStage<ClaimedAccount> withImports(ClaimedAccount found, Set<String> visited) {
@@ -75,30 +101,33 @@ final class AccountLookup {
             .thenApply(all -> found);
   }
 
-  private CompletionStage<ClaimedAccount> load(String name) {
+  /** Asks the resolver for an account, whether or not it is in force. */
+  CompletionStage<ClaimedAccount> load(String name) {
     if (!PublicNkey.isValid(name, PublicNkey.Kind.ACCOUNT)) { // it becomes part of an address
       return CompletableFuture.failedStage(new BadTokenException("account missing: " + name));
     }
-    CompletableFuture<ClaimedAccount> found = new CompletableFuture<>();
-    if (wanted.size() >= MOST_WANTED) {
+    return once(wanted, name, () -> accounts.fetch(name, resolver));
+  }
+
+  /** Begins a search, or joins the one for the same name that is under way. */
+  private static CompletionStage<ClaimedAccount> once(
+      Map<String, CompletableFuture<ClaimedAccount>> underWay,
+      String name,
+      Supplier<CompletionStage<ClaimedAccount>> search) {
+    if (underWay.size() >= MOST_WANTED) {
       return CompletableFuture.failedStage(
           new BadTokenException("too many accounts are being looked for"));
     }
-    CompletableFuture<ClaimedAccount> other = wanted.putIfAbsent(name, found);
+    CompletableFuture<ClaimedAccount> found = new CompletableFuture<>();
+    CompletableFuture<ClaimedAccount> other = underWay.putIfAbsent(name, found);
     if (other != null) {
       return other;
     }
-    resolver
-        .fetch(name)
-        .thenCompose(
-            token ->
-                token.isPresent()
-                    ? accounts.put(name, token.get())
-                    : CompletableFuture.failedStage(
-                        new BadTokenException("account missing: " + name)))
+    search
+        .get()
         .whenComplete(
             (account, failure) -> {
-              wanted.remove(name, found);
+              underWay.remove(name, found);
               if (failure == null) {
                 found.complete(account);
               } else {

@@ -26,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,11 @@ final class ClaimedAccounts {
   private final Executor changes;
   private final Clock clock;
   private final Map<String, ClaimedAccount> inForce = new ConcurrentHashMap<>();
+
+  /** The accounts whose tokens are being fetched. */
+  private final Set<String> awaited = ConcurrentHashMap.newKeySet();
+
+  private volatile Consumer<ClaimedAccount> updated = account -> {};
 
   /** The accounts that import, by the one they import from. Changes only. */
   private final Map<String, Set<String>> importers = new HashMap<>();
@@ -74,6 +80,20 @@ final class ClaimedAccounts {
     return inForce.get(name);
   }
 
+  boolean isSystem(String name) {
+    return name.equals(kernel.system());
+  }
+
+  /** Sets the callback for accounts that an {@link #update} has changed. */
+  void onUpdate(Consumer<ClaimedAccount> listener) {
+    updated = listener;
+  }
+
+  /** Whether every account that one imports from is in force. */
+  boolean isComplete(ClaimedAccount account) {
+    return account.claims().imports().stream().allMatch(one -> inForce.containsKey(one.account()));
+  }
+
   /** Reads the token of an account and checks that an operator vouches for it. */
   AccountClaims read(String name, String token) throws BadTokenException {
     AccountClaims claims = AccountClaims.read(token, Ed25519Check::isGood);
@@ -98,32 +118,61 @@ final class ClaimedAccounts {
    * @return fails with a {@link BadTokenException} if the token is not sound; nothing changes then
    */
   CompletionStage<ClaimedAccount> put(String name, String token) {
-    return CompletableFuture.supplyAsync(
-            () -> {
-              ClaimedAccount known = inForce.get(name);
-              if (known != null && known.token().equals(token)) {
-                return CompletableFuture.completedStage(known);
-              }
-              try {
-                return apply(token, read(name, token));
-              } catch (BadTokenException bad) {
-                return CompletableFuture.<ClaimedAccount>failedStage(bad);
-              }
-            },
-            changes)
-        .thenCompose(applied -> applied);
+    return change(() -> putNow(name, token));
+  }
+
+  private <T> CompletionStage<T> change(Supplier<CompletionStage<T>> step) {
+    return CompletableFuture.supplyAsync(step, changes).thenCompose(done -> done);
+  }
+
+  private CompletionStage<ClaimedAccount> putNow(String name, String token) {
+    ClaimedAccount known = inForce.get(name);
+    if (known != null && known.token().equals(token)) {
+      return known.whenApplied();
+    }
+    try {
+      return apply(token, read(name, token));
+    } catch (BadTokenException bad) {
+      return CompletableFuture.failedStage(bad);
+    }
+  }
+
+  /**
+   * Fetches the token of an account and puts it into force. An update or a removal that comes
+   * meanwhile wins, because the fetched token may be older. One call at a time for each name.
+   */
+  CompletionStage<ClaimedAccount> fetch(String name, AccountResolver resolver) {
+    awaited.add(name);
+    return resolver
+        .fetch(name)
+        .thenCompose(token -> change(() -> fetched(name, token)))
+        .whenComplete((account, failure) -> awaited.remove(name));
+  }
+
+  private CompletionStage<ClaimedAccount> fetched(String name, Optional<String> token) {
+    Optional<String> latest =
+        awaited.contains(name)
+            ? token
+            : Optional.ofNullable(inForce.get(name)).map(ClaimedAccount::token);
+    return latest.isPresent()
+        ? putNow(name, latest.get())
+        : CompletableFuture.failedStage(new BadTokenException("account missing: " + name));
   }
 
   /** Lets the system account's own key sign its users until its token is there. */
   CompletionStage<ClaimedAccount> bootstrap(String name) {
-    return CompletableFuture.supplyAsync(() -> apply("", AccountClaims.unlimited(name)), changes)
-        .thenCompose(applied -> applied);
+    return change(
+        () ->
+            inForce.containsKey(name)
+                ? inForce.get(name).whenApplied()
+                : apply("", AccountClaims.unlimited(name)));
   }
 
   private CompletionStage<ClaimedAccount> apply(String token, AccountClaims claims) {
     String name = claims.claims().subject();
     ClaimedAccount former = inForce.get(name);
-    ClaimedAccount next = new ClaimedAccount(token, claims, allowed(claims));
+    ClaimedAccount next =
+        new ClaimedAccount(token, claims, allowed(claims), new CompletableFuture<>());
     AccountSpec spec;
     try {
       spec = claims.specified(next.allowed(), token);
@@ -131,14 +180,24 @@ final class ClaimedAccounts {
       return CompletableFuture.failedStage(new BadTokenException(wrong.getMessage()));
     }
     inForce.put(name, next);
+    awaited.remove(name);
     noteImports(former, next);
     awaitExpiry(next);
-    CompletionStage<Void> applied = kernel.apply(spec);
+    kernel
+        .apply(spec)
+        .whenComplete(
+            (done, failure) -> {
+              if (failure == null) {
+                next.applied().complete(null);
+              } else {
+                next.applied().completeExceptionally(failure);
+              }
+            });
     if (former == null || !former.claims().sharesAs(claims)) {
       reconsiderImporters(name);
     }
     LOG.debug("Updated account claims: {}/{}", name, claims.claims().name());
-    return applied.thenApply(done -> next);
+    return next.whenApplied();
   }
 
   private List<ImportClaim> allowed(AccountClaims importer) {
@@ -182,7 +241,9 @@ final class ClaimedAccounts {
 
   /** Whether somebody uses an account, or waits to import from it. Changes only. */
   private boolean isNeeded(String name) {
-    return inForce.containsKey(name) || !importers.getOrDefault(name, Set.of()).isEmpty();
+    return inForce.containsKey(name)
+        || awaited.contains(name)
+        || !importers.getOrDefault(name, Set.of()).isEmpty();
   }
 
   /**
@@ -191,12 +252,16 @@ final class ClaimedAccounts {
    * @return empty if it is not
    */
   CompletionStage<Optional<ClaimedAccount>> update(String name, String token) {
-    return CompletableFuture.supplyAsync(() -> isNeeded(name), changes)
-        .thenCompose(
-            needed ->
-                needed
-                    ? put(name, token).thenApply(Optional::of)
-                    : CompletableFuture.completedStage(Optional.empty()));
+    return change(
+        () ->
+            isNeeded(name)
+                ? putNow(name, token).thenApply(this::tellUpdated)
+                : CompletableFuture.completedStage(Optional.empty()));
+  }
+
+  private Optional<ClaimedAccount> tellUpdated(ClaimedAccount account) {
+    updated.accept(account);
+    return Optional.of(account);
   }
 
   /** Puts the tokens of a changed configuration into force, and removes accounts without one. */
@@ -209,7 +274,8 @@ final class ClaimedAccounts {
     }
   }
 
-  private static void report(String name, CompletionStage<?> change) {
+  /** Logs a change that fails. */
+  static void report(String name, CompletionStage<?> change) {
     change.exceptionally(
         refused -> {
           LOG.error("Account {} stays as it is: {}", name, BadTokenException.reason(refused));
@@ -219,21 +285,20 @@ final class ClaimedAccounts {
 
   /** Removes an account; its clients are disconnected. */
   CompletionStage<Void> remove(String name) {
-    return CompletableFuture.supplyAsync(
-            () -> {
-              ClaimedAccount gone = inForce.remove(name);
-              Optional.ofNullable(expiries.remove(name)).ifPresent(timer -> timer.cancel(false));
-              if (gone == null) {
-                return CompletableFuture.<Void>completedStage(null);
-              }
-              for (ImportClaim one : gone.claims().imports()) {
-                importers.getOrDefault(one.account(), new LinkedHashSet<>()).remove(name);
-              }
-              reconsiderImporters(name);
-              return kernel.review(name).thenCompose(asked -> kernel.retire(name));
-            },
-            changes)
-        .thenCompose(removed -> removed);
+    return change(
+        () -> {
+          awaited.remove(name);
+          ClaimedAccount gone = inForce.remove(name);
+          Optional.ofNullable(expiries.remove(name)).ifPresent(timer -> timer.cancel(false));
+          if (gone == null) {
+            return CompletableFuture.<Void>completedStage(null);
+          }
+          for (ImportClaim one : gone.claims().imports()) {
+            importers.getOrDefault(one.account(), new LinkedHashSet<>()).remove(name);
+          }
+          reconsiderImporters(name);
+          return kernel.review(name).thenCompose(asked -> kernel.retire(name));
+        });
   }
 
   /** Looks again when the first of the account's own token and its activation tokens ends. */

@@ -9,9 +9,8 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
-import java.time.Duration;
+import io.natrium.spi.session.PublishResult;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -40,7 +39,7 @@ final class ClaimsRequests {
      * @return what is answered, such as {@code jwt updated}
      * @throws BadTokenException if it is refused
      */
-    String take(String account, String token) throws BadTokenException;
+    String take(AccountClaims claims, String token) throws BadTokenException;
   }
 
   private final InternalClient client;
@@ -79,7 +78,7 @@ final class ClaimsRequests {
         answer(message, account, "jwt validation failed", "validation errors: " + problems);
         return;
       }
-      answer(message, account, updates.take(account, token), "");
+      answer(message, account, updates.take(claims, token), "");
     } catch (BadTokenException refused) {
       answer(message, account, "jwt update resulted in error", refused.getMessage());
     }
@@ -105,14 +104,9 @@ final class ClaimsRequests {
     return "$SYS._INBOX." + server.id() + ".CLAIMS";
   }
 
-  /** Asks all servers; what they answer comes to the {@link #inbox}. */
-  void ask(String subject, byte[] bytes) {
-    client.publish(Message.of(subject, inbox(), null, bytes));
-  }
-
-  /** Asks whoever knows; fails if nobody answers in time. */
-  CompletionStage<Message> ask(String subject, Duration timeout) {
-    return client.request(subject, new byte[0], timeout);
+  /** Asks all servers, this one too; false if none listens. */
+  boolean ask(String subject, String reply, byte[] bytes) {
+    return client.publish(Message.of(subject, reply, null, bytes)) != PublishResult.NO_INTEREST;
   }
 
   /** Answers with bytes. */
@@ -132,7 +126,7 @@ final class ClaimsRequests {
     if (error.isEmpty()) {
       LOG.debug("{} - {}", text, account);
     } else {
-      LOG.error("{} - {} - {}", text, account, error);
+      LOG.error("{} - {} - {}", text, account, BadTokenException.inOneLine(error));
     }
     answer(
         request,

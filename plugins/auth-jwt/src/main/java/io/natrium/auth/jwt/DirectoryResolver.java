@@ -8,13 +8,15 @@ import io.natrium.shared.jwt.DeleteRequest;
 import io.natrium.shared.jwt.Ed25519Check;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -36,9 +38,12 @@ final class DirectoryResolver implements AccountResolver {
   private final boolean allowDelete;
   private final TokenDirectory directory;
   private final Executor workers;
-  private final Duration timeout;
+  private final OtherResolvers others;
   private final ClaimedAccounts accounts;
   private final ClaimsRequests requests;
+
+  /** Until the next push these are not taken from servers that still have them. */
+  private final Set<String> deleted = ConcurrentHashMap.newKeySet();
 
   DirectoryResolver(
       Supplier<OperatorOptions> options,
@@ -46,13 +51,14 @@ final class DirectoryResolver implements AccountResolver {
       TokenDirectory directory,
       Executor workers,
       ClaimedAccounts accounts,
-      ClaimsRequests requests) {
+      ClaimsRequests requests,
+      OtherResolvers others) {
     this.options = options;
     this.full = written.full();
     this.allowDelete = written.allowDelete();
     this.directory = directory;
     this.workers = workers;
-    this.timeout = written.timeout();
+    this.others = others;
     this.accounts = accounts;
     this.requests = requests;
   }
@@ -62,38 +68,48 @@ final class DirectoryResolver implements AccountResolver {
     return CompletableFuture.supplyAsync(() -> load(account), workers)
         .thenCompose(
             found ->
-                found.isPresent() || full ? CompletableFuture.completedStage(found) : ask(account));
+                found.isPresent() || deleted.contains(account) || (full && !others.mayExist())
+                    ? CompletableFuture.completedStage(found)
+                    : ask(account));
   }
 
   /** Asks servers that keep all tokens for one, and keeps it too. */
   private CompletionStage<Optional<String>> ask(String account) {
-    return requests
-        .ask("$SYS.REQ.ACCOUNT." + account + ".CLAIMS.LOOKUP", timeout)
-        .thenApplyAsync(
-            answer -> {
-              String token = new String(answer.payload(), UTF_8);
-              try {
-                accounts.read(account, token);
-                directory.save(account, token);
-                return Optional.of(token);
-              } catch (BadTokenException | IOException refused) {
-                LOG.debug("No token of account {}: {}", account, refused.getMessage());
-                return Optional.empty();
-              }
-            },
-            workers);
+    return others
+        .fetch(account)
+        .thenApplyAsync(found -> found.filter(token -> keep(account, token)), workers);
   }
 
-  /** Keeps a token from the configuration file unless a newer one is there. */
-  void preload(String account, String token) throws IOException {
-    if (isNewer(account, token)) {
-      directory.save(account, token);
+  private boolean keep(String account, String token) {
+    try {
+      accounts.read(account, token);
+      if (isNewer(account, token)) {
+        directory.save(account, token);
+      }
+      return true;
+    } catch (BadTokenException | IOException refused) {
+      LOG.warn(
+          "The token of account {} from another server is not taken: {}",
+          account,
+          refused.getMessage());
+      return false;
+    }
+  }
+
+  /** Keeps the tokens of the configuration file, unless newer ones are there. */
+  void preload() throws IOException {
+    for (Map.Entry<String, String> written : options.get().preload().entrySet()) {
+      String account = written.getKey();
+      if (isNewer(account, written.getValue())) {
+        directory.save(account, written.getValue());
+        ClaimedAccounts.report(account, accounts.update(account, written.getValue()));
+      }
     }
   }
 
   private boolean isNewer(String account, String token) throws IOException {
     Optional<String> kept = directory.load(account);
-    return kept.isEmpty() || issuedAt(kept.get()) < issuedAt(token);
+    return kept.isEmpty() || (!kept.get().equals(token) && issuedAt(kept.get()) < issuedAt(token));
   }
 
   /** When a token was issued, in seconds since 1970; -1 if it is none. */
@@ -105,15 +121,16 @@ final class DirectoryResolver implements AccountResolver {
     }
   }
 
-  /** Puts into force what others changed in the directory. */
+  /** Puts into force what others changed in the directory or in the configuration file. */
   void reload() {
     try {
       for (String account : directory.read()) {
         Optional<String> token = load(account);
         if (token.isPresent()) {
-          accounts.update(account, token.get());
+          ClaimedAccounts.report(account, accounts.update(account, token.get()));
         }
       }
+      preload();
     } catch (IOException unreadable) {
       LOG.error("The directory of account tokens cannot be read", unreadable);
     }
@@ -130,7 +147,7 @@ final class DirectoryResolver implements AccountResolver {
 
   /** Answers requests, and puts what they change into force. */
   void serve(String systemAccount) {
-    requests.serveUpdates((account, token) -> update(account, token), true);
+    requests.serveUpdates(this::update, true);
     requests.listen("$SYS.REQ.CLAIMS.LIST", (message, text) -> list(message));
     requests.listen(
         "$SYS.REQ.CLAIMS.DELETE", (message, text) -> delete(systemAccount, message, text));
@@ -141,8 +158,8 @@ final class DirectoryResolver implements AccountResolver {
     }
   }
 
-  private String update(String account, String token) throws BadTokenException {
-    AccountClaims claims = AccountClaims.read(token, Ed25519Check::isGood);
+  private String update(AccountClaims claims, String token) throws BadTokenException {
+    String account = claims.claims().subject();
     String issuer = claims.claims().issuer();
     if (options.get().operators().stream()
         .anyMatch(one -> one.strict() && one.claims().subject().equals(issuer))) {
@@ -151,7 +168,9 @@ final class DirectoryResolver implements AccountResolver {
     if (!options.get().trustedKeys().contains(issuer)) {
       throw new BadTokenException("issuer " + issuer + " is no trusted operator");
     }
-    if (!full && accounts.get(account) == null) {
+    deleted.remove(account);
+    // A cached token that nobody has used since the start must not outlive its successor.
+    if (!full && accounts.get(account) == null && load(account).isEmpty()) {
       return "jwt update cache skipped";
     }
     try {
@@ -182,16 +201,16 @@ final class DirectoryResolver implements AccountResolver {
 
   /** Asks the other servers for what was pushed while they were not connected to this one. */
   void compare() {
-    requests.ask(PACK, directory.sum());
+    requests.ask(PACK, requests.inbox(), directory.sum());
   }
 
   /** Takes the token of another server, behind its account and a bar, if it is newer. */
   private void merge(String packed) {
     String[] parts = packed.split("\\|", 2);
     try {
-      if (parts.length == 2 && isNewer(parts[0], parts[1])) {
-        accounts.read(parts[0], parts[1]);
-        LOG.debug("{} - {}", update(parts[0], parts[1]), parts[0]);
+      if (parts.length == 2 && !deleted.contains(parts[0]) && isNewer(parts[0], parts[1])) {
+        String outcome = update(accounts.read(parts[0], parts[1]), parts[1]);
+        LOG.debug("{} - {}", outcome, parts[0]);
       }
     } catch (BadTokenException | IOException refused) {
       LOG.error("Merging resulted in error: {}", refused.getMessage());
@@ -200,7 +219,9 @@ final class DirectoryResolver implements AccountResolver {
 
   /** Sends every token to a server that does not have the same. */
   private void pack(Message message) {
-    if (!Arrays.equals(message.payload(), directory.sum())) {
+    others.hear(message);
+    if (!requests.inbox().equals(message.reply())
+        && !Arrays.equals(message.payload(), directory.sum())) {
       for (String account : directory.accounts()) {
         load(account)
             .ifPresent(token -> requests.answer(message, (account + '|' + token).getBytes(UTF_8)));
@@ -219,6 +240,7 @@ final class DirectoryResolver implements AccountResolver {
       List<String> failed = new ArrayList<>();
       for (String account : request.accounts()) {
         try {
+          deleted.add(account);
           directory.delete(account);
           accounts.remove(account).toCompletableFuture().join();
           passed++;

@@ -3,6 +3,8 @@ package io.natrium.auth.jwt;
 import io.natrium.shared.callout.AnswerJudge;
 import io.natrium.shared.callout.Callout;
 import io.natrium.shared.callout.RequestClaims;
+import io.natrium.shared.jwt.AccountClaims;
+import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.spi.auth.TrustedProxies;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
@@ -12,8 +14,8 @@ import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
 import java.io.IOException;
 import java.time.Clock;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -28,6 +30,9 @@ public final class JwtAuthPlugin implements ServerPlugin {
 
   private static final Logger LOG = LoggerFactory.getLogger(JwtAuthPlugin.class);
   private static final int THREADS = 2;
+
+  /** Requests to the web server of a resolver at the same time. */
+  private static final int FETCHES = 16;
 
   /** Routes are there by then, if the others are. */
   private static final long FIRST_MILLIS = 1000;
@@ -67,19 +72,21 @@ public final class JwtAuthPlugin implements ServerPlugin {
     AccountResolver resolver = resolver(context, accounts, workers);
     AccountLookup lookup = new AccountLookup(accounts, resolver, clock);
     context.accounts().source(name -> lookup.find(name).exceptionally(missing -> null));
-    new SystemAccount(context.accounts().system(), accounts, lookup, resolver, workers)
+    new SystemAccount(context.accounts().system(), accounts, lookup, workers)
         .find(read.resolver() instanceof ResolverOptions.Memory);
-    context
-        .auth()
-        .register(
-            new JwtAuthenticator(
-                options::get,
-                new TokenCache(),
-                lookup,
-                () -> proxies,
-                callout(context, accounts, lookup),
-                workers,
-                clock));
+    JwtAuthenticator authenticator =
+        new JwtAuthenticator(
+            options::get,
+            new TokenCache(),
+            lookup,
+            () -> proxies,
+            callout(context, accounts, lookup),
+            workers,
+            clock);
+    context.auth().register(authenticator);
+    OperatorDescription description = new OperatorDescription(read.operators(), accounts, clock);
+    description.log();
+    description.register(context.monitoring(), authenticator::notPinned);
   }
 
   private Callout callout(PluginContext context, ClaimedAccounts accounts, AccountLookup lookup) {
@@ -105,20 +112,39 @@ public final class JwtAuthPlugin implements ServerPlugin {
     if (written instanceof ResolverOptions.Directory kept) {
       return directory(context, kept, accounts, workers);
     }
-    requests(context)
-        .serveUpdates(
-            (account, token) ->
-                accounts.update(account, token).toCompletableFuture().join().isPresent()
-                    ? "jwt updated"
-                    : "jwt update skipped",
-            false);
+    requests(context).serveUpdates((claims, token) -> update(accounts, claims, token), false);
     if (written instanceof ResolverOptions.Url url) {
-      UrlResolver resolver = new UrlResolver(url.base(), url.tls(), workers);
+      UrlResolver resolver = new UrlResolver(url, context.executors().pool("fetch", FETCHES));
       resolver.probe();
+      reload = () -> workers.execute(() -> follow(resolver));
       return resolver;
     }
     reload = () -> accounts.follow(options.get().preload());
     return new MemoryResolver(() -> options.get().preload());
+  }
+
+  private static String update(ClaimedAccounts accounts, AccountClaims claims, String token)
+      throws BadTokenException {
+    try {
+      boolean used =
+          accounts
+              .update(claims.claims().subject(), token)
+              .toCompletableFuture()
+              .join()
+              .isPresent();
+      return used ? "jwt updated" : "jwt update skipped";
+    } catch (CompletionException refused) {
+      throw new BadTokenException(BadTokenException.reason(refused));
+    }
+  }
+
+  private void follow(UrlResolver resolver) {
+    try {
+      resolver.follow((ResolverOptions.Url) options.get().resolver());
+    } catch (IOException unreadable) {
+      LOG.error(
+          "The resolver keeps its former address and certificates: {}", unreadable.toString());
+    }
   }
 
   private AccountResolver directory(
@@ -128,12 +154,16 @@ public final class JwtAuthPlugin implements ServerPlugin {
       ScheduledExecutorService workers)
       throws IOException {
     ClaimsRequests requests = requests(context);
+    OtherResolvers others =
+        new OtherResolvers(
+            requests,
+            workers,
+            kept.timeout(),
+            () -> profile.filter(own -> !own.cluster().isEmpty()).isPresent());
     DirectoryResolver resolver =
         new DirectoryResolver(
-            options::get, kept, new TokenDirectory(kept), workers, accounts, requests);
-    for (Map.Entry<String, String> token : options.get().preload().entrySet()) {
-      resolver.preload(token.getKey(), token.getValue());
-    }
+            options::get, kept, new TokenDirectory(kept), workers, accounts, requests, others);
+    resolver.preload();
     resolver.serve(context.accounts().system());
     if (kept.full()) {
       long millis = Math.max(1, kept.interval().toMillis());

@@ -18,12 +18,14 @@ import io.natrium.spi.auth.TrustedProxies;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
@@ -43,11 +45,13 @@ final class JwtAuthenticator implements Authenticator {
   private final Executor workers;
   private final Clock clock;
   private final AtomicInteger waiting = new AtomicInteger();
+  private final LongAdder notPinned = new LongAdder();
 
   /**
    * The requests whose signatures were found to be good, for when clients are asked about again.
    */
-  private final Cache<AuthRequest, Boolean> proven = Caffeine.newBuilder().weakKeys().build();
+  private final Cache<AuthRequest, Boolean> proven =
+      Caffeine.newBuilder().executor(Runnable::run).weakKeys().build();
 
   JwtAuthenticator(
       Supplier<OperatorOptions> options,
@@ -116,7 +120,8 @@ final class JwtAuthenticator implements Authenticator {
       if (user.terms().proxyRequired() && proxy.isEmpty()) {
         throw new LoginRefused("proxy connection required", Refusal.PROXY_REQUIRED);
       }
-      new UserChecks(now).checkToken(user, clock.instant());
+      UserChecks.checkToken(user, clock.instant());
+      checkPinned(user.account(), now.pinned());
       return accounts
           .find(user.account())
           .handle(
@@ -131,13 +136,26 @@ final class JwtAuthenticator implements Authenticator {
     }
   }
 
+  private void checkPinned(String account, Set<String> pinned) throws LoginRefused {
+    if (!pinned.isEmpty() && !pinned.contains(account) && !accounts.isSystem(account)) {
+      notPinned.increment();
+      throw new LoginRefused("Account " + account + " not listed as operator pinned account");
+    }
+  }
+
+  /** How many users were refused because their account is not pinned. */
+  long notPinned() {
+    return notPinned.sum();
+  }
+
   /** A verdict and the account it is about, null if that was not found. */
   private record Judged(ClaimedAccount account, AuthDecision verdict) {}
 
   /** Lets the service of the account decide, if it has one that has a say in the user. */
   private CompletionStage<AuthDecision> reviewed(
       AuthRequest request, UserClaims user, Judged judged) {
-    if (judged.account() == null || !judged.account().claims().callout().isEnabled()) {
+    if (judged.verdict() instanceof AuthDecision.Deny
+        || !judged.account().claims().callout().isEnabled()) {
       return CompletableFuture.completedStage(judged.verdict());
     }
     String account = judged.account().name();
@@ -234,6 +252,7 @@ final class JwtAuthenticator implements Authenticator {
   private AuthDecision denial(AuthRequest request, LoginRefused refused, String account) {
     String who = tokens.described(request.credentials());
     String reason = who.isEmpty() ? refused.getMessage() : who + ", " + refused.getMessage();
-    return new AuthDecision.Deny(reason, refused.refusal(), account, "");
+    return new AuthDecision.Deny(
+        BadTokenException.inOneLine(reason), refused.refusal(), account, "");
   }
 }

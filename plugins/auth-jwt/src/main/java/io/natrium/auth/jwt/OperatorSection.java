@@ -185,7 +185,10 @@ final class OperatorSection implements ConfigSection<OperatorOptions> {
     if (!from.operators().equals(to.operators()) || !from.keys().equals(to.keys())) {
       return ReloadPlan.reject("config reload does not allow trusted keys or operators to change");
     }
-    if (!from.resolver().equals(to.resolver())) {
+    boolean byUrl =
+        from.resolver() instanceof ResolverOptions.Url
+            && to.resolver() instanceof ResolverOptions.Url;
+    if (!byUrl && !from.resolver().equals(to.resolver())) {
       return ReloadPlan.reject("config reload not supported for AccountResolver");
     }
     return to.isOn() ? new ReloadPlan.Apply(reloaded, !from.equals(to)) : ReloadPlan.unchanged();

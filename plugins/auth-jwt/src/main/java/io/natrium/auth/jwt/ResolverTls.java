@@ -1,6 +1,6 @@
 package io.natrium.auth.jwt;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.natrium.spi.config.CertificatePair;
 import io.natrium.spi.config.TlsOptions;
@@ -13,32 +13,81 @@ import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.ASN1TaggedObject;
+import org.bouncycastle.asn1.DERNull;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.DERSequence;
 
 /** How connections to the resolver's web server are encrypted. Thread: any that may read files. */
 final class ResolverTls {
 
   private static final char[] NO_PASSWORD = {};
 
-  private ResolverTls() {}
+  private static final Pattern KEY =
+      Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([^-]+)-----END");
+  private static final String RSA = "1.2.840.113549.1.1.1";
+  private static final String EC = "1.2.840.10045.2.1";
 
-  /** Reads the certificates of {@code resolver_tls}. Keys have to be in PKCS 8. */
-  static SSLContext context(TlsOptions options) throws IOException {
+  private final SSLSocketFactory sockets;
+  private final boolean insecure;
+
+  /** Reads the certificates of {@code resolver_tls}. */
+  ResolverTls(TlsOptions options) throws IOException {
+    insecure = options.insecure();
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys(options), trust(options.caFile()), null);
-      return context;
-    } catch (GeneralSecurityException unusable) {
+      context.init(
+          keys(options),
+          insecure ? new TrustManager[] {new AnyServer()} : trust(options.caFile()),
+          null);
+      sockets = context.getSocketFactory();
+    } catch (GeneralSecurityException | IllegalArgumentException unusable) {
       throw new IOException("resolver_tls cannot be used: " + unusable.getMessage(), unusable);
+    }
+  }
+
+  void applyTo(HttpsURLConnection connection) {
+    connection.setSSLSocketFactory(sockets);
+    if (insecure) {
+      connection.setHostnameVerifier((host, session) -> true);
+    }
+  }
+
+  /** For {@code insecure: true}. The tokens still need the signature of an operator. */
+  private static final class AnyServer implements X509TrustManager {
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) {}
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
+      throw new CertificateException("the resolver has no clients");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return new X509Certificate[0];
     }
   }
 
@@ -91,10 +140,17 @@ final class ResolverTls {
   }
 
   private static PrivateKey key(String file) throws IOException, GeneralSecurityException {
-    String text = Files.readString(Path.of(file), US_ASCII);
-    String base64 =
-        text.replaceAll("(?s).*-----BEGIN PRIVATE KEY-----(.*)-----END PRIVATE KEY-----.*", "$1");
-    byte[] der = Base64.getMimeDecoder().decode(base64);
+    Matcher block = KEY.matcher(Files.readString(Path.of(file), ISO_8859_1));
+    if (!block.find()) {
+      throw new GeneralSecurityException(file + " holds no unencrypted private key in PEM form");
+    }
+    byte[] written = Base64.getMimeDecoder().decode(block.group(2));
+    byte[] der =
+        switch (block.group(1).strip()) {
+          case "RSA" -> pkcs8(RSA, DERNull.INSTANCE, written);
+          case "EC" -> pkcs8(EC, curve(written), written);
+          default -> written;
+        };
     for (String algorithm : new String[] {"RSA", "EC", "Ed25519"}) {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
@@ -102,6 +158,23 @@ final class ResolverTls {
         continue;
       }
     }
-    throw new GeneralSecurityException(file + " has no key in PKCS 8");
+    throw new GeneralSecurityException(file + " holds a key that is neither RSA, EC nor Ed25519");
+  }
+
+  /** Wraps a key of PKCS 1 or SEC 1 into the form that Java reads. */
+  private static byte[] pkcs8(String algorithm, ASN1Encodable parameters, byte[] key)
+      throws IOException {
+    ASN1Encodable[] named = {new ASN1ObjectIdentifier(algorithm), parameters};
+    ASN1Encodable[] whole = {new ASN1Integer(0), new DERSequence(named), new DEROctetString(key)};
+    return new DERSequence(whole).getEncoded();
+  }
+
+  private static ASN1Encodable curve(byte[] sec1) throws GeneralSecurityException {
+    for (ASN1Encodable part : ASN1Sequence.getInstance(sec1)) {
+      if (part instanceof ASN1TaggedObject tagged && tagged.hasContextTag(0)) {
+        return tagged.getExplicitBaseObject();
+      }
+    }
+    throw new GeneralSecurityException("the EC key does not name its curve");
   }
 }

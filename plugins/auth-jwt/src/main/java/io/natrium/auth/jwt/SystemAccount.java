@@ -12,11 +12,7 @@ import org.slf4j.LoggerFactory;
  * may bring it. Thread: any.
  */
 record SystemAccount(
-    String name,
-    ClaimedAccounts accounts,
-    AccountLookup lookup,
-    AccountResolver resolver,
-    ScheduledExecutorService timers) {
+    String name, ClaimedAccounts accounts, AccountLookup lookup, ScheduledExecutorService timers) {
 
   private static final Logger LOG = LoggerFactory.getLogger(SystemAccount.class);
 
@@ -48,9 +44,8 @@ record SystemAccount(
     if (!accounts.get(name).token().isEmpty()) {
       return; // somebody brought it
     }
-    resolver
-        .fetch(name)
-        .thenCompose(token -> accounts.put(name, token.orElse("none yet")))
+    lookup
+        .load(name)
         .whenComplete(
             (found, failure) -> {
               if (failure == null) {

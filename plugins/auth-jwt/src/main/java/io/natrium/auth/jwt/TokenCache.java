@@ -25,6 +25,7 @@ final class TokenCache {
 
   private final Cache<ByteBuffer, Known> users =
       Caffeine.newBuilder()
+          .executor(Runnable::run)
           .maximumWeight(MOST)
           .weigher((ByteBuffer digest, Known known) -> known.length())
           .build();

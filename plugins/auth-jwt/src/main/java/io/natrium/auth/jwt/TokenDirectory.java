@@ -2,8 +2,11 @@ package io.natrium.auth.jwt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.jwt.SignedToken;
 import io.natrium.spi.nkey.PublicNkey;
+import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
@@ -52,12 +55,15 @@ final class TokenDirectory {
   synchronized List<String> read() throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.list(options.directory())) {
-      files = all.filter(file -> account(file).isPresent()).sorted().toList();
+      files =
+          all.filter(file -> account(file).isPresent() && Files.isRegularFile(file))
+              .sorted()
+              .toList();
     }
     List<String> changed = new ArrayList<>();
     for (Path file : files) {
       String account = account(file).orElseThrow();
-      byte[] digest = digest(Files.readString(file, UTF_8));
+      byte[] digest = digest(text(file));
       Held former = held.get(account);
       if (former == null || !MessageDigest.isEqual(former.digest, digest)) {
         note(account, digest);
@@ -65,6 +71,13 @@ final class TokenDirectory {
       }
     }
     return changed;
+  }
+
+  /** What a file holds. Damage shows when the token is checked, and concerns that account alone. */
+  private static String text(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return new String(in.readNBytes(SignedToken.LONGEST + 1), UTF_8).strip();
+    }
   }
 
   private static Optional<String> account(Path file) {
@@ -86,17 +99,19 @@ final class TokenDirectory {
 
   /** The token of an account, empty if there is none. */
   synchronized Optional<String> load(String account) throws IOException {
-    Held known = held.get(account);
-    if (known == null) {
+    if (!PublicNkey.isValid(account, PublicNkey.Kind.ACCOUNT)) {
       return Optional.empty();
     }
-    boolean tooOld = !options.lifetime().isZero() && isBefore(known.used, options.lifetime());
-    if (tooOld) {
+    Held known = held.get(account);
+    boolean tooOld =
+        known != null && !options.lifetime().isZero() && isBefore(known.used, options.lifetime());
+    if (tooOld || !Files.isRegularFile(file(account))) {
       remove(account, true);
       return Optional.empty();
     }
-    held.put(account, new Held(known.digest, Instant.now()));
-    return Optional.of(Files.readString(file(account), UTF_8));
+    String token = text(file(account));
+    note(account, known == null ? digest(token) : known.digest);
+    return Optional.of(token).filter(text -> !text.isEmpty());
   }
 
   private static boolean isBefore(Instant used, Duration lifetime) {
@@ -113,16 +128,15 @@ final class TokenDirectory {
     if (!PublicNkey.isValid(account, PublicNkey.Kind.ACCOUNT)) {
       throw new IOException("invalid public key");
     }
-    byte[] digest = digest(token);
-    Held former = held.get(account);
-    if (former != null && MessageDigest.isEqual(former.digest, digest)) {
+    if (load(account).filter(token::equals).isPresent()) {
       return false;
     }
-    if (former == null && options.limit() > 0 && held.size() >= options.limit()) {
+    if (!held.containsKey(account) && options.limit() > 0 && held.size() >= options.limit()) {
       makeRoom();
     }
     write(file(account), token.getBytes(UTF_8));
-    note(account, digest);
+    note(account, digest(token));
+    SegmentFiles.forceDirectory(options.directory());
     return true;
   }
 
@@ -163,7 +177,9 @@ final class TokenDirectory {
 
   /** Removes the token of an account; true if there was one. */
   synchronized boolean delete(String account) throws IOException {
-    return remove(account, options.hardDelete());
+    boolean removed = remove(account, options.hardDelete() || !Files.exists(file(account)));
+    SegmentFiles.forceDirectory(options.directory());
+    return removed;
   }
 
   private boolean remove(String account, boolean entirely) throws IOException {

@@ -1,78 +1,123 @@
 package io.natrium.auth.jwt;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.shared.jwt.BadTokenException;
+import io.natrium.shared.jwt.SignedToken;
 import io.natrium.spi.config.TlsOptions;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.HttpsURLConnection;
 
-/** Gets tokens from a web server. Thread: any. */
+/** Gets tokens from a web server (AUTH-09). Thread: any; requests block threads of its executor. */
 final class UrlResolver implements AccountResolver {
+  private static final int TIMEOUT_MILLIS = (int) ResolverOptions.FETCH_TIMEOUT.toMillis();
+  private static final int CHUNK = 8192;
 
-  private static final int OK = 200;
+  private record Server(URI base, Optional<ResolverTls> tls) {}
 
-  private final URI base;
-  private final HttpClient client;
+  private final Executor executor;
+  private volatile Server server;
+
+  UrlResolver(ResolverOptions.Url options, Executor executor) throws IOException {
+    this.executor = executor;
+    follow(options);
+  }
 
   /**
-   * Makes a resolver.
+   * Takes the address and the certificates of a configuration.
    *
-   * @param tls how connections are encrypted, empty for the platform's way
-   * @param executor runs what the connections have to do
-   * @throws IOException if certificates cannot be read
+   * @throws IOException if certificates cannot be read; the former ones stay
    */
-  UrlResolver(URI base, Optional<TlsOptions> tls, Executor executor) throws IOException {
-    this.base = base;
-    HttpClient.Builder builder =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(ResolverOptions.FETCH_TIMEOUT)
-            .executor(executor);
-    if (tls.isPresent()) {
-      builder.sslContext(ResolverTls.context(tls.get()));
-    }
-    this.client = builder.build();
+  void follow(ResolverOptions.Url options) throws IOException {
+    Optional<TlsOptions> tls = options.tls();
+    server =
+        new Server(
+            options.base(),
+            tls.isEmpty() ? Optional.empty() : Optional.of(new ResolverTls(tls.get())));
   }
 
-  /** Finds out whether the server answers at all. May block for two seconds. */
+  /** Finds out whether the server answers at all. May block for some seconds. */
   void probe() throws IOException {
-    int status;
-    try {
-      status = client.send(request(base), HttpResponse.BodyHandlers.discarding()).statusCode();
-    } catch (IOException unreachable) {
-      throw new IOException("could not fetch <\"" + base + "\">: " + unreachable, unreachable);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted while asking " + base, interrupted);
-    }
-    if (status != OK) {
-      throw new IOException("could not fetch <\"" + base + "\">: " + status);
-    }
+    get("", deadline() + TimeUnit.SECONDS.toNanos(10)); // a JVM's first handshake is slow
   }
 
-  private static HttpRequest request(URI address) {
-    return HttpRequest.newBuilder(address).timeout(ResolverOptions.FETCH_TIMEOUT).build();
+  private static long deadline() {
+    return System.nanoTime() + ResolverOptions.FETCH_TIMEOUT.toNanos();
   }
 
   @Override
   public CompletionStage<Optional<String>> fetch(String account) {
-    return client
-        .sendAsync(request(base.resolve(account)), HttpResponse.BodyHandlers.ofString())
-        .thenCompose(
-            answer ->
-                answer.statusCode() == OK
-                    ? CompletableFuture.completedStage(Optional.of(answer.body().strip()))
-                    : CompletableFuture.failedStage(
-                        new IOException(
-                            "could not fetch <\""
-                                + base
-                                + account
-                                + "\">: "
-                                + answer.statusCode())));
+    long deadline = deadline();
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return Optional.of(get(account, deadline));
+          } catch (IOException failed) {
+            throw new CompletionException(new BadTokenException(failed.getMessage()));
+          }
+        },
+        executor);
+  }
+
+  private String get(String account, long deadline) throws IOException {
+    Server asked = server;
+    // Without user and password, since the address appears in the log.
+    String address = asked.base().toString().replaceFirst("//[^/]*@", "//") + account;
+    HttpURLConnection http = (HttpURLConnection) URI.create(address).toURL().openConnection();
+    http.setConnectTimeout(TIMEOUT_MILLIS);
+    http.setReadTimeout(TIMEOUT_MILLIS);
+    http.setRequestProperty("Accept", "*/*");
+    http.setRequestProperty("Connection", "close"); // the JDK's idle connections outlive a plugin
+    if (asked.base().getUserInfo() != null) {
+      byte[] login = asked.base().getUserInfo().getBytes(UTF_8);
+      http.setRequestProperty(
+          "Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
+    }
+    if (http instanceof HttpsURLConnection encrypted) {
+      asked.tls().ifPresent(tls -> tls.applyTo(encrypted));
+    }
+    try {
+      checkTime(deadline);
+      if (http.getResponseCode() != HttpURLConnection.HTTP_OK) {
+        throw new IOException(http.getResponseCode() + " " + http.getResponseMessage());
+      }
+      return body(http.getInputStream(), deadline);
+    } catch (IOException failed) {
+      throw new IOException(
+          "could not fetch <\"" + address + "\">: " + failed.getMessage(), failed);
+    } finally {
+      http.disconnect();
+    }
+  }
+
+  private static String body(InputStream in, long deadline) throws IOException {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    byte[] chunk = new byte[CHUNK];
+    for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
+      checkTime(deadline);
+      body.write(chunk, 0, read);
+      if (body.size() > SignedToken.LONGEST) {
+        throw new IOException("the answer is longer than a token may be");
+      }
+    }
+    return body.toString(UTF_8).strip();
+  }
+
+  private static void checkTime(long deadline) throws IOException {
+    if (System.nanoTime() - deadline > 0) {
+      throw new SocketTimeoutException("no answer in time");
+    }
   }
 }

@@ -19,17 +19,11 @@ import java.util.List;
  */
 record UserChecks(OperatorOptions options) {
 
-  /** Refuses a user whose own token does not hold, or whose account may not connect here. */
-  void checkToken(UserClaims user, Instant now) throws LoginRefused {
+  /** Refuses a user whose own token does not hold. */
+  static void checkToken(UserClaims user, Instant now) throws LoginRefused {
     List<String> problems = user.problems(now);
     if (!problems.isEmpty()) {
       throw new LoginRefused("User JWT no longer valid: " + problems.get(0));
-    }
-    if (!options.pinned().isEmpty()
-        && !options.pinned().contains(user.account())
-        && !user.account().equals(options.systemAccount())) {
-      throw new LoginRefused(
-          "Account " + user.account() + " not listed as operator pinned account");
     }
   }
 

@@ -1,7 +1,9 @@
 package io.natrium.auth.jwt;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.nkey.PublicNkey.Kind;
 import java.time.Clock;
@@ -12,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
@@ -106,5 +109,63 @@ class ClaimedAccountsTest {
       assertThrows(CompletionException.class, () -> lookup.find(name).toCompletableFuture().join());
     }
     assertEquals(List.of(EXPORTER.name()), asked);
+  }
+
+  @Test
+  void shouldPreferAnUpdateToATokenThatWasFetchedBefore() {
+    String name = EXPORTER.name();
+    CompletableFuture<Optional<String>> slow = new CompletableFuture<>();
+    CompletionStage<ClaimedAccount> found =
+        new AccountLookup(accounts, any -> slow, Clock.systemUTC()).find(name);
+    String revoking = token(name, "\"revocations\":{\"*\":5}");
+    accounts.update(name, revoking);
+    slow.complete(Optional.of(token(name, EXPORTS)));
+    assertEquals(revoking, found.toCompletableFuture().join().token());
+  }
+
+  @Test
+  void shouldNotBringBackAnAccountThatWasRemovedWhileItWasFetched() {
+    CompletableFuture<Optional<String>> slow = new CompletableFuture<>();
+    new AccountLookup(accounts, any -> slow, Clock.systemUTC()).find(EXPORTER.name());
+    accounts.remove(EXPORTER.name());
+    slow.complete(Optional.of(token(EXPORTER.name(), EXPORTS)));
+    assertEquals(Map.of(), kernel.applied);
+  }
+
+  @Test
+  void shouldFetchTheExporterThatAnUpdateNames() {
+    String importer = IMPORTERS.get(0);
+    Map<String, String> tokens =
+        Map.of(
+            importer, token(importer, EXPORTS), EXPORTER.name(), token(EXPORTER.name(), EXPORTS));
+    new AccountLookup(accounts, new MemoryResolver(() -> tokens), Clock.systemUTC()).find(importer);
+    accounts.update(importer, token(importer, IMPORTS));
+    assertEquals(1, kernel.applied.get(importer).imports().size());
+  }
+
+  @Test
+  void shouldLetEveryUserWaitUntilTheKernelHasTheAccount() {
+    kernel.outcome = new CompletableFuture<>();
+    accounts.put(EXPORTER.name(), token(EXPORTER.name(), EXPORTS));
+    CompletableFuture<ClaimedAccount> found =
+        new AccountLookup(accounts, AccountResolver.none(), Clock.systemUTC())
+            .find(EXPORTER.name())
+            .toCompletableFuture();
+    assertFalse(found.isDone());
+    kernel.outcome.complete(null);
+    assertTrue(found.isDone());
+  }
+
+  /** CVE-2021-3127: an activation token holds for the account that it names alone. */
+  @Test
+  void shouldRefuseTheActivationTokenOfAnotherAccount() {
+    String activation =
+        EXPORTER.token(
+            IMPORTERS.get(0),
+            1,
+            "{\"subject\":\"a\",\"kind\":\"stream\",\"type\":\"activation\",\"version\":2}");
+    String imports = IMPORTS.replace("}", ",\"token\":\"" + activation + "\"}");
+    put(IMPORTERS.get(0), imports);
+    assertThrows(CompletionException.class, () -> put(IMPORTERS.get(1), imports));
   }
 }

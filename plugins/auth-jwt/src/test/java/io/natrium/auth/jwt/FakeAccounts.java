@@ -22,6 +22,7 @@ final class FakeAccounts implements Accounts {
 
   final Map<String, AccountSpec> applied = new ConcurrentHashMap<>();
   final List<String> reviewed = new ArrayList<>();
+  CompletableFuture<Void> outcome = CompletableFuture.completedFuture(null);
 
   @Override
   public Set<String> configured() {
@@ -41,7 +42,7 @@ final class FakeAccounts implements Accounts {
   @Override
   public CompletionStage<Void> apply(AccountSpec spec) {
     applied.put(spec.name(), spec);
-    return CompletableFuture.completedStage(null);
+    return outcome;
   }
 
   @Override

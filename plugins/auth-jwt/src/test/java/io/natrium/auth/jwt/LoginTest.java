@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every check from the user over its account and its keys to the operator. */
 class LoginTest {
@@ -64,6 +65,14 @@ class LoginTest {
             "account missing",
             login -> login.userIssuer = Login.SIGNER),
         broken("for no account", "account_id", login -> login.issuerAccount = Login.USER.name()),
+        broken(
+            "for a key that is cut short",
+            "account_id",
+            login -> login.issuerAccount = Login.ACCOUNT.name().substring(0, 40)),
+        broken(
+            "with a line end for the log",
+            "\"a?b\"",
+            login -> login.userTerms += ",\"src\":[\"a\\nb\"]"),
         broken("no signature", "Signature missing", login -> login.prover = null),
         broken(
             "signature of another key",
@@ -139,6 +148,11 @@ class LoginTest {
             login ->
                 login.accountMore =
                     ",\"revocations\":{\"%s\":%d}".formatted(Login.USER.name(), login.issuedAt)),
+        broken(
+            "user revoked in the past, after its token was issued (CVE-2020-26892)",
+            "revoked",
+            login ->
+                login.accountMore = ",\"revocations\":{\"*\":%d}".formatted(login.issuedAt + 1)),
         broken(
             "all users revoked",
             "revoked",
@@ -266,5 +280,14 @@ class LoginTest {
   void shouldRefuseNobodyBecauseManyComeAtOnce() {
     List<AuthDecision> verdicts = new Login().decideTogether(20_000);
     assertTrue(verdicts.stream().allMatch(AuthDecision.Admit.class::isInstance));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-1, 253_402_300_799L, Long.MAX_VALUE})
+  void shouldTakeAnEndOutOfReachForNone(long expires) {
+    Login login = new Login();
+    login.userExpires = expires;
+    login.accountExpires = expires;
+    assertEquals(Optional.empty(), granted(login).expires());
   }
 }

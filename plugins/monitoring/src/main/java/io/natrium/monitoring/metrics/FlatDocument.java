@@ -14,6 +14,7 @@ final class FlatDocument {
   private static final Set<String> LEFT_OUT =
       Set.of(
           "leaf",
+          "journal",
           "trusted_operators_claim",
           "cluster_tls_timeout",
           "cluster_cluster_port",
@@ -43,11 +44,11 @@ final class FlatDocument {
    * @param server label value of every metric
    */
   static void add(Gauges gauges, String name, JsonObject document, String server) {
-    add(gauges, name, "", document.members(), server);
+    add(gauges, name, "", document.members(), Labels.of("server_id", server));
   }
 
   private static void add(
-      Gauges gauges, String document, String path, Map<?, ?> members, String server) {
+      Gauges gauges, String document, String path, Map<?, ?> members, Labels labels) {
     members.forEach(
         (key, value) -> {
           String field = field(path, (String) key);
@@ -55,11 +56,11 @@ final class FlatDocument {
             return;
           }
           String metric = document + '_' + field;
-          Labels labels = Labels.of("server_id", server);
+
           if (value instanceof Number number) {
             gauges.add(metric, labels, number.doubleValue());
           } else if (value instanceof Map<?, ?> below) {
-            add(gauges, document, field, below, server);
+            add(gauges, document, field, below, labels);
           } else if (value instanceof String text && TEXTS.contains(key)) {
             if (Times.isTime(text)) {
               gauges.add(metric, labels, Times.millis(text));
@@ -72,7 +73,16 @@ final class FlatDocument {
 
   /** The path of a field, joined by single underscores. */
   private static String field(String path, String key) {
-    String whole = (path.isEmpty() ? key : path + '_' + key).replace('/', '_');
-    return whole.replaceAll("[^a-zA-Z0-9_:]", "_").replaceAll("_+", "_").replaceAll("^_|_$", "");
+    StringBuilder field = new StringBuilder(path);
+    boolean gap = true;
+    for (int i = 0; i < key.length(); i++) {
+      char c = key.charAt(i);
+      boolean kept = c <= 'z' && Character.isLetterOrDigit(c);
+      if (kept) {
+        field.append(gap && !field.isEmpty() ? "_" : "").append(c);
+      }
+      gap = !kept;
+    }
+    return field.toString();
   }
 }

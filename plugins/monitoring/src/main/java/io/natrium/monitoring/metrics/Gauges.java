@@ -3,14 +3,17 @@ package io.natrium.monitoring.metrics;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.prometheus.metrics.model.snapshots.MetricMetadata;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** The numbers of one scrape. Everything is a gauge, as with the exporter. Used by one thread. */
 final class Gauges {
 
-  private final Map<String, GaugeSnapshot.Builder> byName = new TreeMap<>();
+  private final Map<String, Map<Labels, Double>> byName = new HashMap<>();
   private final String prefix;
 
   /** Makes an empty set; all names begin with the prefix and an underscore. */
@@ -18,10 +21,9 @@ final class Gauges {
     this.prefix = prefix + '_';
   }
 
+  /** Of two values with the same labels, as of two sources with one origin, the larger counts. */
   void add(String name, Labels labels, double value) {
-    byName
-        .computeIfAbsent(prefix + name, full -> GaugeSnapshot.builder().name(full).help(name))
-        .dataPoint(GaugeDataPointSnapshot.builder().labels(labels).value(value).build());
+    byName.computeIfAbsent(name, first -> new HashMap<>()).merge(labels, value, Math::max);
   }
 
   void add(String name, Labels labels, long value) {
@@ -32,7 +34,13 @@ final class Gauges {
     add(name, labels, value ? 1L : 0L);
   }
 
-  void addTo(MetricSnapshots.Builder all) {
-    byName.values().forEach(gauge -> all.metricSnapshot(gauge.build()));
+  void addTo(List<MetricSnapshot> all) {
+    byName.forEach(
+        (name, values) -> {
+          List<GaugeDataPointSnapshot> points = new ArrayList<>();
+          values.forEach(
+              (labels, value) -> points.add(new GaugeDataPointSnapshot(value, labels, null)));
+          all.add(new GaugeSnapshot(new MetricMetadata(prefix + name, name), points));
+        });
   }
 }

@@ -3,10 +3,26 @@ package io.natrium.monitoring.metrics;
 import io.natrium.spi.json.JsonObject;
 import io.prometheus.metrics.model.snapshots.Labels;
 
-/** Gateways and leaf nodes. Pure. */
+/** Routes, gateways and leaf nodes. Pure. */
 record LinkMetrics(Gauges gauges, String server) {
 
   private static final double MILLI = 1e-3;
+
+  void routes(JsonObject routez) {
+    for (JsonObject route : routez.objects("routes")) {
+      Labels labels =
+          Labels.of(
+              "server_id",
+              server,
+              "remote_name",
+              route.text("remote_name"),
+              "rid",
+              String.valueOf(route.number("rid")));
+      gauges.add("route_rtt_seconds", labels, Times.seconds(route.text("rtt")));
+      gauges.add("route_pending_bytes", labels, route.number("pending_size"));
+      traffic("route_", labels, route);
+    }
+  }
 
   void gateways(JsonObject gatewayz) {
     String own = gatewayz.text("name");

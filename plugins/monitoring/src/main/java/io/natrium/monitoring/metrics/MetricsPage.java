@@ -2,28 +2,33 @@ package io.natrium.monitoring.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.tcp.netty.TcpLoop;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmClassLoadingMetrics;
+import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmMemoryMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmRuntimeInfoMetric;
 import io.prometheus.metrics.instrumentation.jvm.JvmThreadsMetrics;
 import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * All metrics of one moment ({@code /metrics}), in the format of Prometheus or of OpenMetrics.
@@ -33,8 +38,15 @@ public final class MetricsPage {
 
   private static final String DETAILED = "connz_detailed";
 
-  /** The library would count descriptors one by one. */
-  private static final String OPEN = "process_open_fds";
+  private static final Pattern PREFIX = Pattern.compile("([a-zA-Z]\\w{0,63})?");
+
+  /** For these the library would count descriptors one by one, or stop every thread. */
+  private static final Set<String> COSTLY =
+      Set.of(
+          "process_open_fds",
+          "jvm_threads_deadlocked",
+          "jvm_threads_deadlocked_monitor",
+          "jvm_threads_state");
 
   private static final Map<String, Object> CONNECTIONS = Map.of("auth", true);
 
@@ -56,6 +68,7 @@ public final class MetricsPage {
     // Without those that listen to the collector, which would keep this plugin's classes for ever.
     JvmBufferPoolMetrics.builder().register(machine);
     JvmClassLoadingMetrics.builder().register(machine);
+    JvmGarbageCollectorMetrics.builder().register(machine);
     JvmMemoryMetrics.builder().register(machine);
     JvmRuntimeInfoMetric.builder().register(machine);
     JvmThreadsMetrics.builder().register(machine);
@@ -77,46 +90,54 @@ public final class MetricsPage {
    *     connz_detailed} and {@code accountz} for metrics of each connection and account
    * @param accept the header {@code Accept}
    */
-  public Text write(Map<String, String> query, String accept) {
-    MetricSnapshots.Builder all = MetricSnapshots.builder();
-    String prefix = query.getOrDefault("prefix", "");
+  public Text write(MonitorRequest query, String accept) {
+    List<MetricSnapshot> all = new ArrayList<>();
+    String prefix = query.text("prefix");
+    if (!PREFIX.matcher(prefix).matches()) {
+      throw new BadMonitorRequest("a prefix has up to 64 letters, digits and underscores");
+    }
     JsonObject varz = read("VARZ", Map.of());
     Gauges core = new Gauges(prefix.isEmpty() ? "gnatsd" : prefix);
-    core(core, varz, query);
+    Gauges own = new Gauges("natrium");
+    core(core, own, varz, query);
     core.addTo(all);
     Gauges jetStream = new Gauges(prefix.isEmpty() ? "jetstream" : prefix);
-    String detail = query.getOrDefault("jsz", "all");
+    String detail = query.text("jsz");
     if (!detail.equals("none")) {
       JsonObject jsz = read("JSZ", detail(detail));
       new JetStreamMetrics(jetStream, varz, jsz).add(jsz);
       jetStream.addTo(all);
+      new ReplicaMetrics(own, varz.text("server_id")).add(jsz);
     }
-    Gauges own = new Gauges("natrium");
+
     OwnMetrics natrium = new OwnMetrics(own, varz.text("server_id"));
     natrium.plugins(read("PLUGINZ", Map.of()));
     natrium.loops(loops.get());
+    natrium.journal(varz.object("journal"));
     own.addTo(all);
-    machine.scrape(name -> !name.equals(OPEN)).forEach(all::metricSnapshot);
+    machine.scrape(name -> !COSTLY.contains(name)).forEach(all::add);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
       Gauges process = new Gauges("process");
       process.add("open_fds", Labels.EMPTY, Descriptors.open(system));
       process.addTo(all);
     }
-    return text(all.build(), accept);
+    return text(new MetricSnapshots(all), accept);
   }
 
-  private void core(Gauges gauges, JsonObject varz, Map<String, String> query) {
+  private void core(Gauges gauges, Gauges own, JsonObject varz, MonitorRequest query) {
     String server = varz.text("server_id");
     FlatDocument.add(gauges, "varz", varz, server);
     FlatDocument.add(gauges, "subsz", read("SUBSZ", Map.of()), server);
-    FlatDocument.add(gauges, "routez", read("ROUTEZ", Map.of()), server);
+    JsonObject routez = read("ROUTEZ", Map.of());
+    FlatDocument.add(gauges, "routez", routez, server);
+    new LinkMetrics(own, server).routes(routez);
     ClientMetrics clients = new ClientMetrics(gauges, server);
     clients.connections(read("CONNZ", Map.of("totals", true)));
-    if (query.containsKey(DETAILED)) {
+    if (query.flag(DETAILED)) {
       clients.details(read("CONNZ", CONNECTIONS));
     }
     clients.accounts(read("ACCSTATZ", Map.of("include_unused", true)));
-    if (query.containsKey("accountz")) {
+    if (query.flag("accountz")) {
       for (String account : read("ACCOUNTZ", Map.of()).texts("accounts")) {
         clients.account(read("ACCOUNTZ", Map.of("account", account)));
       }
@@ -128,14 +149,15 @@ public final class MetricsPage {
   }
 
   private static Map<String, Object> detail(String wanted) {
-    Map<String, Object> options = new HashMap<>();
-    options.put("accounts", !wanted.isEmpty());
-    if (wanted.startsWith("stream")) {
-      options.put("streams", true);
-    } else if (!wanted.startsWith("account")) {
-      options.putAll(Map.of("consumer", true, "config", true, "raft", true));
-    }
-    return options;
+    long all = Integer.MAX_VALUE;
+    return switch (wanted) {
+      case "account", "accounts" -> Map.of("limit", all, "accounts", true);
+      case "stream", "streams" -> Map.of("limit", all, "streams", true);
+      case "", "all", "consumer", "consumers" ->
+          Map.of("limit", all, "consumer", true, "config", true, "raft", true);
+      default ->
+          throw new BadMonitorRequest("jsz is one of none, accounts, streams, consumers and all");
+    };
   }
 
   private JsonObject read(String name, Map<String, Object> options) {
@@ -144,7 +166,10 @@ public final class MetricsPage {
   }
 
   private Text text(MetricSnapshots all, String accept) {
-    ExpositionFormatWriter writer = formats.findWriter(accept);
+    ExpositionFormatWriter writer =
+        formats.getOpenMetricsTextFormatWriter().accepts(accept)
+            ? formats.getOpenMetricsTextFormatWriter()
+            : formats.getPrometheusTextFormatWriter();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
       writer.write(out, all);

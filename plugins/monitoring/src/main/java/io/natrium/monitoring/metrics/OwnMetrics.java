@@ -7,7 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.List;
 
-/** Plugins and loops, which nats-server does not have. Pure. */
+/** Plugins, loops and the journal, which nats-server does not have. Pure. */
 record OwnMetrics(Gauges gauges, String server) {
 
   private static final double NANO = 1e-9;
@@ -25,6 +25,18 @@ record OwnMetrics(Gauges gauges, String server) {
       gauges.add("plugin_longest_seconds", labels, plugin.number("longest") * NANO);
       gauges.add("plugin_loop_holds", labels, plugin.number("loop_holds"));
     }
+  }
+
+  void journal(JsonObject journal) {
+    if (journal.members().isEmpty()) {
+      return;
+    }
+    Labels labels = Labels.of("server_id", server);
+    for (String amount : List.of("batches", "bytes", "forces", "errors")) {
+      gauges.add("journal_" + amount, labels, journal.number(amount));
+    }
+    gauges.add("journal_force_seconds", labels, journal.number("force_time") * NANO);
+    gauges.add("journal_longest_force_seconds", labels, journal.number("longest_force") * NANO);
   }
 
   void loops(List<TcpLoop> loops) {

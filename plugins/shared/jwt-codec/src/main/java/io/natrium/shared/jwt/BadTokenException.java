@@ -12,6 +12,11 @@ public final class BadTokenException extends Exception {
     super(message);
   }
 
+  /** A reason for the log. It may quote a token, whose author shall not write lines there. */
+  public static String inOneLine(String reason) {
+    return reason.replaceAll("\\p{Cntrl}", "?");
+  }
+
   /** What a failed stage says, without what wraps it. */
   public static String reason(Throwable failure) {
     Throwable cause = failure;

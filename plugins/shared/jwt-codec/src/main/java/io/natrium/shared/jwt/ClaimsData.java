@@ -33,6 +33,9 @@ public record ClaimsData(
 
   private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
+  /** In the year 2242. A later end counts as none, because nanoseconds until then overflow. */
+  private static final long LATEST = 1L << 33;
+
   static ClaimsData of(JsonObject fields) {
     return new ClaimsData(
         fields.text("aud"),
@@ -46,7 +49,9 @@ public record ClaimsData(
 
   /** When they end, empty for never. */
   public Optional<Instant> end() {
-    return expires == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(expires));
+    return expires <= 0 || expires > LATEST
+        ? Optional.empty()
+        : Optional.of(Instant.ofEpochSecond(expires));
   }
 
   /** What is wrong with them at a time. */

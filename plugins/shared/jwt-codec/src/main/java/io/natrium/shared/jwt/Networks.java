@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The networks from which a user may connect. Immutable.
@@ -12,7 +13,11 @@ import java.util.List;
  */
 public record Networks(List<String> blocks) {
 
-  private static final String ADDRESS = "[0-9a-fA-F.:]+";
+  private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
+
+  /** What the JDK reads without asking a name server. Anybody can send a token with any text. */
+  private static final Pattern ADDRESS =
+      Pattern.compile(OCTET + "(\\." + OCTET + "){3}|[0-9a-fA-F]*:[0-9a-fA-F.:]+");
 
   public Networks {
     blocks = List.copyOf(blocks);
@@ -40,7 +45,7 @@ public record Networks(List<String> blocks) {
 
   /** Bytes of an address in numbers; null if it is a name. */
   private static byte[] address(String text) {
-    boolean numbers = text.matches(ADDRESS) && (text.indexOf(':') >= 0 || dots(text) == 3);
+    boolean numbers = ADDRESS.matcher(text).matches();
     try {
       return numbers ? InetAddress.getByName(text).getAddress() : null;
     } catch (UnknownHostException wrong) {
@@ -48,16 +53,12 @@ public record Networks(List<String> blocks) {
     }
   }
 
-  private static long dots(String text) {
-    return text.chars().filter(c -> c == '.').count();
-  }
-
   /** Whether an address, in numbers, is in one of them. A block that is not sound has none. */
   public boolean contain(String host) {
     if (blocks.isEmpty()) {
       return true;
     }
-    byte[] address = address(host);
+    byte[] address = address(host.split("%", 2)[0]); // without the zone of IPv6
     return address != null
         && blocks.stream().filter(Networks::isSound).anyMatch(block -> holds(block, address));
   }

@@ -15,6 +15,7 @@ import java.util.List;
  * @param systemAccount public key of the account of the servers, empty for none
  * @param leastVersion version that servers must have, empty for any
  * @param strict whether only the signing keys sign accounts
+ * @param token the token that says all this
  */
 public record OperatorClaims(
     ClaimsData claims,
@@ -22,7 +23,8 @@ public record OperatorClaims(
     String accountServer,
     String systemAccount,
     String leastVersion,
-    boolean strict) {
+    boolean strict,
+    String token) {
 
   private static final String KIND = "operator";
 
@@ -44,7 +46,8 @@ public record OperatorClaims(
           nats.text("account_server_url"),
           nats.text("system_account"),
           nats.text("assert_server_version"),
-          nats.flag("strict_signing_key_usage"));
+          nats.flag("strict_signing_key_usage"),
+          token);
     } catch (JsonException malformed) {
       throw new BadTokenException(malformed.getMessage());
     }

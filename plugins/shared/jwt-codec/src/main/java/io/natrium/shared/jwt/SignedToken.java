@@ -26,7 +26,10 @@ public record SignedToken(
 
   private static final String PREFIX = "eyJ";
   private static final String HEADER = "{\"typ\":\"JWT\",\"alg\":\"ed25519-nkey\"}";
-  private static final int LONGEST = 1 << 20;
+
+  /** Characters of the longest token. */
+  public static final int LONGEST = 1 << 20;
+
   private static final int NEWEST_VERSION = 2;
 
   /** Whether bytes look like a token, and not like something encrypted. */
@@ -46,6 +49,11 @@ public record SignedToken(
     } catch (JsonException malformed) {
       throw new BadTokenException(malformed.getMessage());
     }
+  }
+
+  /** The claims of a token that has been {@linkplain #read read} before, as JSON. */
+  public static String claimsOf(String token) {
+    return new String(Base64.getUrlDecoder().decode(token.split("\\.", -1)[1]), UTF_8);
   }
 
   private static SignedToken parse(String token, SignatureCheck check) throws BadTokenException {

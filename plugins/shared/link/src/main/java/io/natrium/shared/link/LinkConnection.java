@@ -226,7 +226,10 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
             link.wire(),
             rule.interval(),
             rule.most(),
-            () -> fail("Stale Connection"));
+            () -> {
+              link.countStale();
+              fail("Stale Connection");
+            });
     pings.begin();
   }
 

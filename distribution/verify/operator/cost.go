@@ -1,0 +1,103 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats.go"
+)
+
+const (
+	rounds   = 8
+	logins   = 2000
+	accounts = 10_000
+)
+
+func cost(referenceExe, exe string) {
+	reference := start(referenceExe)
+	defer reference.stop()
+	own := start(exe)
+	defer own.stop()
+	a := newAccount()
+	reference.push(a)
+	own.push(a)
+	for round := range rounds {
+		users := map[string]*user{}
+		for range logins {
+			u := a.newUser()
+			users[must(u.Encode(u.issuer))] = u
+		}
+		for _, kind := range []string{"first", "known"} {
+			there, here := reference.loginTime(users), own.loginTime(users)
+			fmt.Printf("round %d, %s login: %v beside %v, ratio %.2f\n", round+1, kind, here, there, float64(here)/float64(there))
+		}
+	}
+	reference.pushBesideTraffic(a)
+	own.pushBesideTraffic(a)
+}
+
+// used is the processor time of the server so far, as Linux tells it.
+func (s *server) used() time.Duration {
+	fields := strings.Fields(string(must(os.ReadFile(fmt.Sprintf("/proc/%d/stat", s.process.Process.Pid)))))
+	return time.Duration(must(strconv.Atoi(fields[13]))+must(strconv.Atoi(fields[14]))) * 10 * time.Millisecond
+}
+
+// loginTime is the processor time for one login, of eight at a time.
+func (s *server) loginTime(users map[string]*user) time.Duration {
+	before := s.used()
+	slots := make(chan bool, 8)
+	var all sync.WaitGroup
+	for token, u := range users {
+		slots <- true
+		all.Go(func() {
+			c := s.login(token, u.key)
+			check(c.refusal)
+			c.Close()
+			<-slots
+		})
+	}
+	all.Wait()
+	return (s.used() - before) / logins
+}
+
+func (s *server) pushBesideTraffic(a account) {
+	var tokens []string
+	for range accounts {
+		tokens = append(tokens, must(newAccount().Encode(s.operator)))
+	}
+	c := s.connect(a.newUser())
+	must(c.Subscribe("echo", func(request *nats.Msg) { check(request.Respond(nil)) }))
+	for range 20_000 { // warms up
+		must(c.Request("echo", nil, patience))
+	}
+	before := c.p99(func() { time.Sleep(3 * time.Second) })
+	began := time.Now()
+	during := c.p99(func() {
+		for _, token := range tokens {
+			if s.claims("UPDATE", token) != 200 {
+				panic("a push is refused")
+			}
+		}
+	})
+	fmt.Printf("%s: %d pushes in %v; p99 of requests %v before, %v meanwhile\n", s.exe, accounts, time.Since(began), before, during)
+}
+
+// p99 sends a request each millisecond while something else happens.
+func (c *client) p99(meanwhile func()) time.Duration {
+	done := make(chan bool, 1)
+	go func() { meanwhile(); done <- true }()
+	var times []time.Duration
+	for len(done) == 0 {
+		began := time.Now()
+		must(c.Request("echo", nil, patience))
+		times = append(times, time.Since(began))
+		time.Sleep(time.Millisecond)
+	}
+	slices.Sort(times)
+	return times[len(times)*99/100]
+}

@@ -1,0 +1,189 @@
+package io.natrium.verify.auth;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import io.natrium.auth.basic.BasicAuthPlugin;
+import io.natrium.auth.jwt.JwtAuthPlugin;
+import io.natrium.kernel.NatsServer;
+import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.LogLines;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Resolvers after restarts and reloads, with damaged files and with web servers that fail. */
+@Timeout(60)
+class ResolversTest {
+  private static final TokenKey OPERATOR = TokenKey.operator();
+  private static final TokenKey SYSTEM = TokenKey.account();
+  private static final TokenKey ACCOUNT = TokenKey.account();
+  private static final TokenKey USER = TokenKey.user();
+  private static final String OPERATOR_TOKEN = OPERATOR.operatorToken(SYSTEM);
+  private static final String REFUSED = "-ERR 'Authorization Violation'|EOF";
+
+  @TempDir private Path folder;
+
+  private Path write(String resolver, TokenKey... preloaded) throws IOException {
+    String tokens =
+        Stream.of(preloaded)
+            .map(one -> one.name() + ": " + OPERATOR.accountToken(one, ""))
+            .collect(Collectors.joining("\n"));
+    return Files.writeString(
+        folder.resolve("server.conf"),
+        TestServers.LISTEN
+            + """
+        operator: %s
+        authorization { timeout: 30 }
+        resolver: %s
+        resolver_preload { %s }
+        """
+                .formatted(OPERATOR_TOKEN, resolver, tokens));
+  }
+
+  private NatsServer start(String resolver, TokenKey... preloaded) throws IOException {
+    return NatsServer.builder()
+        .configFile(write(resolver, preloaded))
+        .plugin("tcp", new TcpPlugin())
+        .plugin("auth-basic", new BasicAuthPlugin())
+        .plugin("auth-jwt", new JwtAuthPlugin())
+        .build()
+        .start();
+  }
+
+  private String directory(String type) {
+    return "{ type: " + type + ", dir: '" + folder + "' }";
+  }
+
+  private static String login(NatsServer server, TokenKey account) throws IOException {
+    try (RawClient client = USER.connect(server, account.userToken(USER, ""))) {
+      return client.settle();
+    }
+  }
+
+  private static String ask(NatsServer server, String subject, String body) throws IOException {
+    try (RawClient admin = USER.connect(server, SYSTEM.userToken(USER, ""))) {
+      admin.send("SUB answer 1", "PUB $SYS.REQ." + subject + " answer " + body.length(), body);
+      return admin.message("answer");
+    }
+  }
+
+  @Test
+  void shouldStartBesideADamagedFileAndMendItByAPush() throws IOException {
+    Files.write(folder.resolve(ACCOUNT.name() + ".jwt"), new byte[] {-1, -2, 0});
+    try (NatsServer server = start(directory("full"), SYSTEM)) {
+      assertEquals(REFUSED, login(server, ACCOUNT));
+      ask(server, "CLAIMS.UPDATE", OPERATOR.accountToken(ACCOUNT, ""));
+      assertEquals("", login(server, ACCOUNT));
+    }
+  }
+
+  @Test
+  void shouldFindAFileThatSomebodyCopiedIn() throws IOException {
+    try (NatsServer server = start(directory("full"), SYSTEM)) {
+      Files.writeString(
+          folder.resolve(ACCOUNT.name() + ".jwt"), OPERATOR.accountToken(ACCOUNT, "") + '\n');
+      assertEquals("", login(server, ACCOUNT));
+    }
+  }
+
+  @Test
+  void shouldTakeTheTokensThatAReloadBrings() throws Exception {
+    try (NatsServer server = start(directory("full"), SYSTEM)) {
+      write(directory("full"), SYSTEM, ACCOUNT);
+      server.reload();
+      while (!login(server, ACCOUNT).isEmpty()) {
+        Thread.onSpinWait(); // the plugin writes the file after the reload
+      }
+    }
+  }
+
+  @Test
+  void shouldUpdateACachedTokenThatNobodyHasUsedSinceTheStart() throws IOException {
+    start(directory("cache"), SYSTEM, ACCOUNT).close();
+    try (NatsServer server = start(directory("cache"), SYSTEM)) {
+      String newer = OPERATOR.accountToken(ACCOUNT, ",\"tags\":[\"newer\"]");
+      ask(server, "CLAIMS.UPDATE", newer);
+      assertEquals(newer, Files.readString(folder.resolve(ACCOUNT.name() + ".jwt")));
+    }
+  }
+
+  @Test
+  void shouldAnswerAnUpdateThatItRefuses() throws IOException {
+    try (NatsServer server = start("MEMORY", SYSTEM, ACCOUNT)) {
+      assertEquals("", login(server, ACCOUNT));
+      String answer =
+          ask(
+              server,
+              "ACCOUNT." + ACCOUNT.name() + ".CLAIMS.UPDATE",
+              TokenKey.operator().accountToken(ACCOUNT, ""));
+      assertTrue(answer.contains("no trusted operator"), answer);
+    }
+  }
+
+  @Test
+  void shouldShowClaimsAndNoBearerToken() throws IOException {
+    String bearer = ACCOUNT.userToken(USER, ",\"bearer_token\":true");
+    try (LogLines log = LogLines.withTrace(folder);
+        NatsServer server = start("MEMORY", SYSTEM, ACCOUNT);
+        RawClient events = USER.connect(server, SYSTEM.userToken(USER, ""))) {
+      String subject = "$SYS.ACCOUNT." + ACCOUNT.name() + ".DISCONNECT";
+      events.send("SUB " + subject + " 1");
+      events.settle();
+      try (RawClient client = USER.connect(server, bearer)) {
+        assertEquals("", client.settle());
+      }
+      String told =
+          events.message(subject)
+              + ask(server, "SERVER.PING.VARZ", "")
+              + ask(server, "SERVER.PING.CONNZ", "{\"auth\":true,\"state\":2}")
+              + ask(server, "ACCOUNT." + ACCOUNT.name() + ".INFO", "");
+      assertTrue(
+          told.contains("\"decoded_jwt\":{") && told.contains("\"trusted_operators_claim\":[{"),
+          told);
+      assertFalse((told + log.lines()).contains(bearer.substring(bearer.lastIndexOf('.'))));
+    }
+  }
+
+  @Test
+  void shouldLogInAtAWebServerAndBoundItsAnswers() throws IOException {
+    TokenKey padded = TokenKey.account();
+    Map<String, String> pages =
+        Map.of(
+            "/" + ACCOUNT.name(),
+            OPERATOR.accountToken(ACCOUNT, ""),
+            "/" + padded.name(),
+            OPERATOR.accountToken(padded, "") + " ".repeat(2 << 20));
+    HttpServer web = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    web.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            boolean known =
+                "Basic YTpi".equals(exchange.getRequestHeaders().getFirst("Authorization"));
+            exchange.sendResponseHeaders(known ? 200 : 403, 0);
+            exchange
+                .getResponseBody()
+                .write(pages.getOrDefault(exchange.getRequestURI().getPath(), "").getBytes(UTF_8));
+          }
+        });
+    web.start();
+    try (NatsServer server =
+        start("'URL(http://a:b@127.0.0.1:" + web.getAddress().getPort() + ")'")) {
+      assertEquals("", login(server, ACCOUNT));
+      assertEquals(REFUSED, login(server, padded));
+    } finally {
+      web.stop(0);
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.natrium.jetstream.store;
+
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.HealthCheck;
+import io.natrium.spi.monitor.MonitorRequest;
+import io.natrium.spi.store.Journal;
+import io.natrium.spi.store.JournalProvider;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.concurrent.atomic.LongAdder;
+import jdk.jfr.Category;
+import jdk.jfr.Event;
+import jdk.jfr.FlightRecorder;
+import jdk.jfr.Label;
+import jdk.jfr.Name;
+import jdk.jfr.StackTrace;
+import jdk.jfr.Threshold;
+
+/** Counts what journals write and times their forces, for monitoring and health. Thread: any. */
+public final class JournalMeter implements HealthCheck {
+  private static final boolean RECORDER = ModuleLayer.boot().findModule("jdk.jfr").isPresent();
+
+  private final LongAdder batches = new LongAdder();
+  private final LongAdder bytes = new LongAdder();
+  private final LongAdder forces = new LongAdder();
+  private final LongAdder forceNanos = new LongAdder();
+  private final LongAccumulator longestForce = new LongAccumulator(Math::max, 0);
+  private final LongAdder errors = new LongAdder();
+  private volatile Optional<Problem> failure = Optional.empty();
+
+  /** A provider whose journals count here. */
+  public JournalProvider around(JournalProvider journals) {
+    return new JournalProvider() {
+      @Override
+      public String kind() {
+        return journals.kind();
+      }
+
+      @Override
+      public Journal open(Path directory, long segmentSize) throws IOException {
+        return new Metered(journals.open(directory, segmentSize), directory);
+      }
+    };
+  }
+
+  /** Writes the counts since the start; times are nanoseconds. */
+  public void describe(JsonOut out) {
+    out.beginObject().name("batches").value(batches.sum()).name("bytes").value(bytes.sum());
+    out.name("forces").value(forces.sum()).name("force_time").value(forceNanos.sum());
+    out.name("longest_force").value(longestForce.get());
+    out.name("errors").value(errors.sum()).endObject();
+  }
+
+  /** A failed force ends the store, so it counts for every request. */
+  @Override
+  public Optional<Problem> problem(MonitorRequest request) {
+    return failure;
+  }
+
+  @Name("natrium.JournalForce")
+  @Label("Journal Force")
+  @Category("Natrium")
+  @StackTrace(false)
+  @Threshold("10 ms")
+  static final class ForceEvent extends Event {
+    static void around(Journal journal) throws IOException {
+      ForceEvent event = new ForceEvent();
+      event.begin();
+      journal.force();
+      event.commit();
+    }
+  }
+
+  private final class Metered implements Journal {
+    private final Journal journal;
+    private final Path directory;
+
+    Metered(Journal journal, Path directory) {
+      this.journal = journal;
+      this.directory = directory;
+    }
+
+    @Override
+    public long append(ByteBuffer batch) throws IOException {
+      int size = batch.remaining();
+      try {
+        long position = journal.append(batch);
+        batches.increment();
+        bytes.add(size);
+        return position;
+      } catch (IOException unwritten) {
+        errors.increment();
+        throw unwritten;
+      }
+    }
+
+    @Override
+    public void force() throws IOException {
+      long began = System.nanoTime();
+      try {
+        if (RECORDER && FlightRecorder.isInitialized()) {
+          ForceEvent.around(journal);
+        } else {
+          journal.force();
+        }
+      } catch (IOException uncertain) {
+        errors.increment();
+        failure =
+            Optional.of(
+                new Problem("the disk of " + directory + " failed: " + uncertain.getMessage())
+                    .remedy(
+                        "repair the disk and restart; until then streams in files take nothing"));
+        throw uncertain;
+      }
+      long took = System.nanoTime() - began;
+      forces.increment();
+      forceNanos.add(took);
+      longestForce.accumulate(took);
+    }
+
+    @Override
+    public List<Journal.Segment> segments() {
+      return journal.segments();
+    }
+
+    @Override
+    public void roll() throws IOException {
+      journal.roll();
+    }
+
+    @Override
+    public int read(long position, ByteBuffer into) throws IOException {
+      return journal.read(position, into);
+    }
+
+    @Override
+    public void overwrite(long position, ByteBuffer with) throws IOException {
+      journal.overwrite(position, with);
+    }
+
+    @Override
+    public void delete(int segment) throws IOException {
+      journal.delete(segment);
+    }
+
+    @Override
+    public void close() throws IOException {
+      journal.close();
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.natrium.monitoring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Checks the header {@code Authorization} on a thread of its own, because a hashed password takes
+ * long. Headers that were right are remembered, so guessers do not delay those who read. Thread:
+ * any.
+ */
+final class LoginCheck {
+  private static final int MOST_REMEMBERED = 64;
+
+  private final Supplier<Login> login;
+  private final Executor hashing;
+
+  /** By the digest of a header, the login that admitted it. */
+  private final Map<ByteBuffer, Login> admitted = new ConcurrentHashMap<>();
+
+  LoginCheck(Supplier<Login> login, Executor hashing) {
+    this.login = login;
+    this.hashing = hashing;
+  }
+
+  /** Whether a peer may read; false for one that does not wait any more when its turn comes. */
+  CompletionStage<Boolean> admits(String authorization, BooleanSupplier waits) {
+    Login now = login.get();
+    if (!now.isAsked() || authorization.isEmpty()) {
+      return CompletableFuture.completedStage(!now.isAsked());
+    }
+    ByteBuffer digest = sha256(authorization);
+    if (admitted.get(digest) == now) {
+      return CompletableFuture.completedStage(true);
+    }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          boolean right = waits.getAsBoolean() && now.admits(authorization);
+          if (right) {
+            remember(digest, now);
+          }
+          return right;
+        },
+        hashing);
+  }
+
+  private void remember(ByteBuffer digest, Login judge) {
+    if (admitted.size() >= MOST_REMEMBERED) {
+      admitted.clear();
+    }
+    admitted.put(digest, judge);
+  }
+
+  private static ByteBuffer sha256(String text) {
+    try {
+      return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+}
