@@ -11,6 +11,7 @@ Python 3 and its standard library only.
 import json
 import os
 import re
+import shutil
 import socket
 import subprocess
 import sys
@@ -31,7 +32,7 @@ accounts {
   APP: {
     jetstream: enabled
     users: [{user: app, password: pw}]
-    exports: [{service: "app.help"}, {stream: "app.news.>"}]
+    exports: [{service: "app.help", response_threshold: "1m"}, {service: timed, latency: times}, {stream: "app.news.>"}]
     mappings: {"old.*": "new.{{wildcard(1)}}"}
   }
   OTHER: {
@@ -40,7 +41,7 @@ accounts {
   }
 }
 system_account: SYS
-jetstream { store_dir: "%(dir)s/js", max_mem: 64MB, max_file: 256MB }
+jetstream { store_dir: "%(dir)s/js", max_mem: 64MB, max_file: 256MB, limits {duplicate_window: "1h", batch {max_msgs: 9}} }
 %(websocket)s
 """
 WEBSOCKET = 'websocket { listen: "127.0.0.1:-1", no_tls: true }'
@@ -141,15 +142,28 @@ PATHS = """
 /varz/
 /varz?limit=%zz
 /VARZ
+$SYS.REQ.SERVER.PING
+$SYS.REQ.SERVER.PING.IDZ
+$SYS.REQ.SERVER.PING.HEALTHZ
+$SYS.REQ.SERVER.PING.JSZ
+$SYS.REQ.SERVER.PING.RAFTZ
+$SYS.REQ.ACCOUNT.APP.JSZ
+$SYS.REQ.ACCOUNT.OTHER.JSZ
+$SYS.REQ.ACCOUNT.NONE.JSZ
+$SYS.REQ.ACCOUNT.APP.INFO
+$SYS.REQ.ACCOUNT.APP.CONNZ
+$SYS.REQ.ACCOUNT.APP.SUBSZ
+$SYS.REQ.ACCOUNT.APP.LEAFZ
+$SYS.REQ.ACCOUNT.APP.STATZ
+$SYS.REQ.ACCOUNT.APP.CONNS
+$SYS.REQ.USER.INFO
 """.split()
 
 # Fields that one of the servers has for a reason that differences.md tells: regular expressions over path and field.
 EXPECTED = [
-    r'^/varz.* \$\.(natrium|resources|jetstream\.disk|http_req_stats)',
+    r'^/varz.* \$\.(natrium|resources|journal|jetstream\.disk|http_req_stats)',
     r'sync_always is new',
-    r'^/ipqueuesz',
-    r'(num_cache|num_matches|cache_hit_rate|max_fanout|avg_fanout) is missing',
-    r'^/accountz.*account_detail\.responses',
+    r'statsz\.jetstream\.disk',
     r'^/accountz\?acc=SYS \$\.account_detail\.exports',
 ]
 
@@ -218,6 +232,8 @@ class Server:
         self.client('app', 'SUB gone.* 4', 'PUB gone.x 2\r\nhi', keep=False)
         api = '$JS.API.'
         for name, more in (('ORDERS', {'subjects': ['orders.>'], 'description': 'all', 'metadata': {'a': 'b'}}),
+                           ('COPY', {'mirror': {'name': 'ORDERS'}}),
+                           ('MERGED', {'sources': [{'name': 'ORDERS'}]}),
                            ('MEMORY', {'subjects': ['memory'], 'storage': 'memory', 'max_msgs': 5})):
             self.request(publisher, api + 'STREAM.CREATE.' + name, {'name': name, 'retention': 'limits', **more})
         for i in range(10):
@@ -231,6 +247,10 @@ class Server:
         time.sleep(1.5)
 
     def get(self, path):
+        if path.startswith('$SYS'):
+            client = self.client('sys', 'SUB answer 1')
+            client.sendall(b'PUB %s answer 0\r\n\r\n' % path.encode())
+            return 200, {}, self.until(client, b'}\r\n').decode().split('\r\n')[-2]
         if '{cid}' in path:
             path = path.replace('{cid}', str(json.loads(self.get('/connz')[2])['connections'][0]['cid']))
         try:
@@ -244,6 +264,7 @@ class Server:
             client.close()
         self.process.terminate()
         self.process.wait(20)
+        shutil.rmtree(self.dir)
 
 
 def kind(value):

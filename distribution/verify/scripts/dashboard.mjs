@@ -9,12 +9,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { chromium } from 'playwright-core';
 
 const [executable, executablePath, pictures] = process.argv.slice(2);
+const SECRET = 'keep-me-hidden';
 const folder = mkdtempSync(join(tmpdir(), 'dashboard-'));
 const config = join(folder, 'server.conf');
 writeFileSync(config, `
 port: -1, http: "127.0.0.1:-1", server_name: tested, ports_file_dir: "${folder}"
 jetstream { store_dir: "${folder}/js", max_mem: 64MB, max_file: 256MB }
-accounts { APP: { jetstream: enabled, users: [{user: app, password: pw}] } }
+accounts { APP: { jetstream: enabled, users: [{user: app, password: ${SECRET}}] } }
 `);
 const server = spawn(executable, ['-c', config], { stdio: ['ignore', 'ignore', 'inherit'] });
 
@@ -35,6 +36,8 @@ async function open(url, options) {
   page.setDefaultTimeout(10_000);
   page.on('pageerror', error => errors.push(error.stack));
   page.on('console', message => message.type() === 'error' && errors.push(`${message.text()} ${message.location().url}`));
+  page.on('response', answer => answer.text().then(text => text.includes(SECRET) && errors.push(`a secret in ${answer.url()}`), () => {}));
+  page.on('websocket', socket => socket.on('framereceived', ({ payload }) => payload.includes(SECRET) && errors.push('a secret in a frame')));
   page.on('request', request => request.url().startsWith(url) || request.url().startsWith('data:') || errors.push(`loads ${request.url()}`));
   await page.goto(url);
   return page;
@@ -47,7 +50,7 @@ const steps = {
     await page.getByText('healthy').waitFor();
   },
   async 'goes to every view by a key'(page) {
-    for (const [key, name] of ['Overview', 'Connections', 'Accounts', 'Streams', 'Messages', 'Server'].entries()) {
+    for (const [key, name] of ['Overview', 'Connections', 'Accounts', 'Streams', 'Messages', 'Cluster', 'Server'].entries()) {
       await page.keyboard.press(String(key + 1));
       await page.getByRole('heading', { name, exact: true, level: 1 }).waitFor();
     }
@@ -60,7 +63,7 @@ const steps = {
     const connect = page.getByRole('dialog').getByRole('button', { name: 'Connect' });
     await connect.click();
     await page.getByText('Authorization Violation').waitFor();
-    await page.getByLabel('Password', { exact: true }).fill('pw');
+    await page.getByLabel('Password', { exact: true }).fill(SECRET);
     await connect.click();
     await page.getByTitle('Disconnect').getByText('APP').waitFor();
   },
@@ -115,7 +118,7 @@ try {
     }
   }
   const phone = await open(url, { viewport: { width: 390, height: 844 }, colorScheme: 'dark' });
-  for (const view of ['overview', 'connections', 'streams', 'server']) {
+  for (const view of ['overview', 'connections', 'streams', 'cluster', 'server']) {
     await phone.goto(`${url}/#/${view}`);
     await phone.waitForTimeout(500);
     const beside = await phone.evaluate(() => document.documentElement.scrollWidth - innerWidth);

@@ -9,7 +9,7 @@ export function Accounts({ search }) {
   const { data: jsz } = useDocument('jsz?accounts=true', 6000);
   const rates = useRates();
   const now = Date.parse(data?.now);
-  const stores = new Map((jsz?.account_details ?? []).map(one => [one.name, one]));
+  const stores = new Map((jsz?.account_details ?? []).map(one => [one.id, one]));
   const rows = (data?.account_statz ?? []).map(one => ({
     ...one,
     key: one.acc,
@@ -17,9 +17,9 @@ export function Accounts({ search }) {
     outRate: rates.of('o' + one.acc, one.sent.msgs, now),
     byteRate: rates.of('b' + one.acc, one.received.bytes + one.sent.bytes, now),
     stored: (stores.get(one.acc)?.storage ?? 0) + (stores.get(one.acc)?.memory ?? 0),
-  })).filter(one => one.acc.toLowerCase().includes(search));
+  })).filter(one => `${one.name} ${one.acc}`.toLowerCase().includes(search));
   const columns = [
-    { name: 'acc', title: 'Account', show: one => h('b', {}, one.acc) },
+    { name: 'name', title: 'Account', show: one => h('b', { title: one.acc }, one.name) },
     { name: 'conns', title: 'Connections', numeric: true, show: one => whole(one.conns) },
     { name: 'num_subscriptions', title: 'Subscriptions', numeric: true, show: one => whole(one.num_subscriptions) },
     { name: 'inRate', title: 'In', numeric: true, show: one => rate(one.inRate) },

@@ -7,7 +7,8 @@ import { Overview } from './overview.js';
 import { Streams } from './streams.js';
 import { System } from './system.js';
 import { Dialog, Icon, Pill, h, render, useEffect, useRef, useState } from './ui.js';
-import { ago, plural } from './format.js';
+import { ago, plural, serverName } from './format.js';
+import { Cluster } from './cluster.js';
 import { live, useLive } from './server.js';
 import { SignIn, session, useSession } from './session.js';
 
@@ -17,6 +18,7 @@ const VIEWS = {
   accounts: ['Accounts', Accounts],
   streams: ['Streams', Streams],
   messages: ['Messages', Messages],
+  cluster: ['Cluster', Cluster],
   server: ['Server', System],
 };
 const SEARCHED = new Set(['connections', 'accounts', 'streams']);
@@ -87,7 +89,7 @@ function Who() {
 }
 
 const Help = ({ onClose }) => h(Dialog, { title: 'Keys', onClose },
-  h('dl', { class: 'keys' }, [['1 … 6', 'go to a view'], ['/', 'search'], ['c', 'connect as a client'], ['t', 'light or dark'], ['?', 'this list'], ['Esc', 'close']]
+  h('dl', { class: 'keys' }, [['1 … 7', 'go to a view'], ['/', 'search'], ['c', 'connect as a client'], ['t', 'light or dark'], ['?', 'this list'], ['Esc', 'close']]
     .map(([key, what]) => h('div', { key }, h('dt', {}, h('kbd', {}, key)), h('dd', {}, what)))));
 
 function App() {
@@ -113,7 +115,7 @@ function App() {
       names.map(name => h('a', { key: name, href: '#/' + name, 'aria-current': name === view ? 'page' : undefined }, h(Icon, { name }), h('span', {}, VIEWS[name][0])))),
     h('div', { class: 'page' },
       h('header', { class: 'top' },
-        h('div', {}, h('h1', {}, title), varz && h('small', {}, `${short(varz.server_name)} · up ${ago(varz.start).replace(' ago', '')}`)),
+        h('div', {}, h('h1', {}, title), varz && h('small', {}, `${serverName(varz.server_name)} · up ${ago(varz.start).replace(' ago', '')}`)),
         SEARCHED.has(view) && !path.length && h('input', { ref: field, type: 'search', placeholder: 'Search', 'aria-label': 'Search', value: search, onInput: event => setSearch(event.target.value) }),
         h('div', { class: 'side' }, h(Status, {}), h(Who, {}),
           h('button', { class: 'ghost', onClick: turnTheme, 'aria-label': 'Light or dark' }, h(Icon, { name: theme === 'dark' ? 'sun' : 'moon' })))),
@@ -121,9 +123,6 @@ function App() {
     h(SignIn, {}),
     help && h(Help, { onClose: () => setHelp(false) }));
 }
-
-/** Servers without a name have their id as one. */
-const short = name => (/^N[A-Z2-7]{55}$/.test(name) ? name.slice(0, 8) + '…' : name);
 
 live.start();
 const root = document.getElementById('app');

@@ -21,7 +21,7 @@ export function Connections({ path: [state], search, go }) {
   const rows = (data?.connections ?? []).map(one => ({
     ...one,
     key: one.cid,
-    account: one.account || '$G',
+    account: one.name_tag || one.account || '$G',
     name: one.name || '',
     client: client(one),
     inRate: rates.of('i' + one.cid, one.in_msgs, now),
@@ -75,7 +75,7 @@ function Details({ cid, onClose }) {
   const { data, error } = useDocument(`connz?cid=${encodeURIComponent(cid)}&subs=detail&auth=true`);
   const one = data?.connections[0];
   const facts = one && {
-    Account: one.account || '$G', User: one.authorized_user, Client: client(one), Address: `${one.ip}:${one.port}`,
+    Account: one.name_tag || one.account || '$G', User: one.authorized_user, Client: client(one), Address: `${one.ip}:${one.port}`,
     Connected: moment(one.start), 'Last activity': ago(one.last_activity), 'Round trip': one.rtt, TLS: one.tls_version && `${one.tls_version}, ${one.tls_cipher_suite}`,
     'Messages in': whole(one.in_msgs), 'Messages out': whole(one.out_msgs), 'Bytes in': bytes(one.in_bytes), 'Bytes out': bytes(one.out_bytes), Pending: bytes(one.pending_bytes),
   };

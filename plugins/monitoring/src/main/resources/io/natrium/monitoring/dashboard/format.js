@@ -18,7 +18,7 @@ export function short(n) {
 
 /** A size and its unit, in steps of 1024. */
 export function size(n) {
-  const step = n > 0 ? Math.min(UNITS.length - 1, Math.floor(Math.log2(n) / 10)) : 0;
+  const step = n >= 1 ? Math.min(UNITS.length - 1, Math.floor(Math.log2(n) / 10)) : 0;
   return [step ? scaled(n / 1024 ** step) : String(Math.round(n ?? 0)), UNITS[step]];
 }
 
@@ -51,3 +51,6 @@ export const moment = time => new Date(time).toLocaleString('en-GB', { dateStyle
 
 /** 1 stream, 2 streams. */
 export const plural = (n, noun) => `${whole(n)} ${noun}${n === 1 ? '' : 's'}`;
+
+/** Servers without a name have their id as one. */
+export const serverName = name => (/^N[A-Z2-7]{55}$/.test(name) ? name.slice(0, 8) + '…' : name);

@@ -23,6 +23,7 @@ export class ApiError extends Error {
 
 export class Client {
   account = '';
+  accountId = '';
   user = '';
   info = null;
   onClose = () => {};
@@ -43,7 +44,8 @@ export class Client {
     const client = new Client();
     await client.#open(credentials);
     const { data } = await client.request('$SYS.REQ.USER.INFO', '').then(m => m.json()).catch(() => ({}));
-    client.account = data?.account_name || data?.account || '$G';
+    client.accountId = data?.account || '$G';
+    client.account = data?.account_name || client.accountId;
     client.user = data?.user_name || data?.user || '';
     return client;
   }

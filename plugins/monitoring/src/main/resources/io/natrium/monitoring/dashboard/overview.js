@@ -4,6 +4,7 @@ import { Card, Empty, Icon, Pill, h } from './ui.js';
 import { Sparkline, TimeChart } from './charts.js';
 import { ago, byteRate, bytes, count, plural, rate, short, size, whole } from './format.js';
 import { useDocument, useLive, useRates } from './server.js';
+import { replicationTrouble } from './replicas.js';
 import { standstill, streamsOf } from './streams.js';
 
 function Tile({ title, parts: [value, unit], note, values, color, href }) {
@@ -20,7 +21,8 @@ const perSecond = ([value, unit]) => [value, unit + '/s'];
 export function Overview({ theme }) {
   const { varz, series, times, health } = useLive();
   const { data: jsz } = useDocument('jsz?consumers=true&config=true', 5000);
-  const { data: top } = useDocument('connz?sort=msgs_to&limit=64', 4000);
+  // The server looks at every connection for this list, so many are asked for less often.
+  const { data: top } = useDocument('connz?sort=last&limit=64', varz?.connections > 1000 ? 15000 : 4000);
   if (!varz) return h('p', { class: 'loading' }, 'Waiting for the server…');
   return h('div', { class: 'grid' },
     h('div', { class: 'tiles' },
@@ -50,13 +52,19 @@ function troubles(health, jsz, plugins) {
   for (const plugin of plugins?.plugins ?? []) {
     if (plugin.state === 'failed') found.push({ tone: 'bad', title: `Plugin ${plugin.id} failed`, text: plugin.reason, href: '#/server' });
   }
-  for (const { account, stream, consumers } of streamsOf(jsz)) {
+  const replication = (name, group) => {
+    const trouble = replicationTrouble(group);
+    if (trouble) found.push({ tone: group.leader ? 'warn' : 'bad', title: `${name} ${trouble}`, text: 'replication', href: '#/cluster' });
+  };
+  replication('The meta group', jsz?.meta_cluster);
+  for (const { path, stream, consumers } of streamsOf(jsz)) {
+    replication(stream.name, stream.cluster);
     for (const consumer of consumers) {
       const why = standstill(consumer);
       if (why) {
         found.push({
           tone: 'warn', title: `${stream.name} › ${consumer.name} stands still`, text: `${plural(consumer.num_pending, 'message')} wait · ${why}`,
-          href: `#/streams/${encodeURIComponent(account)}/${encodeURIComponent(stream.name)}`,
+          href: '#/' + path,
         });
       }
     }

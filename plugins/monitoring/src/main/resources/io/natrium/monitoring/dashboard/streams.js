@@ -3,17 +3,21 @@
 import { Card, Empty, Field, FormDialog, Icon, Meter, Pill, Table, Trouble, h, useState } from './ui.js';
 import { ago, bytes, count, duration, moment, plural, rate, whole } from './format.js';
 import { Peek } from './peek.js';
+import { Replicas } from './replicas.js';
 import { Sparkline } from './charts.js';
-import { useDocument, useRates } from './server.js';
+import { live, useDocument, useRates } from './server.js';
 import { session, useSession } from './session.js';
 
-const DOCUMENT = 'jsz?consumers=true&config=true&direct-consumers=true';
+const DOCUMENT = 'jsz?consumers=true&config=true';
 const IDLE_SECONDS = 3;
 const BILLION = 1e9;
 
 /** All streams of the document with their accounts and consumers. */
 export const streamsOf = jsz => (jsz?.account_details ?? []).flatMap(account =>
-  (account.stream_detail ?? []).map(stream => ({ account: account.name, stream, consumers: stream.consumer_detail ?? [] })));
+  (account.stream_detail ?? []).map(stream => ({
+    account: account.id, label: account.name, stream, consumers: stream.consumer_detail ?? [],
+    path: `streams/${encodeURIComponent(account.id)}/${encodeURIComponent(stream.name)}`,
+  })));
 
 /** Why a consumer does not go on although messages wait for it; empty if it does. */
 export function standstill({ config = {}, num_pending: pending, num_ack_pending: unacknowledged, ...consumer }) {
@@ -22,7 +26,7 @@ export function standstill({ config = {}, num_pending: pending, num_ack_pending:
   if (config.max_ack_pending > 0 && unacknowledged >= config.max_ack_pending) {
     return `${plural(unacknowledged, 'message')} must be acknowledged first (max_ack_pending)`;
   }
-  const idle = (Date.now() - Date.parse(consumer.delivered?.last_active ?? consumer.created)) / 1000 > IDLE_SECONDS;
+  const idle = (Date.parse(consumer.ts) - Date.parse(consumer.delivered?.last_active ?? consumer.created)) / 1000 > IDLE_SECONDS;
   const awaited = config.metadata?.['natrium.waits_for'];
   return idle && awaited && awaited !== 'new messages' ? `waits for ${awaited}` : '';
 }
@@ -42,14 +46,14 @@ function StreamList({ all, document: { data, error, again }, search, go, gone })
   const [creating, setCreating] = useState(false);
   const rates = useRates();
   const now = Date.parse(data?.now);
-  const rows = all.map(({ account, stream, consumers }) => ({
-    key: account + ' ' + stream.name,
-    account,
+  const rows = all.map(({ label, path, stream, consumers }) => ({
+    key: path,
+    account: label,
     name: stream.name,
     stream,
     messages: stream.state.messages,
     bytes: stream.state.bytes,
-    rate: rates.of(account + ' ' + stream.name, stream.state.last_seq, now),
+    rate: rates.of(path, stream.state.last_seq, now),
     consumers: consumers.length,
     lag: Math.max(0, ...consumers.map(consumer => consumer.num_pending)),
     still: consumers.filter(standstill).length,
@@ -71,24 +75,25 @@ function StreamList({ all, document: { data, error, again }, search, go, gone })
     gone && h('p', { class: 'trouble' }, `There is no stream ${gone} any more.`),
     data?.disabled
       ? h(Empty, { icon: 'streams' }, 'This server runs without JetStream. Start it with -js, or with a block jetstream in its configuration.')
-      : data && h(Table, { columns, rows, sort: ['rate', true], onOpen: one => go(`streams/${encodeURIComponent(one.account)}/${encodeURIComponent(one.name)}`), empty: search ? 'No stream has that.' : 'Nothing is kept yet.' }),
+      : data && h(Table, { columns, rows, sort: ['rate', true], onOpen: one => go(one.key), empty: search ? 'No stream has that.' : 'Nothing is kept yet.' }),
     creating && h(CreateStream, { onClose: () => setCreating(false), again }));
 }
 
 /** The chosen account's own client, or a button that gets one. */
-function Actions({ account, children }) {
+function Actions({ account, label, children }) {
   const { client } = useSession();
-  if (client?.account === account) return children;
+  if (client?.accountId === account) return children;
   return h('button', { onClick: () => (client ? session.ask(true) : session.begin()) }, h(Icon, { name: 'plug' }),
-    client ? `Connect as a user of ${account}` : 'Connect to look inside');
+    client ? `Connect as a user of ${label}` : 'Connect to look inside');
 }
 
-function StreamView({ account, stream, consumers, again, go }) {
+function StreamView({ account, label, stream, consumers, again, go }) {
   const { client } = useSession();
   const [dialog, setDialog] = useState('');
   const { config, state } = stream;
-  const own = client?.account === account;
+  const own = client?.accountId === account;
   const close = () => setDialog('');
+  const origins = stream.mirror ? [stream.mirror] : stream.sources ?? [];
   const facts = {
     Subjects: (config.subjects ?? []).map(subject => h('code', { key: subject }, subject)),
     Messages: whole(state.messages),
@@ -99,6 +104,8 @@ function StreamView({ account, stream, consumers, again, go }) {
     Kept: { limits: 'until a limit is reached', interest: 'while consumers need them', workqueue: 'until acknowledged' }[config.retention],
     In: config.storage === 'memory' ? 'memory' : 'files',
     Created: moment(stream.created),
+    ...(config.num_replicas > 1 && { Replicas: h(Replicas, { group: stream.cluster }) }),
+    ...(origins.length && { Copies: origins.map(one => `${one.name}: ${one.error?.description ?? whole(one.lag) + ' behind'}`).join(', ') }),
   };
   const limits = [
     ['Messages', state.messages, limit(config.max_msgs), whole], ['Size', state.bytes, limit(config.max_bytes), bytes],
@@ -106,8 +113,8 @@ function StreamView({ account, stream, consumers, again, go }) {
   ].filter(([, , most]) => most);
   return h('div', { class: 'grid' },
     h(Card, {
-      title: h('span', {}, h('a', { class: 'back', href: '#/streams', 'aria-label': 'All streams' }, h(Icon, { name: 'back' })), stream.name, h('small', {}, account)),
-      side: h(Actions, { account },
+      title: h('span', {}, h('a', { class: 'back', href: '#/streams', 'aria-label': 'All streams' }, h(Icon, { name: 'back' })), stream.name, h('small', {}, label)),
+      side: h(Actions, { account, label },
         h('button', { onClick: () => setDialog('purge') }, 'Purge'), h('button', { class: 'danger', onClick: () => setDialog('delete') }, 'Delete')),
     },
     config.description && h('p', { class: 'hint' }, config.description),
@@ -169,7 +176,7 @@ function CreateStream({ onClose, again }) {
     await client.api('STREAM.CREATE.' + name, {
       name, subjects: fields.subjects.split(/[\s,]+/).filter(Boolean), storage: fields.storage, retention: fields.retention,
       description: fields.description, max_msgs: number(fields.messages), max_bytes: number(fields.size, 2 ** 20), max_age: Math.max(0, number(fields.age, 3600 * BILLION)),
-      max_consumers: -1, max_msg_size: -1, max_msgs_per_subject: -1, discard: 'old', num_replicas: 1, allow_direct: true,
+      max_consumers: -1, max_msg_size: -1, max_msgs_per_subject: -1, discard: 'old', num_replicas: Number(fields.replicas ?? 1), allow_direct: true,
     });
     again();
   };
@@ -177,6 +184,7 @@ function CreateStream({ onClose, again }) {
     h(Field, { label: 'Name' }, h('input', { name: 'name', required: true, autofocus: true, pattern: '[^\\s.*>\\/\\\\]+', placeholder: 'ORDERS' })),
     h(Field, { label: 'Subjects', hint: 'What is published there is kept. With blanks between several.' }, h('input', { name: 'subjects', required: true, placeholder: 'orders.>' })),
     h(Field, { label: 'Description' }, h('input', { name: 'description' })),
+    live.varz?.cluster?.name && h(Field, { label: 'Replicas' }, h('input', { name: 'replicas', type: 'number', min: 1, max: 5, defaultValue: 1 })),
     h('div', { class: 'columns' },
       h(Field, { label: 'Kept in' }, h('select', { name: 'storage' }, h('option', { value: 'file' }, 'files'), h('option', { value: 'memory' }, 'memory'))),
       h(Field, { label: 'Kept until' }, h('select', { name: 'retention' },

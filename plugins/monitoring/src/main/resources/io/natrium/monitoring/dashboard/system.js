@@ -1,4 +1,4 @@
-// The server itself: how it feels, its plugins, its links to others, its limits.
+// The server itself: how it feels, its plugins, its limits.
 
 import { Card, Empty, Meter, Pill, Table, Trouble, h } from './ui.js';
 import { ago, bytes, duration, moment, plural, whole } from './format.js';
@@ -14,7 +14,6 @@ export function System() {
   return h('div', { class: 'grid' },
     h(Health, { health }),
     h(Resources, { varz }),
-    h(Links, {}),
     h(Plugins, { plugins, error }),
     h(Card, { title: 'About', class: 'half' }, h(Facts, { facts: about(varz) })),
     h(Card, { title: 'Documents', class: 'half' },
@@ -67,32 +66,6 @@ function Resources({ varz }) {
   return h(Card, { title: 'Resources', class: 'half' },
     h('ul', { class: 'limits' }, rows.map(([name, value, most, show]) =>
       h('li', { key: name }, h('span', {}, name), h(Meter, { value, of: most }), h('small', {}, `${show(value)} of ${show(most)}`)))));
-}
-
-/** Routes, gateways and leaf nodes in one list. */
-function linksOf(routez, gatewayz, leafz) {
-  const gateways = Object.entries(gatewayz?.outbound_gateways ?? {}).map(([name, { connection }]) => ({ kind: 'gateway', name, ...connection }));
-  return [
-    ...(routez?.routes ?? []).map(one => ({ ...one, kind: 'route', name: one.remote_name || one.remote_id, cid: one.rid })),
-    ...gateways,
-    ...(leafz?.leafs ?? []).map(one => ({ ...one, kind: 'leaf node', cid: one.id ?? one.name })),
-  ].map(one => ({ ...one, key: `${one.kind} ${one.cid} ${one.ip}:${one.port}` }));
-}
-
-function Links() {
-  const { data: routez } = useDocument('routez', 6000);
-  const { data: gatewayz } = useDocument('gatewayz', 6000);
-  const { data: leafz } = useDocument('leafz', 6000);
-  const rows = linksOf(routez, gatewayz, leafz);
-  return h(Card, { title: rows.length ? plural(rows.length, 'link') : 'Links' },
-    h(Table, { rows, sort: ['name', false], empty: 'This server stands alone: no routes, gateways or leaf nodes.', columns: [
-      { name: 'name', title: 'To', show: one => h('b', {}, one.name) },
-      { name: 'kind', title: 'Kind' },
-      { name: 'ip', title: 'Address', wide: true, show: one => `${one.ip}:${one.port}` },
-      { name: 'rtt', title: 'RTT', wide: true },
-      { name: 'in_msgs', title: 'Messages in', numeric: true, show: one => whole(one.in_msgs) },
-      { name: 'out_msgs', title: 'Messages out', numeric: true, show: one => whole(one.out_msgs) },
-      { name: 'pending_size', title: 'Pending', numeric: true, wide: true, show: one => bytes(one.pending_size ?? one.pending_bytes ?? 0) }] }));
 }
 
 const TONES = { active: 'good', started: 'good', running: 'good', failed: 'bad', refused: 'bad' };
