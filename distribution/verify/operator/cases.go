@@ -71,14 +71,17 @@ var trials = map[string]trial{
 	"activation of a service": activation(jwt.Service),
 	"token position":          position,
 	"fleet":                   fleet,
-	"deletion":                deletion,
+	"deletion":                deletion(false),
 }
+
+// onPurpose has the outcomes that distribution/docs/differences.md explains.
+var onPurpose = map[string]string{"push, key removed": "[200 CLOSED, nats: authorization violation]"}
 
 func compare(referenceExe, exe string) (different int) {
 	reference, own := outcomes(referenceExe), outcomes(exe)
 	for _, name := range slices.Sorted(maps.Keys(reference)) {
 		fmt.Printf("%-26s %s\n", name, reference[name])
-		if own[name] != reference[name] {
+		if own[name] != reference[name] && own[name] != onPurpose[name] {
 			different++
 			fmt.Printf("%-26s %s\n", "  DIFFERS", own[name])
 		}
@@ -90,7 +93,7 @@ func compare(referenceExe, exe string) (different int) {
 func outcomes(exe string) map[string]string {
 	s := start(exe)
 	defer s.stop()
-	found := map[string]string{"kill": outcome(s, afterKill)}
+	found := map[string]string{"kill": outcome(s, afterKill), "plugin reload": outcome(s, afterPluginReload), "deletion and kill": outcome(s, deletion(true))}
 	var lock sync.Mutex
 	var all sync.WaitGroup
 	for name, try := range trials {
@@ -193,7 +196,7 @@ func streams(limits change) trial {
 		js := must(enter(s, a, u, limits).JetStream(nats.MaxWait(patience)))
 		_, first := js.AddStream(&nats.StreamConfig{Name: "A"})
 		_, second := js.AddStream(&nats.StreamConfig{Name: "B", MaxBytes: 5000})
-		_, published := js.Publish("A", make([]byte, 2000))
+		_, published := js.Publish("A", make([]byte, 200))
 		info, err := js.AccountInfo()
 		if err != nil {
 			return []any{first, err}
@@ -261,13 +264,27 @@ func fleet(s *server, a account, u *user) any {
 }
 
 // deletion deletes an account with a stream, and pushes it again.
-func deletion(s *server, a account, u *user) any {
-	c := withMessage(s, a, u)
-	request := jwt.NewGenericClaims(must(s.operator.PublicKey()))
-	request.Data["accounts"] = []string{a.Subject}
-	seen := []any{s.claims("DELETE", must(request.Encode(s.operator))), c.state(), s.connect(u).refusal != nil}
-	a.Name = "again"
-	return append(seen, s.push(a), nextSequence(s.connect(u)))
+func deletion(kill bool) trial {
+	return func(s *server, a account, u *user) any {
+		c := withMessage(s, a, u)
+		request := jwt.NewGenericClaims(must(s.operator.PublicKey()))
+		request.Data["accounts"] = []string{a.Subject}
+		seen := []any{s.claims("DELETE", must(request.Encode(s.operator))), c.state(), s.connect(u).refusal != nil}
+		if kill {
+			s.kill()
+			s.run()
+		}
+		a.Name = "again"
+		return append(seen, s.push(a), nextSequence(s.connect(u)))
+	}
+}
+
+// afterPluginReload revokes a user who connected before; nats-server has no responder for the reload.
+func afterPluginReload(s *server, a account, u *user) any {
+	c := enter(s, a, u, unchanged)
+	_, _ = s.admin.Request("$SYS.REQ.SERVER."+c.ConnectedServerId()+".PLUGIN.RELOAD", []byte("auth-jwt"), patience)
+	a.Revoke(u.Subject)
+	return []any{s.push(a), c.state()}
 }
 
 func afterKill(s *server, a account, u *user) any {

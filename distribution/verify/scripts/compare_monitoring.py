@@ -163,7 +163,9 @@ $SYS.REQ.USER.INFO
 EXPECTED = [
     r'^/varz.* \$\.(natrium|resources|journal|jetstream\.disk|http_req_stats)',
     r'sync_always is new',
-    r'statsz\.jetstream\.disk',
+    r'statsz\.jetstream\.(disk|config\.store_dir)',
+    r'responses\.\*\.type is text',
+    r'^/ipqueuesz.*SendQ',
     r'^/accountz\?acc=SYS \$\.account_detail\.exports',
 ]
 

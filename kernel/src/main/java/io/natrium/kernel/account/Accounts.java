@@ -4,6 +4,7 @@ import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.subject.TransformException;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -38,6 +39,12 @@ public final class Accounts {
 
   /** By account, which may come later, and server how many clients are connected there. */
   private final Map<String, Map<String, Account.Connected>> elsewhere = new ConcurrentHashMap<>();
+
+  /**
+   * Removed accounts, as long as something holds them. Streams and other clients inside the server
+   * outlive the removal, and must find the same account if the name comes back.
+   */
+  private final Map<String, WeakReference<Account>> removed = new HashMap<>();
 
   private final Account global = create(Grant.GLOBAL_ACCOUNT);
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -206,6 +213,8 @@ public final class Accounts {
   private void remove(String name) {
     Account gone = byName.remove(name);
     if (gone != null) {
+      removed.values().removeIf(former -> former.refersTo(null));
+      removed.put(name, new WeakReference<>(gone));
       noteImports(gone.spec(), false);
       listeners.forEach(listener -> listener.removed(gone));
     }
@@ -215,7 +224,10 @@ public final class Accounts {
     Account account = byName.get(spec.name());
     boolean isNew = account == null;
     if (isNew) {
-      account = create(spec.name());
+      account =
+          Optional.ofNullable(removed.remove(spec.name()))
+              .map(WeakReference::get)
+              .orElseGet(() -> create(spec.name()));
     } else {
       noteImports(account.spec(), false);
     }

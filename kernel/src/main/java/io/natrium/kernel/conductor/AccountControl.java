@@ -237,6 +237,10 @@ final class AccountControl
   @Override
   public Registration source(Consumer<String> source) {
     accounts.source(source);
+    accounts.all().stream()
+        .filter(left -> !left.spec().token().token().isEmpty())
+        .map(Account::name)
+        .forEach(source);
     return () -> accounts.source(name -> {});
   }
 

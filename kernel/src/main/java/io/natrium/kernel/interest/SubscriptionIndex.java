@@ -55,6 +55,10 @@ public final class SubscriptionIndex {
     forEach(entry -> observer.changed(entry, entry.weight()));
   }
 
+  public synchronized InterestObserver observer() {
+    return observer;
+  }
+
   /** Has a watch count the present subscriptions, then each that begins or ends. */
   public synchronized void watch(SubjectWatch watch) {
     byte[] subject = watch.subject();

@@ -3,6 +3,7 @@ package io.natrium.kernel.link;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.account.Account;
+import io.natrium.kernel.interest.InterestObserver;
 import io.natrium.kernel.interest.LeafOrigin;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.spi.account.SubjectMapping;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The interest in one account, and the links that learn it. Guarded by the lock of its index. */
-final class AccountInterest {
+final class AccountInterest implements InterestObserver {
 
   private final Account account;
   private final Map<Interest.Key, Interest> bySubject = new HashMap<>();
@@ -30,7 +31,7 @@ final class AccountInterest {
   /** Begins to count the interest in an account. Thread: any. */
   static AccountInterest of(Account account) {
     AccountInterest interest = new AccountInterest(account);
-    account.index().observe(interest::changed);
+    account.index().observe(interest);
     Runnable mapped = () -> account.index().locked(interest::countMappings);
     account.followImports(mapped);
     mapped.run();
@@ -78,7 +79,8 @@ final class AccountInterest {
     former.forEach(mapping -> count(mapping, -1));
   }
 
-  private void changed(SubscriptionEntry entry, int members) {
+  @Override
+  public void changed(SubscriptionEntry entry, int members) {
     InterestSource source = InterestSource.of(entry);
     if (countsAll || source.isLearntBy(LinkRole.ROUTE)) {
       LeafOrigin origin = entry.link() == null ? null : entry.link().origin();

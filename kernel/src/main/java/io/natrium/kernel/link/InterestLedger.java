@@ -3,10 +3,8 @@ package io.natrium.kernel.link;
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Accounts;
 import io.natrium.spi.Registration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -17,14 +15,13 @@ import java.util.Set;
 final class InterestLedger implements Accounts.Listener {
 
   private final Set<Account> accounts = new HashSet<>();
-  private final Map<Account, AccountInterest> counted = new HashMap<>();
 
   /** The feeds of routes and gateways, with the accounts that tell them. */
-  private final Map<InterestFeed, List<AccountInterest>> feeds = new HashMap<>();
+  private final Map<InterestFeed, Set<AccountInterest>> feeds = new HashMap<>();
 
   /** Tells a route or a gateway the interest in all accounts, those to come included. */
   synchronized Registration observe(InterestFeed feed) {
-    feeds.put(feed, new ArrayList<>());
+    feeds.put(feed, new HashSet<>());
     accounts.forEach(account -> connect(account, feed));
     return () -> forget(feed);
   }
@@ -37,17 +34,20 @@ final class InterestLedger implements Accounts.Listener {
   }
 
   private synchronized AccountInterest of(Account account) {
-    return counted.computeIfAbsent(account, AccountInterest::of);
+    return account.index().observer() instanceof AccountInterest counted
+        ? counted
+        : AccountInterest.of(account);
   }
 
   private void connect(Account account, InterestFeed feed) {
     AccountInterest interest = of(account);
-    feeds.get(feed).add(interest);
-    interest.add(feed);
+    if (feeds.get(feed).add(interest)) { // an account that comes back has its feeds still
+      interest.add(feed);
+    }
   }
 
   private synchronized void forget(InterestFeed feed) {
-    feeds.getOrDefault(feed, List.of()).forEach(interest -> interest.remove(feed));
+    feeds.getOrDefault(feed, Set.of()).forEach(interest -> interest.remove(feed));
     feeds.remove(feed);
   }
 
@@ -62,6 +62,5 @@ final class InterestLedger implements Accounts.Listener {
   @Override
   public synchronized void removed(Account account) {
     accounts.remove(account);
-    counted.remove(account);
   }
 }

@@ -73,8 +73,8 @@ public final class ServerStatsDocument {
     Map<String, String> described = parts.descriptions(MonitorRegistry.STATISTICS);
     out.name("active_servers").raw(described.getOrDefault("active_servers", "1"));
     described.remove("active_servers");
-    out.name("gomaxprocs").value(Runtime.getRuntime().availableProcessors());
     described.forEach((field, value) -> out.name(field).raw(value));
+    out.name("gomaxprocs").value(Runtime.getRuntime().availableProcessors());
     out.endObject();
   }
 

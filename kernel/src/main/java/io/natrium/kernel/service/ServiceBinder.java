@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
@@ -75,7 +76,9 @@ public final class ServiceBinder {
   /** Binds the imports of all accounts again. */
   public void bind() {
     bind(accounts.all());
-    entered.keySet().retainAll(new HashSet<>(accounts.all()));
+    Set<Account> gone = new HashSet<>(entered.keySet());
+    accounts.all().forEach(gone::remove);
+    gone.forEach(this::forget);
   }
 
   /** Binds the imports of some accounts again. */
@@ -94,7 +97,8 @@ public final class ServiceBinder {
   }
 
   public void forget(Account account) {
-    entered.remove(account);
+    Optional.ofNullable(entered.remove(account))
+        .ifPresent(imports -> imports.forEach(SubscriptionEntry::leave));
   }
 
   private void bind(Account account, AccountImport one, List<SubscriptionEntry> added) {

@@ -1,6 +1,5 @@
 package io.natrium.jetstream;
 
-import io.natrium.jetstream.store.JournalMeter;
 import io.natrium.jetstream.api.JetStreamApi;
 import io.natrium.jetstream.api.StoreDisk;
 import io.natrium.jetstream.cluster.JetStreamCluster;
@@ -9,6 +8,7 @@ import io.natrium.jetstream.consumer.HostedConsumers;
 import io.natrium.jetstream.options.EntitledAccounts;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.source.HostedSources;
+import io.natrium.jetstream.store.JournalMeter;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamHost;
 import io.natrium.spi.Registration;

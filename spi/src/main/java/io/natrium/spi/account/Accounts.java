@@ -55,7 +55,8 @@ public interface Accounts {
    * Registers whoever can bring accounts that are not there.
    *
    * @param source told the name of an account that a part of the server asked for in vain, such as
-   *     one with streams; must not block, and may {@link #apply} the account later
+   *     one with streams; must not block, and may {@link #apply} the account later. It is told at
+   *     once of the accounts with a token that a former source has left
    */
   Registration source(Consumer<String> source);
 

@@ -9,12 +9,14 @@ import com.sun.net.httpserver.HttpServer;
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.auth.jwt.JwtAuthPlugin;
 import io.natrium.kernel.NatsServer;
+import io.natrium.spi.session.InternalClient;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.verify.client.LogLines;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -184,6 +186,38 @@ class ResolversTest {
       assertEquals(REFUSED, login(server, padded));
     } finally {
       web.stop(0);
+    }
+  }
+
+  @Test
+  void shouldKeepClientsInsideTheServerWhenADeletedAccountComesBack() throws IOException {
+    try (NatsServer server = start(directory("full, allow_delete: true"), SYSTEM, ACCOUNT)) {
+      assertEquals("", login(server, ACCOUNT));
+      try (InternalClient stream = server.client(ACCOUNT.name())) {
+        stream.subscribe("orders", null, message -> {});
+        ask(
+            server,
+            "CLAIMS.DELETE",
+            OPERATOR.token(OPERATOR.name(), "", "\"accounts\":[\"" + ACCOUNT.name() + "\"]"));
+        assertEquals(REFUSED, login(server, ACCOUNT));
+        ask(server, "CLAIMS.UPDATE", OPERATOR.accountToken(ACCOUNT, ""));
+        assertEquals("", login(server, ACCOUNT));
+        assertTrue(ask(server, "ACCOUNT." + ACCOUNT.name() + ".SUBSZ", "").contains("\"orders\""));
+      }
+    }
+  }
+
+  @Test
+  void shouldRevokeAUserWhoConnectedBeforeAReloadOfThePlugin() throws IOException {
+    try (NatsServer server = start(directory("full"), SYSTEM, ACCOUNT);
+        RawClient client = USER.connect(server, ACCOUNT.userToken(USER, ""))) {
+      assertEquals("", client.settle());
+      server.reloadPlugin("auth-jwt", Duration.ofSeconds(5)).join();
+      ask(
+          server,
+          "CLAIMS.UPDATE",
+          OPERATOR.accountToken(ACCOUNT, ",\"revocations\":{\"*\":4000000000}"));
+      assertTrue(client.rest().endsWith("-ERR 'User Authentication Revoked'"));
     }
   }
 }

@@ -8,6 +8,7 @@ import io.natrium.cluster.ClusterPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.verify.client.EmbeddedServer;
+import io.natrium.verify.client.RawClient;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Nats;
@@ -64,7 +65,7 @@ class SystemRequestsTest {
     return Nats.connect(
         Options.builder()
             .server(to.server().ports().nats().get(0))
-            .connectionTimeout(Duration.ofSeconds(30))
+            .connectionTimeout(Duration.ofSeconds(10))
             .userInfo(user, "pw")
             .build());
   }
@@ -139,7 +140,9 @@ class SystemRequestsTest {
           here.publish("news", new byte[100]);
         } while (news.nextMessage(10) == null);
         do {
-          connect(two, "app").close(); // the other server tells of its clients when they change
+          try (RawClient another = two.open()) { // a server tells of its clients when they change
+            another.handshake("{\"user\":\"app\",\"pass\":\"pw\",\"verbose\":false}");
+          }
         } while (!text(here, "$SYS.DEBUG.SUBSCRIBERS", "news").equals("2"));
       }
       String own = "{\"server_name\":\"" + one.server().identity().name() + "\"}";

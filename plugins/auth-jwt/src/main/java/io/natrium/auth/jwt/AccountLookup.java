@@ -44,6 +44,19 @@ final class AccountLookup {
     accounts.onUpdate(this::withImports);
   }
 
+  /** Puts an account into force that the server itself needs, with its newest token. */
+  void bring(String name) {
+    accounts
+        .adopt(name)
+        .thenCompose(adopted -> load(name))
+        .thenCompose(this::withImports)
+        .exceptionally(
+            missing -> {
+              LOG.debug("Account {} is not found: {}", name, BadTokenException.reason(missing));
+              return null;
+            });
+  }
+
   boolean isSystem(String name) {
     return accounts.isSystem(name);
   }

@@ -159,6 +159,22 @@ final class ClaimedAccounts {
         : CompletableFuture.failedStage(new BadTokenException("account missing: " + name));
   }
 
+  /**
+   * Takes over an account that the kernel has from before a reload of the plugin, so that updates
+   * and the end of its token reach its clients.
+   */
+  CompletionStage<Void> adopt(String name) {
+    return change(
+        () -> {
+          String token = kernel.spec(name).map(spec -> spec.token().token()).orElse("");
+          return token.isEmpty() || inForce.containsKey(name)
+              ? CompletableFuture.<Void>completedStage(null)
+              : putNow(name, token)
+                  .<Void>thenApply(adopted -> null)
+                  .exceptionallyCompose(expired -> kernel.review(name));
+        });
+  }
+
   /** Lets the system account's own key sign its users until its token is there. */
   CompletionStage<ClaimedAccount> bootstrap(String name) {
     return change(

@@ -71,7 +71,7 @@ public final class JwtAuthPlugin implements ServerPlugin {
             options::get, context.accounts(), workers, context.executors().strand(workers), clock);
     AccountResolver resolver = resolver(context, accounts, workers);
     AccountLookup lookup = new AccountLookup(accounts, resolver, clock);
-    context.accounts().source(name -> lookup.find(name).exceptionally(missing -> null));
+    context.accounts().source(lookup::bring);
     new SystemAccount(context.accounts().system(), accounts, lookup, workers)
         .find(read.resolver() instanceof ResolverOptions.Memory);
     JwtAuthenticator authenticator =

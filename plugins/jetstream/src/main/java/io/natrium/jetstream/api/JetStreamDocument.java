@@ -7,6 +7,7 @@ import io.natrium.jetstream.config.ServerLimits;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.Versions;
+import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.ConsumerInfo;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.options.JetStreamOptions;
@@ -290,15 +291,27 @@ final class JetStreamDocument implements MonitorEndpoint {
     }
     StreamInfoJson.state(stream.state(), StreamInfoJson.Details.NONE, out);
     if (showsConsumers(request)) {
-      List<ConsumerInfo> infos = answer(one.served().consumers().list(name)).orElse(List.of());
-      if (!infos.isEmpty()) {
-        out.name("consumer_detail").beginArray();
-        infos.forEach(
-            info -> consumers.in(account).writeElement(info, request.flag("config"), out));
-        out.endArray();
+      AccountConsumers here = one.served().consumers();
+      consumers("consumer_detail", account, here.list(name), request, out);
+      if (request.flag("direct_consumer")) {
+        consumers("direct_consumer_detail", account, here.listDirect(name), request, out);
       }
     }
     StreamInfoJson.copied(stream, out);
     out.endObject();
+  }
+
+  private void consumers(
+      String field,
+      String account,
+      CompletionStage<List<ConsumerInfo>> asked,
+      MonitorRequest request,
+      JsonOut out) {
+    List<ConsumerInfo> infos = answer(asked).orElse(List.of());
+    if (!infos.isEmpty()) {
+      out.name(field).beginArray();
+      infos.forEach(info -> consumers.in(account).writeElement(info, request.flag("config"), out));
+      out.endArray();
+    }
   }
 }

@@ -61,6 +61,9 @@ public interface AccountConsumers {
   /** All consumers of a stream, by name. Those of mirrors and sources are not among them. */
   CompletionStage<List<ConsumerInfo>> list(String stream);
 
+  /** The consumers of mirrors and sources that run at this server. */
+  CompletionStage<List<ConsumerInfo>> listDirect(String stream);
+
   /**
    * Pauses a consumer.
    *

@@ -117,6 +117,13 @@ public final class ConsumerRequests implements AccountConsumers {
   }
 
   @Override
+  public CompletionStage<List<ConsumerInfo>> listDirect(String stream) {
+    return at(
+        stream,
+        place -> place.isRunning() ? place.consumers().listDirect(place.shard().now()) : List.of());
+  }
+
+  @Override
   public CompletionStage<List<ConsumerInfo>> list(String stream) {
     return at(
         stream,

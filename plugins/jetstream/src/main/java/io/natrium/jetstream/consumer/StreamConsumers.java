@@ -437,6 +437,13 @@ final class StreamConsumers implements StreamListener {
         .toList();
   }
 
+  List<ConsumerInfo> listDirect(long now) {
+    return consumers.values().stream()
+        .filter(each -> !counts(each))
+        .map(each -> each.info(false, now))
+        .toList();
+  }
+
   /** Pauses a consumer, or has it go on. */
   ConsumerInfo pause(String name, Optional<Instant> until, long now) {
     ScheduledConsumer known = existing(name);

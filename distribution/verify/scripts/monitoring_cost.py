@@ -1,0 +1,79 @@
+#!/usr/bin/env python3
+"""Measures what monitoring costs with 10,000 connections. Linux; Python 3 and its standard library only.
+
+  monitoring_cost.py REFERENCE_EXE EXE
+
+Prints the time of /metrics beside that of /connz (all connections) and /varz of the reference, in turn, and the share of
+a processor that five dashboards take: the requests of a minute of their first view, without the pauses.
+"""
+import http.client
+import multiprocessing
+import os
+import resource
+import statistics
+import sys
+import time
+
+from compare_monitoring import Server
+
+CONNECTIONS = 10_000
+# What the first view asks of a server with so many connections, and after how many seconds again.
+DASHBOARD = {'/varz': 2, '/healthz?details=true': 6, '/jsz?consumers=true&config=true': 5,
+             '/connz?sort=last&limit=64': 15, '/pluginz': 10}
+
+
+def hold(server, connected):
+    """Runs in a process of its own, which has descriptors enough for one server's clients."""
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    for i in range(CONNECTIONS):
+        server.client('app', 'SUB s.%d 1' % i)
+    connected.set()
+    time.sleep(600)
+
+
+def seconds(server, *paths):
+    peer = http.client.HTTPConnection(server.url.split('//')[1])
+    peer.connect()
+    began = time.perf_counter()
+    for path in paths:
+        peer.request('GET', path)
+        answer = peer.getresponse()
+        assert answer.read() and answer.status == 200, path
+    return time.perf_counter() - began
+
+
+def used(server):
+    with open('/proc/%d/stat' % server.process.pid) as stat:
+        return sum(map(int, stat.read().split()[13:15])) / os.sysconf('SC_CLK_TCK')
+
+
+def measure(reference, own):
+    for done in range(0, 600, 200):
+        pairs = [(seconds(own, '/metrics'), seconds(reference, '/connz?limit=20000', '/varz')) for _ in range(15)]
+        here, there = (statistics.median(column) for column in zip(*pairs))
+        print('after %d scrapes: %.1f ms beside %.1f ms, ratio %.3f' % (done, here * 1e3, there * 1e3, here / there))
+        seconds(own, *['/metrics'] * 185)
+    for minute in range(1, 4):
+        before = used(own)
+        seconds(own, *[path for path, every in DASHBOARD.items() for _ in range(60 // every)] * 5)
+        print('five dashboards, minute %d: %.2f %% of a processor' % (minute, (used(own) - before) / 60 * 100))
+
+
+def main():
+    servers = [Server(executable, '') for executable in sys.argv[1:3]]
+    forking = multiprocessing.get_context('fork')
+    try:
+        for server in servers:
+            server.load()
+            connected = forking.Event()
+            forking.Process(target=hold, args=(server, connected), daemon=True).start()
+            assert connected.wait(120)
+        time.sleep(3)  # until the first ping of each client is over
+        measure(*servers)
+    finally:
+        for server in servers:
+            server.stop()
+
+
+if __name__ == '__main__':
+    main()
