@@ -59,7 +59,7 @@
               <Plugin-Id>jetstream</Plugin-Id>
               <Plugin-Version>${project.version}</Plugin-Version>
               <Plugin-Class>io.natrium.jetstream.JetStreamPlugin</Plugin-Class>
-              <Natrium-Command>store io.natrium.jetstream.store.StoreCommand</Natrium-Command>
+              <Natrium-Command>store io.natrium.jetstream.store.StoreCommand, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
               <Natrium-Start>configured</Natrium-Start>
             </manifestEntries>
           </archive>
@@ -88,7 +88,7 @@
                   <Plugin-Id>jetstream</Plugin-Id>
                   <Plugin-Version>${project.version}</Plugin-Version>
                   <Plugin-Class>io.natrium.jetstream.JetStreamPlugin</Plugin-Class>
-                  <Natrium-Command>store io.natrium.jetstream.store.StoreCommand</Natrium-Command>
+                  <Natrium-Command>store io.natrium.jetstream.store.StoreCommand, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
                   <Plugin-Provider>Natrium</Plugin-Provider>
                   <Plugin-Requires>${plugin.requires}</Plugin-Requires>
                   <Natrium-Start>configured</Natrium-Start>

@@ -40,9 +40,11 @@ final class OfflineCommands {
     }
     try (Stream<Path> all = Files.list(plugins)) {
       for (Path jar : all.filter(path -> path.toString().endsWith(".jar")).sorted().toList()) {
-        String[] command = command(jar);
-        if (command.length == 2 && command[0].equals(name)) {
-          return OptionalInt.of(run(jar, command[1], arguments));
+        for (String each : commands(jar)) {
+          String[] command = each.trim().split(" +");
+          if (command.length == 2 && command[0].equals(name)) {
+            return OptionalInt.of(run(jar, command[1], arguments));
+          }
         }
       }
     } catch (IOException | ReflectiveOperationException e) {
@@ -52,11 +54,11 @@ final class OfflineCommands {
     return OptionalInt.empty();
   }
 
-  private static String[] command(Path path) throws IOException {
+  private static String[] commands(Path path) throws IOException {
     try (JarFile jar = new JarFile(path.toFile())) {
       Manifest manifest = jar.getManifest();
       String value = manifest == null ? null : manifest.getMainAttributes().getValue(ATTRIBUTE);
-      return value == null ? new String[0] : value.trim().split(" +");
+      return value == null ? new String[0] : value.split(",");
     }
   }
 

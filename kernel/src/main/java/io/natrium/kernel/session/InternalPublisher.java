@@ -14,6 +14,7 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessagePublisher;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.subject.Subjects;
+import java.util.Arrays;
 
 /**
  * Publishes for a client inside the server. Owned by one thread; {@link #close} may come from any.
@@ -105,6 +106,15 @@ final class InternalPublisher implements MessagePublisher, Publisher {
   @Override
   public boolean hasInterest(byte[] subject) {
     return !cache.match(subject, 0, subject.length).isEmpty();
+  }
+
+  boolean hasLiteralInterest(byte[] subject) {
+    for (MatchResult.Target each : cache.match(subject, 0, subject.length).plain()) {
+      if (Arrays.equals(each.entry().subjectBytes(), subject)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override

@@ -82,6 +82,11 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
     return own().hasInterest(subject.getBytes(UTF_8));
   }
 
+  @Override
+  public synchronized boolean hasLiteralInterest(String subject) {
+    return own().hasLiteralInterest(subject.getBytes(UTF_8));
+  }
+
   private InternalPublisher own() {
     if (own == null) {
       own = open();

@@ -2,9 +2,11 @@ package io.natrium.jetstream;
 
 import io.natrium.jetstream.api.JetStreamApi;
 import io.natrium.jetstream.api.StoreDisk;
+import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.HostedConsumers;
+import io.natrium.jetstream.migration.ImportCommand;
 import io.natrium.jetstream.options.EntitledAccounts;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.source.HostedSources;
@@ -17,6 +19,7 @@ import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,6 +89,11 @@ final class RunningJetStream {
       throw e;
     }
     LOG.info("JetStream keeps streams in {}", directory);
+    if (!Files.exists(directory) && !ImportCommand.streams(directory.getParent()).isEmpty()) {
+      LOG.warn(
+          "The streams of nats-server are not served. To take them over, stop this server and run: natrium import-store {}",
+          directory.toAbsolutePath().getParent().getParent());
+    }
     if (options.get().encryption().isOn()) {
       LOG.info("Streams in files are encrypted with {}", options.get().encryption());
     }
@@ -99,7 +107,7 @@ final class RunningJetStream {
             context.server(),
             context.sessions(),
             context.executors().pool("api", 1),
-            context.executors().pool("backup", BACKUPS),
+            new BackupWorkers(context.executors().pool("backup", BACKUPS), directory.getParent()),
             options,
             accounts::served,
             consumers.problems(),

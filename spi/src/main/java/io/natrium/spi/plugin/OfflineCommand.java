@@ -6,8 +6,8 @@ import java.util.List;
 
 /**
  * A command of {@code bin/natrium} that a plugin brings, without a running server: {@code natrium
- * NAME ARGUMENTS}. The manifest of the plugin's jar says {@code Natrium-Command: NAME CLASS}. The
- * class has a constructor without parameters.
+ * NAME ARGUMENTS}. The manifest of the plugin's jar says {@code Natrium-Command: NAME CLASS}, with
+ * commas between several. The class has a constructor without parameters.
  */
 @Preview
 public interface OfflineCommand {

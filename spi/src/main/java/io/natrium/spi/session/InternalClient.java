@@ -26,6 +26,14 @@ public interface InternalClient extends AutoCloseable {
   boolean hasInterest(String subject);
 
   /**
+   * Whether anybody is subscribed to exactly this subject, outside of a queue group. A client may
+   * name an inbox that its wildcard subscription matches, and subscribe to it only afterwards.
+   */
+  default boolean hasLiteralInterest(String subject) {
+    return hasInterest(subject);
+  }
+
+  /**
    * Subscribes with a sink that is called on the threads of publishers, several at a time, and must
    * not block. This is the way for many messages; most services want an executor.
    *

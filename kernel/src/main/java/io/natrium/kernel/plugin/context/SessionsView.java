@@ -78,6 +78,11 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
     }
 
     @Override
+    public boolean hasLiteralInterest(String subject) {
+      return target.hasLiteralInterest(subject);
+    }
+
+    @Override
     public MessagePublisher publisher() {
       return target.publisher();
     }

@@ -1,8 +1,12 @@
 package io.natrium.jetstream.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.backup.RestoreSession;
 import io.natrium.jetstream.backup.StreamBackup;
 import io.natrium.jetstream.backup.StreamRestore;
+import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ConsumerRules;
@@ -10,18 +14,20 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.StreamRules;
-import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.consumer.ConsumerSnapshot;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamInfo;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.subject.Subjects;
+import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -35,21 +41,17 @@ final class BackupEndpoints {
 
   private final StreamInfoJson json;
   private final Function<ApiCall, StreamRules> rules;
-  private final Executor executor;
+  private final BackupWorkers workers;
 
   /** Bytes of backups that may wait to be restored. */
   private final Semaphore room =
       new Semaphore((int) Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 8));
 
-  /**
-   * Makes the endpoints.
-   *
-   * @param executor runs backups, which block
-   */
-  BackupEndpoints(StreamInfoJson json, Function<ApiCall, StreamRules> rules, Executor executor) {
+  BackupEndpoints(
+      StreamInfoJson json, Function<ApiCall, StreamRules> rules, BackupWorkers workers) {
     this.json = json;
     this.rules = rules;
-    this.executor = executor;
+    this.workers = workers;
   }
 
   List<Endpoint> all() {
@@ -76,24 +78,25 @@ final class BackupEndpoints {
                   new StreamBackup.Order(
                       fields.text("deliver_subject"),
                       fields.number("chunk_size"),
-                      fields.number("window_size")),
+                      fields.number("window_size"),
+                      call.options().tarBackups()),
                   fields.flag("no_consumers"));
             });
     String to = wanted.order().deliverSubject();
     ErrorCode.SNAPSHOT_DELIVER_SUBJECT_INVALID.when(
         !Subjects.isValidLiteral(to) || ConsumerRules.isReserved(to));
     AccountStreams streams = call.served().streams();
-    CompletionStage<List<ConsumerInfo>> consumers =
+    CompletionStage<List<ConsumerSnapshot>> consumers =
         wanted.noConsumers()
             ? CompletableFuture.completedStage(List.of())
-            : call.served().consumers().list(call.stream());
+            : call.served().consumers().snapshots(call.stream());
     return consumers.thenCombine(
         streams.info(call.stream()),
         (all, info) -> {
           byte[] state = state(info, all.size());
-          StreamBackup backup =
-              new StreamBackup(streams, call.stream(), state, all, info.state().lastSeq());
-          call.extras().afterwards(() -> executor.execute(() -> send(call, backup, wanted)));
+          StreamBackup backup = new StreamBackup(streams, info, state, all);
+          call.extras()
+              .afterwards(() -> workers.threads().execute(() -> send(call, backup, state, wanted)));
           return out -> {
             StreamConfigJson.write(info.config(), out.name("config"));
             StreamInfoJson.state(info.state(), StreamInfoJson.Details.NONE, out);
@@ -113,22 +116,31 @@ final class BackupEndpoints {
     return out.name("consumer_count").value(consumers).endObject().bytes();
   }
 
-  private static void send(ApiCall call, StreamBackup backup, Wanted wanted) {
-    tell(call, "SNAPSHOT_CREATE", "snapshot_create", "");
+  private static void send(ApiCall call, StreamBackup backup, byte[] state, Wanted wanted) {
+    Instant start = Instant.now();
+    tell(call, "snapshot_create", out -> out.name("state").raw(new String(state, UTF_8)));
     String answers = "$JS.SNAPSHOT.ACK." + call.stream() + '.' + id();
     String problem = backup.send(call.account().client(), wanted.order(), answers);
     if (!problem.isEmpty()) {
       LOG.warn("The backup of stream {} failed: {}", call.stream(), problem);
     }
-    tell(call, "SNAPSHOT_COMPLETE", "snapshot_complete", problem);
+    tell(call, "snapshot_complete", out -> since(start, out).optional("error", problem));
   }
 
-  private static void tell(ApiCall call, String event, String type, String problem) {
+  private static JsonOut since(Instant start, JsonOut out) {
+    return out.name("start").value(start.toString()).name("end").value(Instant.now().toString());
+  }
+
+  private static void tell(ApiCall call, String type, Consumer<JsonOut> fields) {
+    String client = call.request().header(ApiRequest.WHO_ASKS);
     call.advisories()
         .tell(
-            "STREAM." + event + '.' + call.stream(),
+            "STREAM." + type.toUpperCase(Locale.ROOT) + '.' + call.stream(),
             type,
-            out -> out.name("stream").value(call.stream()).optional("error", problem));
+            out -> {
+              fields.accept(out.name("stream").value(call.stream()));
+              out.name("client").raw(client == null ? "null" : client);
+            });
   }
 
   /** The configuration that a request for a restore names. */
@@ -138,7 +150,10 @@ final class BackupEndpoints {
         call.read(
             fields -> {
               fields.has("state"); // the backup says it again
-              return fields.object("config").map(StreamConfigJson::read).orElseThrow();
+              return fields
+                  .object("config")
+                  .map(StreamConfigJson::read)
+                  .orElseThrow(ErrorCode.BAD_REQUEST::exception);
             });
     if (wanted.name().isEmpty()) {
       wanted = wanted.toBuilder().name(call.stream()).build();
@@ -156,18 +171,60 @@ final class BackupEndpoints {
         new ConsumerRules(call.options().limits(), call.served().limits(), config);
     StreamRestore restore =
         new StreamRestore(
-            streams, call.served().consumers(), config, each -> consumers.check(each, false));
+            streams,
+            call.served().consumers(),
+            config,
+            each -> consumers.check(each, false),
+            bounds(call, config));
     String subject = "$JS.SNAPSHOT.RESTORE." + call.stream() + '.' + id();
     RestoreSession session = new RestoreSession(call.account().client(), subject, room, restore);
-    tell(call, "RESTORE_CREATE", "restore_create", "");
-    executor.execute(
-        () ->
-            session.run(
-                () -> begin(call, config),
-                () -> call.served().streams().delete(call.stream()).exceptionally(gone -> null),
-                () -> end(call, config),
-                (info, problem) -> answer(call, info, problem)));
+    StreamConfig restored = config.toBuilder().sealed(wanted.sealed()).build();
+    Instant start = Instant.now();
+    tell(call, "restore_create", out -> {});
+    workers
+        .threads()
+        .execute(
+            () ->
+                session.run(
+                    () -> begin(call, config),
+                    () -> undo(call),
+                    () -> end(call, restored),
+                    (info, problem) -> {
+                      tell(
+                          call,
+                          "restore_complete",
+                          out -> since(start, out).name("bytes").value(session.received()));
+                      return answer(call, info, problem);
+                    }));
     return CompletableFuture.completedStage(out -> out.name("deliver_subject").value(subject));
+  }
+
+  private StreamRestore.Bounds bounds(ApiCall call, StreamConfig config) {
+    AccountLimits limits = call.served().limits();
+    long bytes = least(limits.max(config.storage()), call.options().limits().max(config.storage()));
+    long consumers =
+        Math.min(Integer.MAX_VALUE, least(limits.maxConsumers(), config.maxConsumers()));
+    // the blocks of a tar also have deleted messages
+    long spooled = 2 * Math.min(bytes, Long.MAX_VALUE / 4) + (16 << 20);
+    return new StreamRestore.Bounds(workers.folder(), spooled, (int) consumers);
+  }
+
+  /** The lower of two limits, of which only positive ones count. */
+  private static long least(long one, long other) {
+    return Math.min(one > 0 ? one : Long.MAX_VALUE, other > 0 ? other : Long.MAX_VALUE);
+  }
+
+  /** Deletes the stream, unless another one has its name by now. */
+  private static void undo(ApiCall call) {
+    AccountStreams streams = call.served().streams();
+    if (streams.config(call.stream()).filter(StreamConfig::isRestoring).isPresent()) {
+      streams
+          .delete(call.stream())
+          .toCompletableFuture()
+          .orTimeout(10, TimeUnit.SECONDS)
+          .exceptionally(gone -> null)
+          .join();
+    }
   }
 
   /** Creates the stream so that nobody publishes to it yet, and what it has stays as it is. */
@@ -205,11 +262,11 @@ final class BackupEndpoints {
   /** The answer to the last chunk. */
   private byte[] answer(ApiCall call, StreamInfo info, Throwable problem) {
     JsonOut out = new JsonOut().beginObject().name("type").value(CREATED);
-    String why = "";
+
     if (problem == null) {
       json.in(call.account().name()).write(info, out);
     } else {
-      why = String.valueOf(problem.getMessage());
+      String why = String.valueOf(problem.getMessage());
       LOG.warn("Stream {} was not restored: {}", call.stream(), why);
       ApiError error =
           problem instanceof ApiException rejection
@@ -217,7 +274,7 @@ final class BackupEndpoints {
               : ErrorCode.STREAM_RESTORE_FAILED.with(why);
       error.write(out.name("error"));
     }
-    tell(call, "RESTORE_COMPLETE", "restore_complete", why);
+
     return out.endObject().bytes();
   }
 }

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.api.Endpoint.Lane;
+import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
@@ -38,7 +39,7 @@ public final class JetStreamApi {
   private final ServerIdentity server;
   private final Sessions sessions;
   private final ExecutorService executor;
-  private final ExecutorService backups;
+  private final BackupWorkers backups;
   private final Supplier<JetStreamOptions> options;
   private final ApiAccounts accounts;
   private final Map<Address, String> troubled;
@@ -60,7 +61,7 @@ public final class JetStreamApi {
       ServerIdentity server,
       Sessions sessions,
       ExecutorService executor,
-      ExecutorService backups,
+      BackupWorkers backups,
       Supplier<JetStreamOptions> options,
       Function<String, Optional<JetStreamAccount>> served,
       Map<Address, String> troubled,
@@ -148,7 +149,7 @@ public final class JetStreamApi {
   /** Frees what it has in the accounts. It answers nothing any more. */
   public void close() {
     accounts.all().forEach(ApiAccount::close);
-    backups.shutdownNow();
+    backups.threads().shutdownNow();
     executor.shutdown();
   }
 

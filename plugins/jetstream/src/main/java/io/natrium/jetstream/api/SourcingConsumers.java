@@ -7,6 +7,8 @@ import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.spi.subject.AccountHash;
 import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,7 +58,11 @@ final class SourcingConsumers {
         .info(call.stream())
         .thenAccept(
             info -> {
-              String identity = AccountHash.of(info.created().toString());
+              // The time as Go writes it, so that an imported stream keeps its identity.
+              String identity =
+                  AccountHash.of(
+                      DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(
+                          info.created().atOffset(ZoneOffset.UTC)));
               ErrorCode.CONSUMER_STREAM_IDENTITY_MISMATCH.when(
                   expected != null && !expected.isEmpty() && !expected.equals(identity), identity);
               call.extras().headers().put(IDENTITY, identity);

@@ -1,47 +1,62 @@
 package io.natrium.jetstream.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.jetstream.blocks.StreamFiles;
 import io.natrium.jetstream.store.Packed;
+import io.natrium.spi.json.JsonException;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 
 /**
  * An entry of an archive: the state of a stream or a consumer, or a message.
  *
- * @param name subject of a message, name of a document; empty at the end of the archive
  * @param time when it was stored, in ns since 1970
  * @param sequence of the message, 0 for a document
- * @param headers header block of the message, empty for none
- * @param payload its payload, or the document
+ * @param message a message, or a document with its name as the subject; empty at the end
  */
-record ArchiveEntry(String name, long time, long sequence, byte[] headers, byte[] payload) {
+record ArchiveEntry(long time, long sequence, Message message) {
 
   /** What every archive begins with. */
   static final String MAGIC = "NATSARC1";
 
-  private static final int MOST_NAME = 1 << 16;
+  private static final int MOST_NAME = 0xffff;
 
   /** No server takes larger messages. */
   private static final int MOST_BYTES = 64 << 20;
 
-  static void write(ByteArrayOutputStream out, long time, long sequence, Message message) {
-    Packed head = new Packed();
-    head.put(message.subjectLength());
-    head.putSigned(time);
-    head.put(sequence);
-    head.put(message.headerLength());
-    head.put(message.payloadLength());
-    out.write(head.bytes(), 0, head.position());
-    out.write(message.buffer(), message.subjectOffset(), message.subjectLength());
-    out.write(message.buffer(), message.headerOffset(), message.headerLength());
-    out.write(message.buffer(), message.payloadOffset(), message.payloadLength());
+  String name() {
+    return message.subject();
+  }
+
+  boolean isEnd() {
+    return sequence == 0 && message.subjectLength() == 0;
+  }
+
+  JsonObject json() throws IOException {
+    try {
+      return JsonObject.read(new String(message.payload(), UTF_8));
+    } catch (JsonException invalid) {
+      throw new IOException(name() + " is invalid: " + invalid.getMessage(), invalid);
+    }
+  }
+
+  static void write(Packed out, long time, long sequence, Message message) {
+    out.put(message.subjectLength());
+    out.putSigned(time);
+    out.put(sequence);
+    out.put(message.headerLength());
+    out.put(message.payloadLength());
+    out.putRaw(message.buffer(), message.subjectOffset(), message.subjectLength());
+    out.putRaw(message.buffer(), message.headerOffset(), message.headerLength());
+    out.putRaw(message.buffer(), message.payloadOffset(), message.payloadLength());
   }
 
   /** Writes a document. */
-  static void write(ByteArrayOutputStream out, String name, long time, byte[] document) {
+  static void write(Packed out, String name, long time, byte[] document) {
     write(out, time, 0, Message.of(name, null, null, document));
   }
 
@@ -51,16 +66,14 @@ record ArchiveEntry(String name, long time, long sequence, byte[] headers, byte[
     long time = number(in);
     long sequence = number(in);
     int headers = length(in, MOST_BYTES);
-    int payload = length(in, MOST_BYTES);
-    return new ArchiveEntry(
-        new String(bytes(in, name), StandardCharsets.UTF_8),
-        time >>> 1 ^ -(time & 1),
-        sequence,
-        bytes(in, headers),
-        bytes(in, payload));
+    int payload = length(in, MOST_BYTES - headers);
+    Message message =
+        new Message().wrap(bytes(in, StreamFiles.bounded((long) name + headers + payload)));
+    message.subject(0, name).headers(name, headers).payload(name + headers, payload);
+    return new ArchiveEntry(time >>> 1 ^ -(time & 1), sequence, message);
   }
 
-  private static byte[] bytes(InputStream in, int length) throws IOException {
+  static byte[] bytes(InputStream in, int length) throws IOException {
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {
       throw new EOFException("the archive ends too early");

@@ -24,6 +24,7 @@ final class ChunkOutput extends OutputStream {
   private static final int WINDOW = 8 << 20;
   private static final int MOST_WINDOW = 32 << 20;
   private static final long PATIENCE_SECONDS = 5;
+  private static final long SUBSCRIBE_MILLIS = 2000;
 
   private final InternalClient client;
   private final String to;
@@ -50,6 +51,19 @@ final class ChunkOutput extends OutputStream {
     window =
         new Semaphore((int) Math.max(1, within(windowSize, WINDOW, MOST_WINDOW) / chunk.length));
     subscription = client.subscribe(answers + ".>", null, answer -> window.release());
+  }
+
+  /** Waits for the receiver, which subscribes only when it has the answer to its request. */
+  void awaitReceiver() throws IOException {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SUBSCRIBE_MILLIS);
+    try {
+      while (!client.hasLiteralInterest(to) && System.nanoTime() - end < 0) {
+        TimeUnit.MILLISECONDS.sleep(2);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the server ends", e);
+    }
   }
 
   private static long within(long wanted, long usual, long most) {
@@ -81,13 +95,8 @@ final class ChunkOutput extends OutputStream {
         throw new IOException("No Flow Response");
       }
       String reply = answers + '.' + length + '.' + ++sent;
-      Message message = Message.of(to, reply, null, chunk);
-      // The receiver may subscribe just after it has asked.
-      for (int tries = 0; client.publish(message) == PublishResult.NO_INTEREST; tries++) {
-        if (sent > 1 || tries == 20) {
-          throw new IOException("No Interest");
-        }
-        pause();
+      if (client.publish(Message.of(to, reply, null, chunk)) == PublishResult.NO_INTEREST) {
+        throw new IOException("No Interest");
       }
       length = 0;
     } catch (InterruptedException e) {
@@ -96,27 +105,12 @@ final class ChunkOutput extends OutputStream {
     }
   }
 
-  /**
-   * Sends the rest, and says that it is the end. Clients take chunks on another thread than the
-   * answer to their request, and give up if the end comes first; so a short backup waits a little.
-   */
+  /** Sends the rest, and says that it is the end. */
   void finish() throws IOException {
-    if (sent == 0) {
-      pause();
-    }
     if (length > 0) {
       client.publish(Message.of(to, null, null, Arrays.copyOf(chunk, length)));
     }
     end(sent > 0 ? "204" : "");
-  }
-
-  private static void pause() throws IOException {
-    try {
-      TimeUnit.MILLISECONDS.sleep(100);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("the server ends", e);
-    }
   }
 
   /** Says that there is no more because something failed. */

@@ -25,6 +25,11 @@ public final class RestoreSession {
     this.restore = restore;
   }
 
+  /** Bytes that the client has sent. */
+  public long received() {
+    return chunks.received();
+  }
+
   /**
    * Restores. Blocks.
    *

@@ -1,20 +1,25 @@
 package io.natrium.jetstream.backup;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.config.ConsumerConfigJson;
-import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.blocks.StreamFilesWriter;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.consumer.ConsumerSnapshot;
+import io.natrium.jetstream.store.Packed;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StoredMessages;
+import io.natrium.jetstream.stream.StreamInfo;
 import io.natrium.shared.s2.S2OutputStream;
-import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.InternalClient;
-import java.io.ByteArrayOutputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Sends a stream as it is at the beginning; messages that are deleted meanwhile are left out.
@@ -28,35 +33,37 @@ public final class StreamBackup {
    * @param deliverSubject where the chunks go
    * @param chunkSize bytes of each, 0 for the default
    * @param windowSize bytes that may be on their way, 0 for the default
+   * @param isTar whether the archive is that of nats-server 2.14
    */
-  public record Order(String deliverSubject, long chunkSize, long windowSize) {}
+  public record Order(String deliverSubject, long chunkSize, long windowSize, boolean isTar) {}
+
+  /** Takes entries of an archive. */
+  private interface PieceTarget {
+    void piece(Packed entries) throws IOException;
+  }
 
   /** Bytes of messages that are read at a time, so that the stream's thread goes on soon. */
   private static final int PIECE = 256 << 10;
 
   private final AccountStreams streams;
-  private final String stream;
+  private final StreamInfo info;
   private final byte[] state;
-  private final List<ConsumerInfo> consumers;
-  private final long last;
+  private final List<ConsumerSnapshot> consumers;
+
+  /** Owner: the thread of the stream. */
+  private StoredMessages source;
 
   /**
    * Makes a backup.
    *
    * @param state the state of the stream as JSON
-   * @param last sequence of the last message in it
    */
   public StreamBackup(
-      AccountStreams streams,
-      String stream,
-      byte[] state,
-      List<ConsumerInfo> consumers,
-      long last) {
+      AccountStreams streams, StreamInfo info, byte[] state, List<ConsumerSnapshot> consumers) {
     this.streams = streams;
-    this.stream = stream;
+    this.info = info;
     this.state = state;
     this.consumers = List.copyOf(consumers);
-    this.last = last;
   }
 
   /**
@@ -70,67 +77,99 @@ public final class StreamBackup {
         new ChunkOutput(
             client, order.deliverSubject(), answers, order.chunkSize(), order.windowSize());
     try {
+      chunks.awaitReceiver();
       S2OutputStream out = new S2OutputStream(chunks);
-      write(out);
+      if (order.isTar()) {
+        writeTar(out);
+      } else {
+        write(out);
+      }
       out.flush();
       chunks.finish();
       return "";
     } catch (IOException e) {
       chunks.fail("408 " + e.getMessage());
       return e.getMessage();
-    } catch (CompletionException e) {
-      chunks.fail("500 " + e.getCause().getMessage());
-      return e.getCause().getMessage();
+    } catch (RuntimeException e) {
+      String why =
+          String.valueOf((e instanceof CompletionException ? e.getCause() : e).getMessage());
+      chunks.fail("500 " + why);
+      return why;
     }
   }
 
-  private void write(S2OutputStream out) throws IOException {
-    ByteArrayOutputStream piece = new ByteArrayOutputStream(PIECE * 2);
-    piece.writeBytes(ArchiveEntry.MAGIC.getBytes(US_ASCII));
+  private void write(OutputStream out) throws IOException {
+    out.write(ArchiveEntry.MAGIC.getBytes(US_ASCII));
+    PieceTarget target = entries -> out.write(entries.bytes(), 0, entries.position());
+    Packed documents = new Packed();
     long now = System.currentTimeMillis() * 1_000_000;
-    ArchiveEntry.write(piece, "state.json", now, state);
-    for (ConsumerInfo consumer : consumers) {
-      ArchiveEntry.write(piece, "consumers/" + consumer.name(), now, json(consumer));
+    ArchiveEntry.write(documents, "state.json", now, state);
+    for (ConsumerSnapshot consumer : consumers) {
+      String name = ConsumerDocument.FOLDER + consumer.config().name();
+      ArchiveEntry.write(documents, name, now, ConsumerDocument.write(consumer));
     }
-    long next = 1;
-    while (next > 0) {
-      piece.writeTo(out);
-      piece.reset();
-      long from = next;
-      next =
-          streams.read(stream, messages -> add(messages, from, piece)).toCompletableFuture().join();
+    target.piece(documents);
+    messages(target);
+    documents.clear();
+    ArchiveEntry.write(documents, "", 0, new byte[0]);
+    target.piece(documents);
+  }
+
+  private void writeTar(OutputStream out) throws IOException {
+    StreamFilesWriter files =
+        new StreamFilesWriter(
+            info.config(), info.created(), (name, content) -> Tar.write(out, name, content));
+    messages(
+        entries -> {
+          InputStream in = new ByteArrayInputStream(entries.bytes(), 0, entries.position());
+          while (in.available() > 0) {
+            ArchiveEntry entry = ArchiveEntry.read(in);
+            files.message(entry.sequence(), entry.time(), entry.message());
+          }
+        });
+    files.finish(info.state().lastSeq(), info.state().lastTime());
+    for (ConsumerSnapshot consumer : consumers) {
+      files.consumer(consumer);
     }
-    ArchiveEntry.write(piece, "", 0, new byte[0]);
-    piece.writeTo(out);
+    Tar.end(out);
+  }
+
+  /**
+   * Passes all messages. The thread of the stream reads one piece while this one sends the other.
+   */
+  private void messages(PieceTarget target) throws IOException {
+    Packed[] pieces = {new Packed(), new Packed()};
+    CompletableFuture<Long> reading = read(1, pieces[0]);
+    for (int turn = 0; reading != null; turn ^= 1) {
+      long next = reading.join();
+      reading = next > 0 ? read(next, pieces[turn ^ 1]) : null;
+      target.piece(pieces[turn]);
+    }
+  }
+
+  private CompletableFuture<Long> read(long from, Packed piece) {
+    piece.clear();
+    return streams
+        .peek(info.config().name(), messages -> add(messages, from, piece))
+        .toCompletableFuture()
+        .orTimeout(1, TimeUnit.MINUTES);
   }
 
   /** Adds some messages; gives where to go on, 0 at the end. */
-  private long add(StoredMessages messages, long from, ByteArrayOutputStream piece) {
+  private long add(StoredMessages messages, long from, Packed piece) {
+    ErrorCode.STREAM_NOT_FOUND.when(
+        source != null && source != messages); // deleted and created again
+    source = messages;
     StoredMessages.Filter all = messages.choice(List.of());
     Record record = new Record();
+    long last = info.state().lastSeq();
     long sequence = messages.next(from, all);
-    while (sequence > 0 && sequence <= last && piece.size() < PIECE) {
+    while (sequence > 0 && sequence <= last && piece.position() < PIECE) {
       if (messages.read(sequence, record)) {
         ArchiveEntry.write(piece, record.time(), sequence, record.message());
       }
       sequence = messages.next(sequence + 1, all);
     }
     return sequence > last ? 0 : sequence;
-  }
-
-  /** A consumer goes on behind what is acknowledged without a gap. */
-  private static byte[] json(ConsumerInfo consumer) {
-    JsonOut out = new JsonOut().beginObject();
-    ConsumerConfigJson.write(consumer.config(), out.name("config"));
-    out.name("state").beginObject();
-    boolean isSettled = consumer.ackPending() == 0;
-    position(isSettled ? consumer.delivered() : consumer.ackFloor(), out.name("delivered"));
-    position(consumer.ackFloor(), out.name("ack_floor"));
-    return out.endObject().endObject().text().getBytes(UTF_8);
-  }
-
-  private static void position(ConsumerInfo.Position position, JsonOut out) {
-    out.beginObject().name("consumer_seq").value(position.consumerSeq());
-    out.name("stream_seq").value(position.streamSeq()).endObject();
   }
 }

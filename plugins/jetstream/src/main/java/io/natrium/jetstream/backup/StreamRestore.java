@@ -1,27 +1,26 @@
 package io.natrium.jetstream.backup;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.blocks.MessageTarget;
+import io.natrium.jetstream.blocks.StreamFiles;
 import io.natrium.jetstream.config.ConsumerConfig;
-import io.natrium.jetstream.config.ConsumerConfigJson;
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
+import io.natrium.jetstream.consumer.ConsumerSnapshot;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.CopyingStream;
-import io.natrium.jetstream.stream.CopyingStream.Copied;
 import io.natrium.shared.s2.S2InputStream;
-import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
@@ -30,13 +29,34 @@ import java.util.function.UnaryOperator;
  */
 public final class StreamRestore {
 
+  /**
+   * What a restore may use.
+   *
+   * @param folder for a temporary file
+   * @param bytes of that file
+   * @param consumers of the stream
+   */
+  public record Bounds(Path folder, long bytes, int consumers) {}
+
   /** Bytes of messages that are stored at a time. */
-  private static final int PIECE = 1 << 20;
+  private static final int PIECE = 2 << 20;
+
+  /** What a message takes on the heap beside its bytes. */
+  private static final int OVERHEAD = 100;
+
+  private static final long LAST_SEQUENCE = 1L << 62;
 
   private final AccountStreams streams;
   private final AccountConsumers consumers;
   private final StreamConfig config;
   private final UnaryOperator<ConsumerConfig> rules;
+  private final Bounds bounds;
+  private List<ArchiveEntry> piece = new ArrayList<>();
+  private long size;
+  private long last;
+
+  /** The piece before, which is stored while the next one is read. */
+  private CompletableFuture<Void> storing = CompletableFuture.completedFuture(null);
 
   /**
    * Makes a restore.
@@ -48,109 +68,143 @@ public final class StreamRestore {
       AccountStreams streams,
       AccountConsumers consumers,
       StreamConfig config,
-      UnaryOperator<ConsumerConfig> rules) {
+      UnaryOperator<ConsumerConfig> rules,
+      Bounds bounds) {
     this.streams = streams;
     this.consumers = consumers;
     this.config = config;
     this.rules = rules;
+    this.bounds = bounds;
   }
 
   /**
-   * Reads the backup, and stores what it has in the stream, which has been created without
-   * subjects.
+   * Reads a backup of either format, and stores what it has in the stream, which has been created
+   * without subjects.
    *
    * @throws IOException if it is damaged, or does not come
    * @throws java.util.concurrent.CompletionException if something is not stored
    */
   public void run(InputStream compressed) throws IOException {
     InputStream in = new BufferedInputStream(new S2InputStream(compressed));
-    String magic = new String(in.readNBytes(ArchiveEntry.MAGIC.length()), US_ASCII);
-    if (!magic.equals(ArchiveEntry.MAGIC)) {
-      throw new IOException("the backup is none of nats-server 2.15 or later");
+    in.mark(ArchiveEntry.MAGIC.length());
+    if (new String(in.readNBytes(ArchiveEntry.MAGIC.length()), US_ASCII)
+        .equals(ArchiveEntry.MAGIC)) {
+      readArchive(in);
+    } else {
+      in.reset();
+      readTar(in);
     }
+  }
+
+  private void readArchive(InputStream in) throws IOException {
     ArchiveEntry entry = ArchiveEntry.read(in);
     if (!entry.name().equals("state.json")) {
       throw new IOException("the backup does not begin with the state of the stream");
     }
-    JsonFields state = json(entry);
-    long first = state.number("first_seq");
-    store(List.of(), first - 1);
+    JsonObject state = entry.json();
+    List<ConsumerSnapshot> found = new ArrayList<>();
+    long bytes = 0;
     for (long left = state.number("consumer_count"); left > 0; left--) {
-      restore(ArchiveEntry.read(in));
+      entry = ArchiveEntry.read(in);
+      bytes += entry.message().buffer().length + OVERHEAD;
+      StreamFiles.bounded(4 * bytes);
+      found.add(ConsumerDocument.read(entry));
     }
-    store(in);
-    store(List.of(), state.number("last_seq"));
-    consumers.recount(config.name()).toCompletableFuture().join();
+    List<ConsumerSnapshot> checked = check(found);
+    for (entry = ArchiveEntry.read(in); !entry.isEnd(); entry = ArchiveEntry.read(in)) {
+      add(entry);
+    }
+    finish(state.number("last_seq"), checked);
   }
 
-  private static JsonFields json(ArchiveEntry entry) throws IOException {
-    try {
-      return new JsonFields(JsonObject.read(new String(entry.payload(), UTF_8)));
-    } catch (JsonException invalid) {
-      throw new IOException(entry.name() + " is invalid: " + invalid.getMessage(), invalid);
+  private void readTar(InputStream in) throws IOException {
+    StreamFiles files =
+        new StreamFiles(
+            what -> {
+              throw new IOException(what);
+            });
+    try (Spool spool = new Spool(bounds.folder())) {
+      spool.fill(in, bounds.bytes());
+      Tar.read(spool.read(), files::survey);
+      if (!files.config().name().equals(config.name())) {
+        throw new IOException("stream names do not match");
+      }
+      List<ConsumerSnapshot> checked = check(files.consumers());
+      MessageTarget target =
+          (sequence, time, message) -> add(new ArchiveEntry(time, sequence, message.copy()));
+      Tar.read(spool.read(), (name, content) -> files.messages(name, content, target));
+      finish(files.lastSequence(), checked);
     }
   }
 
-  private void restore(ArchiveEntry entry) throws IOException {
-    JsonFields fields = json(entry);
-    Optional<JsonFields> wanted = fields.object("config");
-    if (!entry.name().startsWith("consumers/") || wanted.isEmpty()) {
-      throw new IOException("a consumer is missing");
-    }
-    String name = entry.name().substring("consumers/".length());
-    ConsumerConfig checked =
-        rules.apply(ConsumerConfigJson.read(wanted.get()).toBuilder().name(name).build());
-    long floor =
-        fields
-            .object("state")
-            .flatMap(state -> state.object("ack_floor"))
-            .map(position -> position.number("stream_seq"))
-            .orElse(0L);
-    consumers.restore(config.name(), checked, floor).toCompletableFuture().join();
+  private List<ConsumerSnapshot> check(List<ConsumerSnapshot> found) {
+    ErrorCode.MAXIMUM_CONSUMERS_LIMIT.when(found.size() > bounds.consumers());
+    return found.stream().map(each -> each.with(rules.apply(each.config()))).toList();
   }
 
-  private void store(InputStream in) throws IOException {
-    List<ArchiveEntry> piece = new ArrayList<>();
-    long size = 0;
-    long last = 0;
-    while (true) {
-      ArchiveEntry entry = ArchiveEntry.read(in);
-      boolean isEnd = entry.name().isEmpty() && entry.sequence() == 0;
-      if (!isEnd && entry.sequence() <= last) {
-        throw new IOException("message " + entry.sequence() + " is out of order");
-      }
-      if (isEnd || size > PIECE) {
-        store(piece, 0);
-        piece = new ArrayList<>();
-        size = 0;
-      }
-      if (isEnd) {
-        return;
-      }
-      last = entry.sequence();
-      piece.add(entry);
-      size += entry.headers().length + entry.payload().length + entry.name().length();
+  private void add(ArchiveEntry entry) throws IOException {
+    if (entry.sequence() <= last || entry.sequence() > LAST_SEQUENCE) {
+      throw new IOException("message " + entry.sequence() + " is out of order");
     }
+    if (!hasSubject(entry.message())) {
+      throw new IOException("message " + entry.sequence() + " has an invalid subject");
+    }
+    last = entry.sequence();
+    piece.add(entry);
+    size += entry.message().buffer().length + OVERHEAD;
+    if (size > PIECE) {
+      flush();
+    }
+  }
+
+  /** A subject with white space would break the line on which the message is delivered. */
+  private static boolean hasSubject(Message message) {
+    for (int i = 0; i < message.subjectLength(); i++) {
+      byte each = message.buffer()[message.subjectOffset() + i];
+      if (each == ' ' || each == '\t' || each == '\r' || each == '\n') {
+        return false;
+      }
+    }
+    return message.subjectLength() > 0;
+  }
+
+  private void flush() {
+    List<ArchiveEntry> messages = piece;
+    long upTo = last;
+    piece = new ArrayList<>();
+    size = 0;
+    storing.join();
+    storing =
+        streams.copy(config.name(), into -> store(messages, upTo, into)).toCompletableFuture();
+  }
+
+  /** The consumers come last, so that they find the messages that they wait for. */
+  private void finish(long lastSequence, List<ConsumerSnapshot> checked) {
+    last = Math.max(last, Math.min(LAST_SEQUENCE, lastSequence));
+    flush();
+    storing.join();
+    consumers.restore(config.name(), checked).toCompletableFuture().join();
   }
 
   /** Stores messages, and goes on behind a sequence. */
-  private void store(List<ArchiveEntry> messages, long last) {
-    streams.copy(config.name(), into -> store(messages, last, into)).toCompletableFuture().join();
-  }
-
-  private static void store(List<ArchiveEntry> messages, long last, CopyingStream into) {
+  private static void store(List<ArchiveEntry> messages, long upTo, CopyingStream into) {
+    ErrorCode.STREAM_RESTORE_FAILED.when(
+        !into.config().isRestoring(), "the stream was changed meanwhile");
     long now = System.currentTimeMillis() * 1_000_000;
     for (ArchiveEntry entry : messages) {
-      byte[] headers = entry.headers().length == 0 ? null : entry.headers();
-      Message message = Message.of(entry.name(), null, headers, entry.payload());
-      Copied copied = into.mirror(message, entry.sequence(), entry.time(), now);
-      if (copied != Copied.STORED) {
+      ErrorCode.STREAM_RESTORE_FAILED.when(
+          entry.sequence() < into.next(), "a message is before the first sequence of the stream");
+      CopyingStream.Copied copied =
+          into.mirror(entry.message(), entry.sequence(), entry.time(), now);
+      if (copied != CopyingStream.Copied.STORED) {
         throw ErrorCode.STREAM_RESTORE_FAILED.exception(
-            copied == Copied.WAIT ? "the stream is full" : into.refusal().description());
+            copied == CopyingStream.Copied.WAIT
+                ? "the stream is full"
+                : into.refusal().description());
       }
     }
-    if (last >= into.next()) {
-      into.skipTo(last);
+    if (upTo >= into.next()) {
+      into.skipTo(upTo);
     }
   }
 }

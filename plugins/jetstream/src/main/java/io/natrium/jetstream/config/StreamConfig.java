@@ -102,6 +102,13 @@ public record StreamConfig(
     return subjects.isEmpty() && mirror.isEmpty() && sources.isEmpty();
   }
 
+  /**
+   * Whether a message goes at once if no consumer wants it. A restore brings its consumers last.
+   */
+  public boolean dropsUnwanted() {
+    return retention == Retention.INTEREST && !isRestoring();
+  }
+
   /** Begins a configuration with the defaults of the API. */
   public static Builder builder() {
     return new Builder();

@@ -42,15 +42,11 @@ public interface AccountConsumers {
   CompletionStage<ConsumerInfo> create(
       String stream, ConsumerConfig config, Action action, int most);
 
-  /**
-   * Creates a consumer that goes on as a former one.
-   *
-   * @param floor last message that it needs no more
-   */
-  CompletionStage<ConsumerInfo> restore(String stream, ConsumerConfig config, long floor);
+  /** The consumers of a stream for a backup. Those of mirrors and sources are not among them. */
+  CompletionStage<List<ConsumerSnapshot>> snapshots(String stream);
 
-  /** Has consumers count again what is left for them, after messages were restored. */
-  CompletionStage<Void> recount(String stream);
+  /** Creates the consumers of a backup, once the stream has its messages. */
+  CompletionStage<Void> restore(String stream, List<ConsumerSnapshot> snapshots);
 
   /** Deletes a consumer. */
   CompletionStage<Void> delete(String stream, String name);

@@ -87,16 +87,16 @@ public final class ConsumerRequests implements AccountConsumers {
   }
 
   @Override
-  public CompletionStage<ConsumerInfo> restore(String stream, ConsumerConfig config, long floor) {
-    return change(stream, (on, now) -> on.restore(config, floor, now));
+  public CompletionStage<List<ConsumerSnapshot>> snapshots(String stream) {
+    return read(stream, (on, now) -> on.snapshots());
   }
 
   @Override
-  public CompletionStage<Void> recount(String stream) {
-    return read(
+  public CompletionStage<Void> restore(String stream, List<ConsumerSnapshot> snapshots) {
+    return change(
         stream,
         (on, now) -> {
-          on.recount();
+          on.adopt(snapshots, now);
           return null;
         });
   }

@@ -37,6 +37,27 @@ final class ConsumerState implements Progress.Player {
     startAt(start.first());
   }
 
+  /** The state that a backup has. What cannot be so is left out. */
+  ConsumerState(ConsumerSnapshot from) {
+    expectsAcks = from.config().ackPolicy() != AckPolicy.NONE;
+    deliveredNumber = Math.max(0, from.delivered().number());
+    deliveredSequence = Math.max(0, Math.min(Long.MAX_VALUE - 1, from.delivered().sequence()));
+    floorNumber = Math.max(0, Math.min(deliveredNumber, from.floor().number()));
+    floorSequence = Math.max(0, Math.min(deliveredSequence, from.floor().sequence()));
+    next = deliveredSequence + 1;
+    for (Map.Entry<Long, ConsumerSnapshot.Pending> each :
+        from.pending().subMap(1L, next).entrySet()) {
+      long again = from.redelivered().getOrDefault(each.getKey(), 0L);
+      int deliveries = (int) Math.max(0, Math.min(Integer.MAX_VALUE / 2, again)) + 1;
+      pending.add(each.getKey(), each.getValue().number(), each.getValue().time(), deliveries);
+    }
+    for (long sequence : from.redelivered().subMap(1L, next).keySet()) {
+      if (!from.pending().containsKey(sequence)) {
+        givenUp.add(sequence);
+      }
+    }
+  }
+
   /** Reads a state that {@link #write} wrote. */
   ConsumerState(AckPolicy policy, Packed from) {
     expectsAcks = policy != AckPolicy.NONE;

@@ -481,22 +481,19 @@ final class StreamConsumers implements StreamListener {
     return new AccountConsumers.Reset(known.info(false, now), first);
   }
 
-  /** Creates a consumer that needs no message up to one. */
-  ConsumerInfo restore(ConsumerConfig wanted, long floor, long now) {
-    String name = create(wanted, Action.CREATE, 0, now).name();
-    ScheduledConsumer created = existing(name);
-    if (floor > 0) {
-      created.consumer().reset(floor + 1);
-      log.writeAll(created, now);
-    }
-    return created.info(true, now);
+  /** All consumers for a backup, but those of mirrors and sources. */
+  List<ConsumerSnapshot> snapshots() {
+    return consumers.values().stream().filter(this::counts).map(ConsumerSnapshot::of).toList();
   }
 
-  /** Messages came that are not for everybody whose filter they match. */
-  void recount() {
-    for (ScheduledConsumer each : consumers.values()) {
-      each.consumer().upcoming().forget();
-      schedule.wake(each);
+  /** Creates the consumers of a backup, once its messages are there. */
+  void adopt(List<ConsumerSnapshot> snapshots, long now) {
+    for (ConsumerSnapshot each : snapshots) {
+      ConsumerConfig complete = complete(each.config());
+      ErrorCode.CONSUMER_NAME_IN_USE.when(consumers.containsKey(complete.name()));
+      checkWorkQueue(complete.name(), complete);
+      restore(new ConsumerRecord(complete.name(), complete, now, new ConsumerState(each)), now);
+      log.writeAll(existing(complete.name()), now);
     }
   }
 

@@ -13,6 +13,7 @@ import java.time.Duration;
  *     zero for not at all
  * @param scrubInterval the time within which the whole store is read to find damage, zero for never
  * @param encryption of streams in files
+ * @param tarBackups whether backups have the format of nats-server 2.14
  * @param domain JetStream domain, empty for none
  * @param strict whether unknown fields of requests are errors
  * @param requestQueueLimit requests to the API that may wait
@@ -28,6 +29,7 @@ public record JetStreamOptions(
     Duration syncInterval,
     Duration scrubInterval,
     Encryption encryption,
+    boolean tarBackups,
     String domain,
     boolean strict,
     int requestQueueLimit,
@@ -50,6 +52,7 @@ public record JetStreamOptions(
         Duration.ZERO,
         Duration.ofDays(1),
         Encryption.NONE,
+        false,
         "",
         true,
         10_000,
@@ -67,6 +70,7 @@ public record JetStreamOptions(
         syncInterval,
         scrubInterval,
         encryption,
+        tarBackups,
         domain,
         strict,
         requestQueueLimit,

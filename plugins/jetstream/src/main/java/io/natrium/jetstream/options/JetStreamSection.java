@@ -77,6 +77,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
             syncInterval(fields),
             fields.durationOrSeconds("scrub_interval").orElse(standard.scrubInterval()),
             encryption(fields),
+            tarBackups(fields),
             fields.text("domain").orElse(""),
             fields.bool("strict").orElse(true),
             limit(fields, "request_queue_limit", standard.requestQueueLimit()),
@@ -87,6 +88,14 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
             ClusterSettings.read(fields, root));
     fields.finish();
     return options;
+  }
+
+  private static boolean tarBackups(ConfigFields fields) {
+    String format = fields.text("backup_format").orElse("archive");
+    if (!format.equals("archive") && !format.equals("tar")) {
+      fields.error("backup_format", "use archive, or tar for nats-server 2.14 and older");
+    }
+    return format.equals("tar");
   }
 
   private static Encryption encryption(ConfigFields fields) {

@@ -34,6 +34,9 @@ final class Copier {
   private static final byte[] CONTROL = "NATS/1.0 100 ".getBytes(US_ASCII);
   private static final String ANEW = "origin was created anew, its messages are not those of here";
 
+  /** A mirror that lacks fewer messages has caught up. */
+  private static final int CAUGHT_UP = 10;
+
   private final CopyingStream copying;
   private final Origin origin;
   private final FlowAnswers answers;
@@ -78,6 +81,14 @@ final class Copier {
 
   long lag() {
     return lag;
+  }
+
+  /** Takes the number of messages that the origin has yet to deliver. */
+  void behind(long pending) {
+    lag = pending;
+    if (pending < CAUGHT_UP && origin.isMirror() && !isProving) {
+      copying.caughtUp();
+    }
   }
 
   /** Why nothing is taken, null if something is. */
@@ -154,7 +165,7 @@ final class Copier {
     if (outcome == Outcome.FINE) {
       delivered = number;
       position = new SourcePosition(Math.max(sequence, position.sequence()), identity);
-      lag = Math.max(0, delivery.pending() - 1);
+      behind(delivery.pending());
     }
     return outcome;
   }

@@ -305,13 +305,19 @@ final class Housekeeping {
         live += segment.live;
         size += segment.size;
         largest = Math.max(largest, segment.size);
-        isSparse |= isHalfDead && segment.live > 0;
+        isSparse |= isHalfDead && segment.live > 0 && isWorthCopying(segment);
       }
       if (live > 0 && (isSparse || run.size() > 1 && size >= 2 * largest)) {
         return run;
       }
     }
     return List.of();
+  }
+
+  /** The framing of a journal makes a small segment look half dead, however often it is copied. */
+  private boolean isWorthCopying(Segment segment) {
+    return segment.size - segment.live >= segmentSize / 64
+        && !(segment.isCompacted && segment.dead.length() == 0);
   }
 
   private void compacted() {

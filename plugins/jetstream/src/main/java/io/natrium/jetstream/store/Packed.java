@@ -69,11 +69,16 @@ public final class Packed {
   /** Writes a block behind its length. */
   public void put(byte[] block) {
     put(block.length);
-    if (bytes.length - at < block.length) {
-      bytes = Arrays.copyOf(bytes, Math.max(at + block.length, bytes.length * 2));
+    putRaw(block, 0, block.length);
+  }
+
+  /** Writes bytes without their length. */
+  public void putRaw(byte[] from, int offset, int length) {
+    if (bytes.length - at < length) {
+      bytes = Arrays.copyOf(bytes, Math.max(at + length, bytes.length * 2));
     }
-    System.arraycopy(block, 0, bytes, at, block.length);
-    at += block.length;
+    System.arraycopy(from, offset, bytes, at, length);
+    at += length;
   }
 
   /** Reads a number. */
@@ -147,7 +152,7 @@ public final class Packed {
 
   /** Reads a block. */
   public byte[] getBlock() {
-    int length = (int) Math.min(get(), end - at);
+    int length = (int) Math.max(0, Math.min(get(), end - at));
     byte[] block = Arrays.copyOfRange(bytes, at, at + length);
     at += length;
     return block;

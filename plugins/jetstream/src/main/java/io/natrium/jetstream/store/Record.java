@@ -36,6 +36,16 @@ public final class Record {
     return this;
   }
 
+  /** Points the record at the subject, headers and payload of a message, which it borrows. */
+  public Record with(Message other) {
+    message
+        .wrap(other.buffer())
+        .subject(other.subjectOffset(), other.subjectLength())
+        .headers(other.headerOffset(), other.headerLength())
+        .payload(other.payloadOffset(), other.payloadLength());
+    return this;
+  }
+
   /** Lets the record take effect once it is written, before it is on stable storage. */
   public void async(boolean newAsync) {
     isAsync = newAsync;

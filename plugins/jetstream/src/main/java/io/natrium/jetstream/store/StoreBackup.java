@@ -116,7 +116,7 @@ final class StoreBackup {
     }
   }
 
-  private static void clear(Path directory) throws IOException {
+  static void clear(Path directory) throws IOException {
     try (Stream<Path> all = Files.walk(directory)) {
       for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(path);

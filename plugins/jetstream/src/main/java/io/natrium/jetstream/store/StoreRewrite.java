@@ -81,7 +81,13 @@ final class StoreRewrite {
 
   private void run(boolean isAll) throws IOException {
     try {
-      recovery.apply(new Gathering());
+      Gathering found = new Gathering();
+      recovery.apply(found);
+      if (found.hasGroups && found.hasLostState) {
+        // A rewrite would hide from Raft that this server may have forgotten a vote or an entry.
+        throw new IOException(
+            "The store belongs to a cluster and has lost recent records: start the server as it was, so that it learns of the loss and its peers heal it");
+      }
       files.directory().keepSecret(recovery.secret());
       addSegments(isAll);
     } catch (UncheckedIOException e) {
@@ -165,8 +171,22 @@ final class StoreRewrite {
 
   private final class Gathering implements Recovery.Receiver {
 
+    private boolean hasGroups;
+    private boolean hasLostState;
+
+    @Override
+    public void restored(boolean isWhole) {
+      hasLostState = !isWhole;
+    }
+
+    @Override
+    public void lost() {
+      hasLostState = true;
+    }
+
     @Override
     public void restore(Record stored, long position) {
+      hasGroups |= stored.type() == RecordType.GROUP;
       try {
         if (position < 0) {
           checkpoint.add(recoding.of(stored));
@@ -178,6 +198,7 @@ final class StoreRewrite {
 
     @Override
     public void apply(Record stored, long position) {
+      hasGroups |= stored.type() == RecordType.GROUP;
       recent.add(position);
     }
   }

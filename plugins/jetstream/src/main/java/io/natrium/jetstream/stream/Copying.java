@@ -18,6 +18,8 @@ final class Copying implements CopyingStream {
   private final Answer answer = new Answer();
   private final Removal removal = new Removal();
   private final Record record = new Record();
+  private Runnable onCaughtUp = () -> {};
+  private boolean isCaughtUp;
 
   Copying(Stream stream, RecordLog log, Publishing publishing, SourcePositions positions) {
     this.stream = stream;
@@ -74,6 +76,23 @@ final class Copying implements CopyingStream {
   @Override
   public void identify(String mirror, String identity) {
     stream.note(SourcePositions.of(mirror, identity));
+  }
+
+  @Override
+  public void caughtUp() {
+    if (!isCaughtUp) {
+      isCaughtUp = true;
+      onCaughtUp.run();
+    }
+  }
+
+  /** Whether a mirror had nearly all of its origin at some time since the start. */
+  boolean isCaughtUp() {
+    return isCaughtUp;
+  }
+
+  void onCaughtUp(Runnable listener) {
+    onCaughtUp = listener;
   }
 
   @Override

@@ -46,6 +46,9 @@ public interface CopyingStream {
   /** Notes which stream it is that this one mirrors, so that {@link #position} has it. */
   void identify(String mirror, String identity);
 
+  /** Notes that a mirror has nearly all of its origin, so that it may answer direct gets for it. */
+  void caughtUp();
+
   /** Goes on behind a sequence that the mirrored stream does not have. */
   void skipTo(long last);
 

@@ -113,9 +113,7 @@ final class Expiry {
     if (ending.length > 0) {
       return NEVER; // again when those that are ending are gone
     }
-    if (window > 0) {
-      ids.forgetBefore(now - window);
-    }
+    ids.forgetBefore(window > 0 ? now - window : NEVER);
     LongStream.Builder expired = LongStream.builder();
     leaving.clear();
     boolean isMore = expireByTime(now, expired) | expireByAge(now, expired);

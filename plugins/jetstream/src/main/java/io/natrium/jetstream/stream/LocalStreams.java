@@ -25,8 +25,9 @@ final class LocalStreams implements AccountStreams {
     Shard of(StreamConfig config);
   }
 
-  /** A stream as other threads know it; the sink takes what is published to it. */
-  private record Place(Shard shard, Stream stream, StreamConfig config, MessageSink publishes) {}
+  /** A stream as other threads know it; the sinks take publishes and direct gets. */
+  private record Place(
+      Shard shard, Stream stream, StreamConfig config, MessageSink publishes, MessageSink gets) {}
 
   private final String account;
   private final StorageUsage bytes;
@@ -44,8 +45,8 @@ final class LocalStreams implements AccountStreams {
   }
 
   /** A stream is there, or has another configuration. On the thread of its shard. */
-  void put(Shard shard, Stream stream, MessageSink publishes) {
-    places.put(stream.name(), new Place(shard, stream, stream.config(), publishes));
+  void put(Shard shard, Stream stream, MessageSink publishes, MessageSink gets) {
+    places.put(stream.name(), new Place(shard, stream, stream.config(), publishes, gets));
   }
 
   /** A stream is gone. On the thread of its shard. */
@@ -203,6 +204,18 @@ final class LocalStreams implements AccountStreams {
     return place != null;
   }
 
+  /** Has a stream answer a direct get; false unless its only replica is here and allows that. */
+  boolean directGet(String name, Message request) {
+    Place place = places.get(name);
+    boolean answers =
+        place != null && place.config().allowDirect() && place.config().numReplicas() <= 1;
+    if (answers) {
+      place.gets().onMessage(request);
+      place.gets().onBatchEnd();
+    }
+    return answers;
+  }
+
   @Override
   public CompletionStage<Void> copy(String name, Consumer<CopyingStream> body) {
     return change(
@@ -253,5 +266,20 @@ final class LocalStreams implements AccountStreams {
   public <T> CompletionStage<T> read(String name, Function<StoredMessages, T> body) {
     return with(
         name, place -> CompletableFuture.completedStage(body.apply(place.stream().messages())));
+  }
+
+  @Override
+  public <T> CompletionStage<T> peek(String name, Function<StoredMessages, T> body) {
+    Place place = places.get(name);
+    if (place == null) {
+      return CompletableFuture.failedStage(ErrorCode.STREAM_NOT_FOUND.exception());
+    }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          ErrorCode.STREAM_NOT_FOUND.when(
+              place.shard().table().get(place.stream().number()) != place.stream());
+          return body.apply(place.stream().messages());
+        },
+        place.shard());
   }
 }

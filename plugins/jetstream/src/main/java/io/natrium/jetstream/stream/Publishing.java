@@ -4,7 +4,6 @@ import static io.natrium.jetstream.stream.PublishHeader.MSG_ID;
 
 import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.PersistMode;
-import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordType;
@@ -112,13 +111,9 @@ final class Publishing {
     into.set(RecordType.MESSAGE, stream, sequence, inFlight.time(now));
     into.async(config.persistMode() == PersistMode.ASYNC);
     into.compress(config.compression() == Compression.S2);
-    into.message()
-        .wrap(message.buffer())
-        .subject(message.subjectOffset(), message.subjectLength())
-        .headers(message.headerOffset(), message.headerLength())
-        .payload(message.payloadOffset(), message.payloadLength());
+    into.with(message);
     remember(headers, sequence, now);
-    if (config.retention() == Retention.INTEREST && !hasEffect(headers) && !listener.wants(into)) {
+    if (config.dropsUnwanted() && !hasEffect(headers) && !listener.wants(into)) {
       removal.begin().add(sequence, sequence).finish(into, stream, 0, into.time());
       return sequence;
     }

@@ -38,12 +38,17 @@ final class SourcePositions {
 
   /** Writes which stream a name stands for, of which nothing is copied by its header. */
   static byte[] of(String name, String identity) {
+    return of(name, new SourcePosition(0, identity));
+  }
+
+  /** Writes where a source is. */
+  static byte[] of(String name, SourcePosition position) {
     int blank = name.indexOf(' ');
     Packed packed = new Packed();
     packed.put(name.substring(0, blank).getBytes(UTF_8));
     packed.put(name.substring(blank + 1).getBytes(UTF_8));
-    packed.put(identity.getBytes(UTF_8));
-    packed.put(0);
+    packed.put(position.identity().getBytes(UTF_8));
+    packed.put(position.sequence());
     return Arrays.copyOf(packed.bytes(), packed.position());
   }
 

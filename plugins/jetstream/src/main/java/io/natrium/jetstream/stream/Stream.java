@@ -160,7 +160,7 @@ final class Stream {
   }
 
   /** What stores copies of other streams. */
-  CopyingStream copying() {
+  Copying copying() {
     return copying;
   }
 
@@ -397,7 +397,7 @@ final class Stream {
     if (config.allowMsgSchedules() && headers.has(PublishHeader.SCHEDULE_NEXT)) {
       schedules.follow(headers);
     }
-    if (config.retention() == Retention.INTEREST
+    if (config.dropsUnwanted()
         && !isReplaying()
         && !schedules.withholds(headers)
         && !messages.isWanted(stored)) {

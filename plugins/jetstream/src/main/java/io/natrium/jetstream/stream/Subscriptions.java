@@ -1,6 +1,8 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.config.PersistMode;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.StreamSource;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.MessageSink;
@@ -11,22 +13,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Subscribes the streams of a shard to their subjects while they are there. Owner: the shard. */
 final class Subscriptions implements StreamTable.Listener {
 
+  private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
   private static final String DIRECT_GET = "$JS.API.DIRECT.GET.";
 
-  /** The queue group of the replicas that answer direct gets. */
+  /** The queue group of the replicas and mirrors that answer direct gets. */
   private static final String READERS = "_sys_";
 
   private static final long SECOND = 1_000_000_000;
   private static final int MOST_MESSAGES = 100_000;
   private static final long MOST_BYTES = 128 << 20;
 
-  /** What a stream is subscribed to. */
+  /** What a stream is subscribed to. Only a mirror has {@code originGets}. */
   private record Interest(
-      MessageSink publishes, MessageSink gets, Map<String, Subscription> bySubject) {
+      MessageSink publishes,
+      MessageSink gets,
+      MessageSink originGets,
+      Map<String, Subscription> bySubject) {
 
     /** What is to be subscribed to with the configuration and the role of a stream. */
     Map<String, MessageSink> wanted(Stream stream) {
@@ -39,6 +47,17 @@ final class Subscriptions implements StreamTable.Listener {
       if (config.allowDirect() && (replica == null || replica.takesGets())) {
         wanted.put(DIRECT_GET + config.name(), gets);
         wanted.put(DIRECT_GET + config.name() + ".>", gets);
+      }
+      if (config.mirrorDirect()
+          && stream.copying().isCaughtUp()
+          && (replica == null || replica.takesGets())) {
+        config
+            .mirror()
+            .ifPresent(
+                origin -> {
+                  wanted.putIfAbsent(DIRECT_GET + origin.name(), originGets);
+                  wanted.putIfAbsent(DIRECT_GET + origin.name() + ".>", originGets);
+                });
       }
       return wanted;
     }
@@ -82,13 +101,13 @@ final class Subscriptions implements StreamTable.Listener {
         shard.sources().paused(stream.copying());
       }
     }
-    accounts.apply(stream.account()).put(shard, stream, interest.publishes());
+    accounts.apply(stream.account()).put(shard, stream, interest.publishes(), interest.gets());
   }
 
-  private void subscribe(InternalClient client, Stream stream, Interest interest) {
+  private static void subscribe(InternalClient client, Stream stream, Interest interest) {
     Map<String, Subscription> present = interest.bySubject();
     Map<String, MessageSink> wanted = interest.wanted(stream);
-    String readers = shard.replicas() == null ? null : READERS;
+
     for (String subject : List.copyOf(present.keySet())) {
       if (!wanted.containsKey(subject)) {
         client.unsubscribe(present.remove(subject));
@@ -98,17 +117,44 @@ final class Subscriptions implements StreamTable.Listener {
         (subject, sink) ->
             present.computeIfAbsent(
                 subject,
-                any -> client.subscribe(subject, sink == interest.gets() ? readers : null, sink)));
+                any ->
+                    client.subscribe(
+                        subject, sink == interest.publishes() ? null : READERS, sink)));
   }
 
   private Interest interest(Stream stream) {
     int messages = options.get().maxBufferedMsgs();
     long bytes = options.get().maxBufferedSize();
+    stream.copying().onCaughtUp(() -> shard.execute(() -> shard.table().announce(stream)));
+    if (stream.config().persistMode() == PersistMode.ASYNC) {
+      LOG.info(
+          "Stream '{} > {}' may lose its last acknowledged messages with the power, as persist_mode says",
+          stream.account(),
+          stream.name());
+    }
     return new Interest(
         shard.entrance(
             stream, messages > 0 ? messages : MOST_MESSAGES, bytes > 0 ? bytes : MOST_BYTES),
         shard.directGets(stream),
+        stream.config().mirror().isPresent() || stream.config().isRestoring()
+            ? originGets(stream)
+            : null,
         new HashMap<>());
+  }
+
+  /**
+   * A mirror passes a get on to an origin on this server, which has the later messages (DGET-08).
+   */
+  private MessageSink originGets(Stream mirror) {
+    LocalStreams streams = accounts.apply(mirror.account());
+    Receiver own = new DirectGets(mirror, shard);
+    return shard.sink(
+        (request, now) -> {
+          String origin = mirror.config().mirror().map(StreamSource::name).orElse(mirror.name());
+          if (!streams.directGet(origin, request)) {
+            own.receive(request, now);
+          }
+        });
   }
 
   @Override

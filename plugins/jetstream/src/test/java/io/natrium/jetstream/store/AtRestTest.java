@@ -77,12 +77,14 @@ class AtRestTest {
     server
         .start("")
         .api("STREAM.CREATE.S", "{'name':'S','subjects':['s.*'],'max_msgs_per_subject':1}");
-    server.ask("s.other", "keeps the segment");
+    server.ask("s.other", ""); // keeps the segment
     server.ask("s.key", "replaced");
     server.ask("s.key", "private");
     server.api("STREAM.MSG.DELETE.S", "{'seq':3}");
     server.start("");
     await(() -> !StoreContent.has(server.store(), "private"));
+    // The index comes when there is nothing to compact.
+    await(() -> !StoreContent.files(server.store().resolve("index")).isEmpty());
     assertEquals(1, server.start("").state("S").number("messages"));
   }
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,7 +56,17 @@ class KillTest {
 
   @Test
   void losesNothingThatWasAcknowledged() throws Exception {
-    for (int round = 0; round < ROUNDS; round++) {
+    kill(ROUNDS);
+  }
+
+  @Test
+  @Tag("long")
+  void losesNothingInAHundredRounds() throws Exception {
+    kill(100);
+  }
+
+  private void kill(int rounds) throws Exception {
+    for (int round = 0; round < rounds; round++) {
       final long acknowledged = runAndKill();
       ScheduledExecutorService workers = Executors.newScheduledThreadPool(2);
       ModelStreams streams = new ModelStreams();

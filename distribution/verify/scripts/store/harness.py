@@ -1,0 +1,169 @@
+"""A server process and a small client, for the scripts in this folder. Standard library only."""
+import collections
+import itertools
+import json
+import os
+import signal
+import socket
+import subprocess
+import time
+
+CLI = os.environ.get('NATS_CLI', 'nats')
+PATIENCE = 60
+
+Message = collections.namedtuple('Message', 'subject reply headers payload')
+Stored = collections.namedtuple('Stored', 'sequence time subject headers payload')
+
+
+def wait_for(condition, what):
+    end = time.monotonic() + PATIENCE
+    while not condition():
+        assert time.monotonic() < end, f'waited in vain for {what}'
+        time.sleep(0.05)
+
+
+class Server:
+    """A server with JetStream on a store_dir. Its configuration and its log lie beside that."""
+
+    def __init__(self, command, store, jetstream='', more=''):
+        with socket.create_server(('127.0.0.1', 0)) as free:
+            self.port = free.getsockname()[1]
+        self.log = f'{store}.log'
+        with open(f'{store}.conf', 'w') as conf:
+            conf.write(f'listen: "127.0.0.1:{self.port}"\njetstream {{ store_dir: "{store}"\n{jetstream}\n}}\n{more}\n')
+        with open(self.log, 'w') as log:
+            self.process = subprocess.Popen(command.split() + ['-c', f'{store}.conf'], stderr=log, start_new_session=True)
+
+    def __enter__(self):
+        try:
+            wait_for(lambda: 'Server is ready' in self.logged() or self.process.poll() is not None, 'the start')
+            assert self.process.poll() is None, self.logged()
+            self.client = Client(self.port)
+            return self
+        except BaseException:
+            self.kill()
+            raise
+
+    def __exit__(self, *failure):
+        self.kill(signal.SIGTERM)
+
+    def logged(self):
+        with open(self.log, errors='replace') as log:
+            return log.read()
+
+    def kill(self, how=signal.SIGKILL):
+        if self.process.poll() is None:
+            os.killpg(self.process.pid, how)
+            self.process.wait()
+
+    def cpu_seconds(self):
+        with open(f'/proc/{self.process.pid}/stat') as stat:
+            return sum(map(int, stat.read().split()[13:15])) / os.sysconf('SC_CLK_TCK')
+
+    def command(self, words):
+        return [CLI, '-s', f'127.0.0.1:{self.port}', '--timeout', '30s', *words.split()]
+
+    def nats(self, words):
+        """Runs the official command line."""
+        done = subprocess.run(self.command(words), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        assert done.returncode == 0, f'nats {words}: {done.stdout}'
+        return done.stdout
+
+
+class Client:
+    """Calls handlers from `step`, on the thread of the caller. A lost connection is a ConnectionError."""
+
+    def __init__(self, port):
+        self.socket = socket.create_connection(('127.0.0.1', port), PATIENCE)
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.input = self.socket.makefile('rb', 1 << 18)
+        self.prefix = '_INBOX.' + os.urandom(4).hex()
+        self.numbers = itertools.count(1)
+        self.subscriptions = {}
+        self.waiting = {}
+        self.socket.sendall(b'CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\n')
+        self.subscribe(self.prefix + '.*', lambda answer: self.waiting.pop(answer.subject, id)(answer))
+
+    def subscribe(self, subject, handler):
+        number = next(self.numbers)
+        self.subscriptions[number] = handler
+        self.socket.sendall(f'SUB {subject} {number}\r\n'.encode())
+
+    def publish(self, subject, payload=b'', headers=None, reply='', then=None):
+        if then:
+            reply = f'{self.prefix}.{next(self.numbers)}'
+            self.waiting[reply] = then
+        line = f'PUB {subject} {reply} {len(payload)}\r\n'
+        if headers:
+            block = 'NATS/1.0\r\n' + ''.join(f'{name}: {value}\r\n' for name, value in headers.items()) + '\r\n'
+            line = f'HPUB {subject} {reply} {len(block)} {len(block) + len(payload)}\r\n{block}'
+        self.socket.sendall(line.encode() + payload + b'\r\n')
+
+    def step(self):
+        line = self.input.readline()
+        if not line.endswith(b'\n'):
+            raise ConnectionError('the server has closed the connection')
+        verb, *words = line.decode().split()
+        if verb == 'PING':
+            self.socket.sendall(b'PONG\r\n')
+        elif verb in ('MSG', 'HMSG'):
+            size = int(words.pop())
+            split = int(words.pop()) if verb == 'HMSG' else 0
+            body = self.input.read(size + 2)
+            if len(body) < size + 2:
+                raise ConnectionError('the server has closed the connection')
+            self.subscriptions[int(words[1])](Message(words[0], ''.join(words[2:]), body[:split], body[split:size]))
+
+    def settle(self, most=0):
+        """Waits until so many requests at most have no answer."""
+        while len(self.waiting) > most:
+            self.step()
+
+    def request(self, subject, payload=b'', headers=None):
+        answers = []
+        self.publish(subject, payload, headers, then=answers.append)
+        while not answers:
+            self.step()
+        return answers[0]
+
+    def api(self, path, **fields):
+        answer = json.loads(self.request('$JS.API.' + path, json.dumps(fields).encode() if fields else b'').payload)
+        assert 'error' not in answer, f'{path}: {answer}'
+        return answer
+
+    def add_stream(self, name, **config):
+        return self.api('STREAM.CREATE.' + name, name=name, allow_direct=True, **config)
+
+    def add_consumer(self, stream, name, **config):
+        config = dict(durable_name=name, ack_policy='explicit', **config)
+        return self.api(f'CONSUMER.CREATE.{stream}.{name}', stream_name=stream, config=config)
+
+    def state(self, stream):
+        return self.api('STREAM.INFO.' + stream)['state']
+
+    def gather(self, subject, most, **fields):
+        """The answers to a request, up to a status or to a number."""
+        inbox = f'{self.prefix}.many.{next(self.numbers)}'
+        answers = []
+        self.subscribe(inbox, answers.append)
+        self.publish(subject, json.dumps(fields).encode(), reply=inbox)
+        while len(answers) < most and not (answers and answers[-1].headers.startswith(b'NATS/1.0 ')):
+            self.step()
+        found = [each for each in answers if not each.headers.startswith(b'NATS/1.0 ')]
+        answers.clear()
+        return found
+
+    def fetch(self, stream, consumer, count):
+        return self.gather(f'$JS.API.CONSUMER.MSG.NEXT.{stream}.{consumer}', count, batch=count, no_wait=True)
+
+    def messages(self, stream):
+        """All messages of a stream, by direct gets."""
+        sequence = 0
+        while batch := self.gather('$JS.API.DIRECT.GET.' + stream, 1001, seq=sequence + 1, batch=1000,
+                                   max_bytes=8 << 20, next_by_subj='>'):
+            for each in batch:
+                headers = dict(line.split(': ', 1) for line in each.headers.decode().split('\r\n')[1:-2])
+                for added in ('Nats-Stream', 'Nats-Num-Pending', 'Nats-Last-Sequence'):
+                    headers.pop(added, None)
+                sequence = int(headers.pop('Nats-Sequence'))
+                yield Stored(sequence, headers.pop('Nats-Time-Stamp'), headers.pop('Nats-Subject'), headers, each.payload)

@@ -1,0 +1,29 @@
+#!/usr/bin/env python3
+"""Records a fixture for FixtureStoresTest: record_fixture.py SERVER NAME [KEYS-OF-JETSTREAM]
+
+NAME.zip gets the store_dir of a server, Natrium or nats-server, and a backup that it has made.
+"""
+import shutil
+import sys
+import tempfile
+import time
+
+from harness import Server
+
+CENTURY = 100 * 365 * 86400 * 10**9
+
+with tempfile.TemporaryDirectory() as work:
+    with Server(sys.argv[1], work + '/store', ' '.join(sys.argv[3:])) as server:
+        client = server.client
+        client.add_stream('S', subjects=['s.*'], compression='s2', max_msgs_per_subject=50, max_bytes=100_000)
+        client.add_consumer('S', 'C', ack_wait=CENTURY)
+        for sequence in range(1, 101):
+            client.request('s.few' if sequence <= 5 else 's.many', b'%d ' % sequence * 150, {'Number': sequence})
+        client.api('STREAM.MSG.DELETE.S', seq=4)
+        time.sleep(3)  # Natrium writes a checkpoint and an index
+        client.api('STREAM.MSG.DELETE.S', seq=100, no_erase=True)
+        for message, answer in zip(client.fetch('S', 'C', 3), [b'+WPI', b'+ACK', b'-NAK']):
+            client.request(message.reply, answer)
+        client.fetch('S', 'C', 1)
+        server.nats(f'stream backup S {work}/store/backup --no-progress')
+    shutil.make_archive(sys.argv[2], 'zip', work + '/store')

@@ -1,0 +1,88 @@
+package io.natrium.jetstream.consumer;
+
+import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.store.Packed;
+import io.natrium.jetstream.store.Record;
+import io.natrium.jetstream.store.RecordType;
+import io.natrium.spi.session.Message;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * A consumer as a backup has it. The fields are those of nats-server. Immutable.
+ *
+ * @param config its configuration, with its name
+ * @param delivered its last delivery
+ * @param floor up to where everything is acknowledged
+ * @param pending the unacknowledged messages by sequence
+ * @param redelivered by sequence, the deliveries after the first; a message that is here and not
+ *     pending was given up
+ */
+public record ConsumerSnapshot(
+    ConsumerConfig config,
+    Mark delivered,
+    Mark floor,
+    SortedMap<Long, Pending> pending,
+    SortedMap<Long, Long> redelivered) {
+
+  /**
+   * How far a consumer is.
+   *
+   * @param number of a delivery
+   * @param sequence of a message
+   */
+  public record Mark(long number, long sequence) {}
+
+  /**
+   * An unacknowledged message.
+   *
+   * @param number of its first delivery
+   * @param time of its last delivery, in ns since 1970
+   */
+  public record Pending(long number, long time) {}
+
+  static ConsumerSnapshot of(ScheduledConsumer consumer) {
+    ConsumerState state = consumer.consumer().state();
+    SortedMap<Long, Pending> pending = new TreeMap<>();
+    SortedMap<Long, Long> redelivered = new TreeMap<>();
+    PendingMessages messages = state.pending();
+    for (int slot = 0; slot < messages.slots(); slot++) {
+      if (!messages.isHole(slot)) {
+        pending.put(
+            messages.sequence(slot), new Pending(messages.number(slot), messages.time(slot)));
+        if (messages.deliveries(slot) > 1) {
+          redelivered.put(messages.sequence(slot), messages.deliveries(slot) - 1L);
+        }
+      }
+    }
+    for (int i = 0; i < state.givenUp().size(); i++) {
+      redelivered.put(state.givenUp().get(i), Math.max(1L, consumer.config().maxDeliver()));
+    }
+    return new ConsumerSnapshot(
+        consumer.config().toBuilder().name(consumer.name()).build(),
+        new Mark(state.deliveredNumber(), state.deliveredSequence()),
+        new Mark(state.floorNumber(), state.floorSequence()),
+        pending,
+        redelivered);
+  }
+
+  /** The same state with another configuration. */
+  public ConsumerSnapshot with(ConsumerConfig changed) {
+    return new ConsumerSnapshot(changed, delivered, floor, pending, redelivered);
+  }
+
+  /**
+   * The record that creates the consumer in a store that no server uses.
+   *
+   * @param stream number of its stream
+   * @param created in ns since 1970
+   */
+  public Record record(long stream, long created) {
+    Packed packed = new Packed();
+    ConsumerRecord.write(config, created, new ConsumerState(this), packed);
+    byte[] payload = packed.toArray();
+    return new Record()
+        .set(RecordType.CONSUMER, stream, 1, created)
+        .with(Message.of(config.name(), null, null, payload));
+  }
+}

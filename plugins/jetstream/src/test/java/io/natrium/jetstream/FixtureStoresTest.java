@@ -1,0 +1,165 @@
+package io.natrium.jetstream;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.natrium.jetstream.migration.ImportCommand;
+import io.natrium.spi.json.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Stores and backups of each format of Natrium and of nats-server. All have the same stream; {@code
+ * record_fixture.py} has recorded them. A new format gets a new fixture, and the old ones stay.
+ */
+class FixtureStoresTest {
+
+  private static final String CONFIG = "{'config':{'name':'S','subjects':['s.*']},'state':{}}";
+
+  private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+
+  @TempDir private Path directory;
+
+  private StoreServer server;
+
+  @BeforeEach
+  void make() {
+    server = new StoreServer(directory);
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  private void unpack(String fixture) throws IOException {
+    try (ZipInputStream zip =
+        new ZipInputStream(getClass().getResourceAsStream("stores/" + fixture + ".zip"))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        if (!entry.isDirectory()) {
+          Path file = directory.resolve(entry.getName());
+          Files.createDirectories(file.getParent());
+          Files.copy(zip, file);
+        }
+      }
+    }
+  }
+
+  private int importStore(String... options) {
+    List<String> arguments = new ArrayList<>(List.of(options));
+    arguments.add(directory.toString());
+    PrintStream out = new PrintStream(printed, true, UTF_8);
+    return new ImportCommand().run(arguments, out, out);
+  }
+
+  private JsonObject restore(byte[] backup) {
+    String to = server.api("STREAM.RESTORE.S", CONFIG).text("deliver_subject");
+    JsonObject answer = server.ask(to, "", backup);
+    return answer.has("error") ? answer : server.ask(to, "");
+  }
+
+  /** Asks as the Go client does: it has a wildcard, and subscribes when it has the answer. */
+  private byte[] backup() throws Exception {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    CompletableFuture<byte[]> end = new CompletableFuture<>();
+    server.client().subscribe("inbox.*", null, chunk -> {});
+    server.api("STREAM.SNAPSHOT.S", "{'deliver_subject':'inbox.1'}");
+    server.state("S");
+    server
+        .client()
+        .subscribe(
+            "inbox.1",
+            null,
+            chunk -> {
+              all.writeBytes(chunk.payload());
+              if (chunk.payloadLength() == 0) {
+                end.complete(all.toByteArray());
+              }
+            });
+    return end.get(30, TimeUnit.SECONDS);
+  }
+
+  private void assertRecorded() {
+    JsonObject state = server.state("S");
+    assertEquals(53, state.number("messages"));
+    assertEquals(100, state.number("last_seq"));
+    assertFalse(state.has("lost"));
+    for (int sequence = 1; sequence <= 100; sequence++) {
+      boolean isThere = sequence <= 5 && sequence != 4 || sequence > 50 && sequence < 100;
+      assertEquals(isThere ? (sequence + " ").repeat(150) : "", server.payload("S", sequence));
+    }
+    JsonObject consumer = server.api("CONSUMER.INFO.S.C", "");
+    assertEquals(4, consumer.object("delivered").number("consumer_seq"));
+    assertEquals(2, consumer.number("num_ack_pending"));
+    assertEquals(1, consumer.number("num_redelivered"));
+    assertEquals(50, consumer.number("num_pending"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"natrium-1, ''", "natrium-1, key: new", "natrium-2, key: fixture"})
+  void opensTheStoreOfEachFormat(String fixture, String keys) throws IOException {
+    unpack(fixture);
+    server.start(keys);
+    assertRecorded();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"nats-server-2.14", "nats-server-2.15"})
+  void importsTheStoreOfNatsServerOnce(String fixture) throws IOException {
+    unpack(fixture);
+    assertEquals(0, importStore(), printed::toString);
+    assertEquals(1, importStore());
+    server.start("");
+    assertRecorded();
+  }
+
+  @Test
+  void importsADamagedStoreOnlyOnRequest() throws IOException {
+    unpack("nats-server-2.15");
+    Path block = directory.resolve("jetstream/$G/streams/S/msgs/2.blk");
+    Files.writeString(
+        block, Files.readString(block, ISO_8859_1).replaceFirst("90 90", "90 91"), ISO_8859_1);
+    assertEquals(1, importStore());
+    assertFalse(Files.exists(server.store()));
+    assertEquals(0, importStore("--skip-damaged"), printed::toString);
+    assertEquals(52, server.start("").state("S").number("messages"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"nats-server-2.14, stream.tar.s2, archive", "nats-server-2.15, stream.arc.s2, tar"})
+  void restoresOneFormatAndWritesTheOther(String fixture, String file, String other)
+      throws Exception {
+    unpack(fixture);
+    server.start("backup_format: " + other);
+    byte[] recorded = Files.readAllBytes(directory.resolve("backup").resolve(file));
+    assertEquals(
+        10062,
+        restore(Arrays.copyOf(recorded, recorded.length / 2)).object("error").number("err_code"));
+    assertFalse(restore(recorded).has("error"));
+    assertRecorded();
+    byte[] own = backup();
+    server.api("STREAM.DELETE.S", "");
+    assertFalse(restore(own).has("error"));
+    server.start("");
+    assertRecorded();
+  }
+}

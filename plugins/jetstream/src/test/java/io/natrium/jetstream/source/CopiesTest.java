@@ -1,0 +1,54 @@
+package io.natrium.jetstream.source;
+
+import static io.natrium.jetstream.StoreServer.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.natrium.jetstream.StoreServer;
+import io.natrium.spi.session.HeaderBlock;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Mirrors and sources in a server. */
+class CopiesTest {
+
+  private StoreServer server;
+
+  @BeforeEach
+  void start(@TempDir Path directory) {
+    server = new StoreServer(directory).start("");
+    server.api("STREAM.CREATE.O", "{'name':'O','allow_direct':true}");
+    server.ask("O", "Nats-Msg-Id: 1", new byte[1]);
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  private String whoAnswers() {
+    return HeaderBlock.value(
+        HeaderBlock.of(server.request("$JS.API.DIRECT.GET.O.O", "", new byte[0])), "Nats-Stream");
+  }
+
+  @Test
+  void mirrorAnswersDirectGetsWhereItsOriginIsNot() throws Exception {
+    server.api("STREAM.CREATE.M", "{'name':'M','mirror':{'name':'O'},'mirror_direct':true}");
+    await(() -> server.state("M").number("messages") == 1);
+    for (int i = 0; i < 20; i++) {
+      assertEquals("O", whoAnswers());
+    }
+    server.api("STREAM.DELETE.O", "");
+    assertEquals("M", whoAnswers());
+  }
+
+  @Test
+  void sourceWithIdsAndNoDuplicateWindowGoesOnAfterARestart() throws Exception {
+    server.api("STREAM.CREATE.S", "{'name':'S','sources':[{'name':'O'}]}");
+    await(() -> server.state("S").number("messages") == 1);
+    server.start("").ask("O", "next");
+    await(() -> server.state("S").number("messages") == 2);
+  }
+}
