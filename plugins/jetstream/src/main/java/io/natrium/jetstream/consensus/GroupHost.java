@@ -1,5 +1,6 @@
 package io.natrium.jetstream.consensus;
 
+import io.natrium.jetstream.options.ClusterSettings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,12 +27,29 @@ public final class GroupHost {
    * @param retained bytes of entries on the heap over which applied ones are dropped; a follower
    *     that lacks those needs a snapshot
    * @param piece bytes at which a piece of a snapshot is full
+   * @param metaEntries most applied entries that the meta group keeps, 0 for no limit of its own
+   * @param metaBytes most bytes of these, 0 for no limit of its own
    */
-  public record Limits(long retained, int piece) {
+  public record Limits(long retained, int piece, long metaEntries, long metaBytes) {
 
-    /** The limits for the heap of this JVM. */
-    public static Limits ofHeap() {
-      return new Limits(Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16), 2 << 20);
+    /** Limits without any for the meta group. */
+    public Limits(long retained, int piece) {
+      this(retained, piece, 0, 0);
+    }
+
+    /**
+     * The limits for a configuration and the heap of this JVM.
+     *
+     * @param shards how many shards share the heap for entries
+     */
+    public static Limits of(ClusterSettings settings, int shards) {
+      long retained = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16) / shards;
+      long piece = settings.maxCatchup() > 0 ? settings.maxCatchup() / MOST_FETCHES : 2 << 20;
+      return new Limits(
+          retained,
+          (int) Math.max(1, Math.min(piece, 8 << 20)),
+          settings.metaCompact(),
+          settings.metaCompactSize());
     }
   }
 
@@ -131,8 +149,12 @@ public final class GroupHost {
     retained += bytes;
   }
 
-  boolean retainsTooMuch() {
-    return retained > limits.retained();
+  /** Whether a group that keeps so many applied entries and bytes has to drop one. */
+  boolean retainsTooMuch(long number, long entries, long bytes) {
+    boolean isOverMeta =
+        limits.metaEntries() > 0 && entries > limits.metaEntries()
+            || limits.metaBytes() > 0 && bytes > limits.metaBytes();
+    return retained > limits.retained() || number == ReplicatedLog.META && isOverMeta;
   }
 
   /** Counts bytes that leaders have taken and not applied. */

@@ -39,7 +39,7 @@ final class GroupLog {
   GroupLog(Group group, RecordLog journal) {
     this.group = group;
     stored = new StoredEntries(journal, group.number());
-    recent = new RecentEntries(group.host());
+    recent = new RecentEntries(group.host(), group.number());
   }
 
   /**

@@ -10,12 +10,14 @@ import java.util.Map;
 final class RecentEntries {
 
   private final GroupHost host;
+  private final long number;
   private final Map<Long, Entry> entries = new HashMap<>();
   private LogPosition base = LogPosition.NONE;
   private LogPosition last = base;
   private long baseTotal;
 
-  RecentEntries(GroupHost host) {
+  RecentEntries(GroupHost host, long number) {
+    this.number = number;
     this.host = host;
   }
 
@@ -66,7 +68,9 @@ final class RecentEntries {
 
   /** Drops applied entries that every member has, and more of them while the heap is short. */
   void trim(long applied, long everywhere) {
-    while (base.index() < applied && (base.index() < everywhere || host.retainsTooMuch())) {
+    while (base.index() < applied
+        && (base.index() < everywhere
+            || host.retainsTooMuch(number, applied - base.index(), bytes(base.index(), applied)))) {
       Entry entry = remove(base.index() + 1);
       base = entry.position;
       baseTotal = entry.total;

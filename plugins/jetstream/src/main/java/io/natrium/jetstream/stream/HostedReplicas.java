@@ -32,14 +32,9 @@ final class HostedReplicas implements Replicas {
   }
 
   /** Makes the replicas of a shard that is being opened. */
-  ShardReplicas of(Shard shard, RecordLog journal) {
+  ShardReplicas of(Shard shard, RecordLog journal, GroupHost.Limits limits) {
     GroupHost host =
-        new GroupHost(
-            exchange,
-            shard,
-            () -> System.nanoTime() - started,
-            new Random(),
-            GroupHost.Limits.ofHeap());
+        new GroupHost(exchange, shard, () -> System.nanoTime() - started, new Random(), limits);
     return new ShardReplicas(shard, journal, host, listener);
   }
 

@@ -3,6 +3,7 @@ package io.natrium.jetstream.stream;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.consensus.GroupHost;
 import io.natrium.jetstream.consensus.LocalPeer;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.store.FileJournals;
@@ -256,7 +257,10 @@ public final class StreamHost {
 
     @Override
     public ShardReplicas replicas(Shard shard, RecordLog journal) {
-      return replicas == null ? null : replicas.of(shard, journal);
+      int shards = journal instanceof MemoryLog ? MEMORY_SHARDS : 1;
+      return replicas == null
+          ? null
+          : replicas.of(shard, journal, GroupHost.Limits.of(options.get().cluster(), shards));
     }
 
     @Override
