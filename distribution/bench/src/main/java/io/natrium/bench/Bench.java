@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The command line. */
 public final class Bench {
@@ -19,8 +20,10 @@ public final class Bench {
       """
       bench modes                      names of the modes
       bench load --mode NAME --url URL [--pid SERVER] [--warm S] [--time S] [--label TEXT]
+                 [--far URL,... --far-pids SERVER,...]
                                        one run, one line of JSON; status 2 if messages were
-                                       lost, duplicated, reordered or damaged
+                                       lost, duplicated, reordered or damaged. With --far, subscribers
+                                       and responders connect to those servers
       bench compare --reference COMMAND --natrium COMMAND [--modes REGEX] [--rounds N]
                     [--warm S] [--time S] [--share] [--fresh] [--out FILE.jsonl]
                     [--svg FILE] [--markdown FILE] [--record FILE] [--against FILE]
@@ -98,19 +101,24 @@ public final class Bench {
 
   private static int load(List<String> words, PrintStream out, PrintStream err) throws IOException {
     Arguments given =
-        new Arguments(words, Set.of("mode", "url", "pid", "warm", "time", "label"), Set.of());
+        new Arguments(
+            words,
+            Set.of("mode", "url", "pid", "warm", "time", "label", "far", "far-pids"),
+            Set.of());
     String mode = given.required("mode");
     Load load =
         new Load(
             NatsUrl.parse(given.required("url")),
-            new ServerProcess(given.count("pid", 0)),
+            new ServerProcess(
+                given.count("pid", 0), listed(given, "far-pids").map(Long::valueOf).toList()),
             given.number("warm", 1),
             given.number("time", 3),
             10);
     Map<String, Object> line = new LinkedHashMap<>();
     line.put("label", given.text("label", ""));
     line.put("mode", mode);
-    Map<String, Object> results = load.run(new Modes().get(mode));
+    Map<String, Object> results =
+        load.run(new Modes().get(mode), listed(given, "far").map(NatsUrl::parse).toList());
     line.putAll(results);
     out.println(Json.write(line));
     if (Json.number(results, "bad") == 0) {
@@ -118,5 +126,9 @@ public final class Bench {
     }
     err.println("bench: " + results.get("notes"));
     return 2;
+  }
+
+  private static Stream<String> listed(Arguments given, String option) {
+    return Stream.of(given.text(option, "").split(",")).filter(each -> !each.isEmpty());
   }
 }

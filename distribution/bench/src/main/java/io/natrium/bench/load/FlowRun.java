@@ -54,7 +54,7 @@ final class FlowRun {
       String name = "subscriber " + i;
       Receiver receiver = new Receiver(meter, findings, check(name, i), flow);
       receivers.add(receiver);
-      subscribers.add(reactor.open(name, receiver));
+      subscribers.add(reactor.openReceiver(name, receiver));
     }
     if (flow.audience() == Audience.SUBJECTS) {
       SubjectTable table = new SubjectTable(flow.subjects());
@@ -73,6 +73,7 @@ final class FlowRun {
       String name = "publisher " + publishers.indexOf(publisher);
       publisher.connect(reactor.open(name, this::unexpected));
     }
+    reactor.awaitInterest();
     disturber.begin();
   }
 

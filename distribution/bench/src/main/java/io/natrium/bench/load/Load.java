@@ -5,6 +5,7 @@ import io.natrium.bench.net.NatsUrl;
 import io.natrium.bench.net.Reactor;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -39,6 +40,13 @@ public record Load(
 
   /** Runs, and returns figures and findings by name. */
   public Map<String, Object> run(Scenario scenario) throws IOException {
+    return run(scenario, List.of());
+  }
+
+  /**
+   * Runs with subscribers and responders spread over other servers, which have links to this one.
+   */
+  public Map<String, Object> run(Scenario scenario, List<NatsUrl> far) throws IOException {
     Findings findings = new Findings();
     Map<String, Object> extra = new LinkedHashMap<>();
     Meter meter;
@@ -46,7 +54,7 @@ public record Load(
       meter = meter();
       new ChurnRun(churn, url, findings, meter).run();
     } else {
-      try (Reactor reactor = new Reactor(url, findings)) {
+      try (Reactor reactor = new Reactor(url, far, findings)) {
         meter = connected(scenario, reactor, extra);
       }
     }

@@ -46,7 +46,7 @@ final class RequestReplyRun {
   void connect() throws IOException {
     for (int i = 0; i < scenario.responders(); i++) {
       Responder responder = new Responder();
-      responder.connection = reactor.open("responder " + i, responder);
+      responder.connection = reactor.openReceiver("responder " + i, responder);
       responder.connection.append("SUB req rq 1\r\n");
       responders.add(responder.connection);
     }
@@ -60,6 +60,7 @@ final class RequestReplyRun {
       opened.add(requester.connection);
     }
     reactor.roundTrip(opened);
+    reactor.awaitInterest();
   }
 
   void run() throws IOException {

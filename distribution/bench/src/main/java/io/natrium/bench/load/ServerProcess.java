@@ -5,16 +5,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * CPU time and memory of a process, out of {@code /proc}. Elsewhere than on Linux, and for pid 0,
  * everything is 0.
  *
  * @param pid process, 0 for none
+ * @param linked servers behind routes or gateways, whose CPU time counts too
  */
-public record ServerProcess(long pid) {
+public record ServerProcess(long pid, List<Long> linked) {
 
   private static final double TICKS_PER_SECOND = 100;
+
+  /** A single server. */
+  public ServerProcess(long pid) {
+    this(pid, List.of());
+  }
 
   /** The process that asks. */
   public static ServerProcess self() {
@@ -23,7 +30,8 @@ public record ServerProcess(long pid) {
 
   /** Seconds of CPU time, of all threads, in user and in system mode. */
   public double cpuSeconds() {
-    return secondsAt(11);
+    return secondsAt(11)
+        + linked.stream().mapToDouble(other -> new ServerProcess(other).cpuSeconds()).sum();
   }
 
   /** Seconds of CPU time of the children that have ended. */

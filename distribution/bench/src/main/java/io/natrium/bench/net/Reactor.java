@@ -20,8 +20,10 @@ import javax.net.ssl.SSLContext;
 public final class Reactor implements AutoCloseable {
 
   private static final int SCRATCH = 2 << 20;
+  private static final long INTEREST_NANOS = 300_000_000;
 
   private final NatsUrl url;
+  private final List<NatsUrl> far;
   private final Findings findings;
   private final Selector selector;
   private final SSLContext tls = TlsLink.trusting();
@@ -32,6 +34,12 @@ public final class Reactor implements AutoCloseable {
       key -> ((Connection) key.attachment()).ready(key, scratch);
 
   public Reactor(NatsUrl url, Findings findings) throws IOException {
+    this(url, List.of(), findings);
+  }
+
+  /** A reactor that opens receivers at other servers, if {@code far} names any. */
+  public Reactor(NatsUrl url, List<NatsUrl> far, Findings findings) throws IOException {
+    this.far = far;
     this.url = url;
     this.findings = findings;
     this.selector = Selector.open();
@@ -69,6 +77,20 @@ public final class Reactor implements AutoCloseable {
   public Connection open(String name, FrameListener listener, Runnable onWritable)
       throws IOException {
     return greet(url, SocketChannel.open(url.address()), name, listener, onWritable, false);
+  }
+
+  /** Opens the connection of a subscriber or a responder. */
+  public Connection openReceiver(String name, FrameListener listener) throws IOException {
+    NatsUrl to = far.isEmpty() ? url : far.get(connections.size() % far.size());
+    return greet(to, SocketChannel.open(to.address()), name, listener, null, false);
+  }
+
+  /** Gives interest the time to reach other servers, which a PONG does not cover. */
+  public void awaitInterest() throws IOException {
+    long start = System.nanoTime();
+    while (!far.isEmpty() && System.nanoTime() - start < INTEREST_NANOS) {
+      poll(10);
+    }
   }
 
   private Connection greet(
