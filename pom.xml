@@ -23,6 +23,7 @@
     <module>plugins/websocket</module>
     <module>plugins/monitoring</module>
     <module>plugins/cluster</module>
+    <module>plugins/gateway</module>
     <module>plugins/leafnode</module>
     <module>plugins/jetstream</module>
     <module>plugins/mqtt</module>
@@ -106,6 +107,11 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-plugin-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-gateway</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -95,6 +95,11 @@
       </dependency>
       <dependency>
         <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-gateway</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
         <artifactId>natrium-plugin-leafnode</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-gateway</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-leafnode</artifactId>
     </dependency>
     <dependency>
@@ -224,6 +228,37 @@
                   <Plugin-Id>cluster</Plugin-Id>
                   <Plugin-Version>${project.version}</Plugin-Version>
                   <Plugin-Class>io.natrium.cluster.ClusterPlugin</Plugin-Class>
+                  <Plugin-Dependencies>tcp</Plugin-Dependencies>
+                  <Natrium-Java>17</Natrium-Java>
+                  <Natrium-Prepared>true</Natrium-Prepared>
+                  <Natrium-Start>configured</Natrium-Start>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+          <execution>
+            <id>plugin-gateway</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <finalName>natrium-plugin-gateway-${project.version}</finalName>
+              <outputDirectory>${project.build.directory}/plugins</outputDirectory>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <descriptors>
+                <descriptor>src/main/assembly/plugin-gateway.xml</descriptor>
+              </descriptors>
+              <!-- a stored jar loads faster, and the archives around it compress it anyway -->
+              <archiverConfig>
+                <compress>false</compress>
+              </archiverConfig>
+              <archive>
+                <manifestEntries>
+                  <Plugin-Id>gateway</Plugin-Id>
+                  <Plugin-Version>${project.version}</Plugin-Version>
+                  <Plugin-Class>io.natrium.gateway.GatewayPlugin</Plugin-Class>
                   <Plugin-Dependencies>tcp</Plugin-Dependencies>
                   <Natrium-Java>17</Natrium-Java>
                   <Natrium-Prepared>true</Natrium-Prepared>

@@ -59,6 +59,11 @@
     </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-gateway</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-leafnode</artifactId>
       <scope>test</scope>
     </dependency>

@@ -155,7 +155,9 @@ public final class Conductor {
     this.listener = new ClientListener(transports, protocol, connections, thread);
     pendingLogins.observe(listener::pause);
     this.sessions = new ServerSessions(environment);
-    this.links = new ServerLinks(environment, thread.executor(), advertisements);
+    this.links =
+        new ServerLinks(
+            environment, thread.executor(), advertisements, () -> current.identity().id());
     this.inProcess = new InProcessTransport(protocol);
     this.plugins = new PluginHost(configuration, setup.sources());
     this.pluginAccess = new PluginAccess(plugins, setup.sources(), setup.watchingPlugins());

@@ -19,6 +19,9 @@ public final class LinkReceiver implements DeliveryFilter {
   private final String account;
   private final LeafOrigin origin;
   private final byte[] cluster;
+  private final boolean wayBack;
+  private volatile byte[] replyPrefix = NOTHING;
+  private volatile int rank;
   private volatile LinkHeads heads;
   private volatile Meter meter = (messages, bytes) -> {};
 
@@ -35,6 +38,12 @@ public final class LinkReceiver implements DeliveryFilter {
    * @param origin null for the clients behind a route or a gateway
    */
   public LinkReceiver(LinkRole role, String account, LinkHeads heads, LeafOrigin origin) {
+    this(role, account, heads, origin, false);
+  }
+
+  private LinkReceiver(
+      LinkRole role, String account, LinkHeads heads, LeafOrigin origin, boolean wayBack) {
+    this.wayBack = wayBack;
     this.role = role;
     this.account = account;
     this.heads = heads;
@@ -69,9 +78,38 @@ public final class LinkReceiver implements DeliveryFilter {
             || (role == LinkRole.HUB && (same || cluster.length == 0 || from.cluster.length == 0)));
   }
 
+  /**
+   * The receiver of replies that go to a subject with a gateway prefix. It keeps nothing of the
+   * plugin.
+   */
+  public static LinkReceiver wayBack(
+      LinkRole role, String account, LinkHeads heads, LeafOrigin origin, byte[] prefixed) {
+    byte[] with = heads.head(account, prefixed, true);
+    byte[] without = heads.head(account, prefixed, false);
+    return new LinkReceiver(
+        role, account, (name, subject, headers) -> headers ? with : without, origin, true);
+  }
+
+  boolean isWayBack() {
+    return wayBack;
+  }
+
+  /**
+   * Describes a gateway: what leads replies back to this server, and how many gateways are nearer.
+   */
+  public void place(byte[] prefix, int nearer) {
+    replyPrefix = prefix;
+    rank = nearer;
+  }
+
+  /** Empty for all but gateways. Not to be changed. */
+  byte[] replyPrefix() {
+    return replyPrefix;
+  }
+
   /** Members of queue groups with a greater distance get only what no nearer member takes. */
   int distance() {
-    return role == LinkRole.GATEWAY ? 2 : origin == null ? 0 : 1;
+    return role == LinkRole.GATEWAY ? 2 + rank : origin == null ? 0 : 1;
   }
 
   /**

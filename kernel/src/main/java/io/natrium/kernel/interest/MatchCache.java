@@ -47,6 +47,15 @@ public final class MatchCache {
     this.replies = new MatchTable(index, LARGEST_OF_REPLIES);
   }
 
+  /**
+   * An empty cache for replies that have come back by their gateway prefix, and go on to all links.
+   */
+  public static MatchCache ofReturnedReplies(SubscriptionIndex index) {
+    MatchCache cache = new MatchCache(index);
+    cache.collector.matchReturnedReplies();
+    return cache;
+  }
+
   public SubscriptionIndex index() {
     return index;
   }

@@ -9,6 +9,12 @@ final class MatchCollector {
   private final ByteKey probe = ByteKey.probe();
   private SubscriptionEntry[] entries = new SubscriptionEntry[32];
   private int count;
+  private boolean returned;
+
+  /** From now on it matches replies that have come back by their gateway prefix. */
+  void matchReturnedReplies() {
+    returned = true;
+  }
 
   ByteKey probe() {
     return probe;
@@ -30,11 +36,13 @@ final class MatchCollector {
    * If {@code denied} is set, those that only may not see them stay.
    */
   void keepThoseThatTake(byte[] subject, LinkRole from, boolean denied) {
-    boolean isServed = from == LinkRole.ROUTE || from == LinkRole.GATEWAY;
+    boolean isServed = returned || from == LinkRole.ROUTE || from == LinkRole.GATEWAY;
+    SubscriptionEntry wayBack = isServed || from == LinkRole.HUB ? null : wayBack();
     int kept = 0;
     for (int i = 0; i < count; i++) {
       LinkReceiver link = entries[i].link();
       if ((link == null || link.takes(from, subject))
+          && goesWith(entries[i], wayBack)
           && !(isServed && entries[i].isOnEachServer())
           && (denied ? entries[i].mapped(subject) != null : entries[i].takes(subject))) {
         entries[kept++] = entries[i];
@@ -42,6 +50,27 @@ final class MatchCollector {
     }
     Arrays.fill(entries, kept, count, null);
     count = kept;
+  }
+
+  private SubscriptionEntry wayBack() {
+    for (int i = 0; i < count; i++) {
+      if (isWayBack(entries[i])) {
+        return entries[i];
+      }
+    }
+    return null;
+  }
+
+  private static boolean isWayBack(SubscriptionEntry entry) {
+    return entry.link() != null && entry.link().isWayBack();
+  }
+
+  /**
+   * A reply with a way back takes that alone: the requester's server passes it on to all
+   * subscribers.
+   */
+  private static boolean goesWith(SubscriptionEntry entry, SubscriptionEntry wayBack) {
+    return wayBack == null ? !isWayBack(entry) : entry == wayBack || entry.isOnEachServer();
   }
 
   /** True if one of them belongs to a queue group. */

@@ -51,6 +51,7 @@ public final class MatchResult {
   private final SubjectRule[] rules;
   private final boolean formsRuns;
   private final boolean headersEverywhere;
+  private final boolean reachesGateway;
 
   private MatchResult(
       byte[] subject,
@@ -85,6 +86,7 @@ public final class MatchResult {
             ? NOBODY
             : Arrays.copyOfRange(plain, frames, plain.length);
     this.headersEverywhere = formsRuns && takeHeaders(wires);
+    this.reachesGateway = hasGateway(wires);
   }
 
   /**
@@ -258,6 +260,15 @@ public final class MatchResult {
     return count;
   }
 
+  private static boolean hasGateway(Target[] targets) {
+    for (Target target : targets) {
+      if (target.entry().isGateway()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static boolean takeHeaders(Target[] targets) {
     for (Target target : targets) {
       if (!target.entry().outbound().headers()) {
@@ -337,6 +348,14 @@ public final class MatchResult {
   /** Receivers of a run that are sinks inside the server. Not to be changed. */
   public Target[] sinks() {
     return sinks;
+  }
+
+  /**
+   * True if a gateway is among the receivers of a run. Reply subjects may change on their way
+   * there.
+   */
+  public boolean reachesGateway() {
+    return reachesGateway;
   }
 
   /** True if every receiver of frames in a run takes headers. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.outbound.DeliveryGate;
 import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Subscription;
 
@@ -32,6 +33,7 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
   private volatile ReplyTracker replies;
   private volatile MatchResult alone;
   private boolean offered;
+  private int since; // a tick of RecentInterest; the index publishes it
 
   /**
    * Makes a subscription, which owns the arrays.
@@ -211,6 +213,11 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
     return link;
   }
 
+  /** True if it is the interest of another cluster. */
+  public boolean isGateway() {
+    return link != null && link.role() == LinkRole.GATEWAY;
+  }
+
   /** Members of the queue group behind it. */
   public int weight() {
     return weight;
@@ -227,7 +234,16 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
   }
 
   void home(SubscriptionIndex index) {
+    since = RecentInterest.now();
     home = index;
+  }
+
+  SubscriptionIndex home() {
+    return home;
+  }
+
+  int since() {
+    return since;
   }
 
   /** Removes it from its index. Thread: any. */
@@ -249,6 +265,11 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
   /** True if it takes several messages at once. */
   boolean takesRuns() {
     return importTarget == null && replies == null;
+  }
+
+  /** Lets go of the owner, and lets the messages pass that have matched already. Thread: any. */
+  public void disown() {
+    owner = SubscriptionOwner.NONE;
   }
 
   /** Ends the subscription: nothing is delivered from here on. Thread: any. */

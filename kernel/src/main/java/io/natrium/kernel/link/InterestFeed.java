@@ -84,9 +84,14 @@ final class InterestFeed {
     }
     String cluster = isRoute() && origin != null ? origin.cluster() : null;
     long members = cluster == null ? members(interest) : interest.members(source.bit(), cluster);
-    if ((interest.queue() != null || members == 0 || members == change) && follows(account)) {
+    if ((isWeighed(interest) || members == 0 || members == change) && follows(account)) {
       tell(account, interest, cluster, members);
     }
+  }
+
+  /** Another cluster only learns whether a queue group has members. */
+  private boolean isWeighed(Interest interest) {
+    return interest.queue() != null && to != LinkRole.GATEWAY;
   }
 
   boolean follows(String account) {
@@ -103,7 +108,7 @@ final class InterestFeed {
   }
 
   private synchronized void tell(String account, Interest interest, String cluster, long members) {
-    int weight = (int) Math.min(members, interest.queue() == null ? 1 : LinkedAccount.MOST_WEIGHT);
+    int weight = (int) Math.min(members, isWeighed(interest) ? LinkedAccount.MOST_WEIGHT : 1);
     if (cluster == null) {
       listener.changed(account, interest.subject(), interest.queue(), weight);
     } else {

@@ -25,10 +25,6 @@ import java.util.List;
 final class LeafAccount implements LinkAccount {
 
   private static final byte[] SERVICE_REPLY = "_R_.".getBytes(US_ASCII);
-  private static final byte[] GATEWAY_REPLY = "_GR_.".getBytes(US_ASCII);
-
-  /** The length of {@code _GR_.cluster.server.}, where each is a hash of six characters. */
-  private static final int GATEWAY_PREFIX = 19;
 
   private final Session session;
   private final Account account;
@@ -117,13 +113,22 @@ final class LeafAccount implements LinkAccount {
     return result;
   }
 
+  @Override
+  public void publishRow(Message first, int times, int stride) {
+    if (guard == null && account.mappings() == null) {
+      linked.publishRow(first, times, stride);
+    } else {
+      LinkAccount.super.publishRow(first, times, stride);
+    }
+  }
+
   /** Replies of services pass, and a reply over gateways counts without its prefix (LEAF-17). */
   private boolean mayPublish(Message message) {
     byte[] buffer = message.buffer();
     int start = message.subjectOffset();
     int end = start + message.subjectLength();
-    if (end - start > GATEWAY_PREFIX && begins(buffer, start, end, GATEWAY_REPLY)) {
-      start += GATEWAY_PREFIX;
+    if (ReplyPrefix.begins(buffer, start, end - start)) {
+      start += ReplyPrefix.LENGTH;
     }
     return begins(buffer, start, end, SERVICE_REPLY)
         || guard.judge(buffer, start, end - start) != PublishGuard.DENIED;

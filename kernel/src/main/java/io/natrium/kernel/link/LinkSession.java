@@ -2,6 +2,7 @@ package io.natrium.kernel.link;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.LeafOrigin;
+import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.kernel.interest.MatchCache;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionOwner;
@@ -24,6 +25,7 @@ import io.natrium.spi.link.LinkPort;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.link.LinkSpec;
 import io.natrium.spi.link.LinkTraffic;
+import io.natrium.spi.session.Message;
 import io.natrium.spi.session.WireSink;
 import io.natrium.spi.transport.StreamChannel;
 import java.time.Duration;
@@ -31,7 +33,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,14 +46,15 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   private static final Logger LOG = LoggerFactory.getLogger(LinkSession.class);
 
   private final SessionEnvironment environment;
-  private final LostInterest lostInterest;
+  private final ServerLinks links;
   private final StreamChannel channel;
   private final long id;
-  private final Consumer<LinkSession> onEnd;
+
   private final OutboundBuffer outbound;
   private final WriteDeadline writeDeadline;
   private final LoopContext context;
   private final Publication publication = new Publication();
+  private final Publication row = new Publication();
   private final Map<String, LinkedAccount> accounts = new HashMap<>();
   private final AtomicBoolean slow = new AtomicBoolean();
   private volatile LinkSpec spec;
@@ -59,6 +62,8 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   /** Null for routes and gateways. */
   private LeafAccount leaf;
 
+  private byte[] replyPrefix = {};
+  private int rank;
   private volatile TracePeer peer;
   private Account counted; // whose messages and bytes the next two are
   private long messages;
@@ -69,18 +74,17 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
 
   LinkSession(
       SessionEnvironment environment,
-      LostInterest lostInterest,
+      ServerLinks links,
       LinkSpec spec,
       StreamChannel channel,
       long id,
-      OutboundBuffer outbound,
-      Consumer<LinkSession> onEnd) {
+      OutboundBuffer outbound) {
     this.environment = environment;
-    this.lostInterest = lostInterest;
+    this.links = links;
     this.spec = spec;
     this.channel = channel;
     this.id = id;
-    this.onEnd = onEnd;
+
     this.outbound = outbound;
     this.writeDeadline = new WriteDeadline(channel, outbound, this);
     this.outbound.attach(channel, writeDeadline::watch);
@@ -97,7 +101,44 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   }
 
   LostInterest lostInterest() {
-    return lostInterest;
+    return links.lostInterest();
+  }
+
+  GatewayReplies gatewayReplies() {
+    return links.gatewayReplies();
+  }
+
+  @Override
+  public void leadsTo(String name, Predicate<String> carried) {
+    if (role() == LinkRole.GATEWAY) {
+      replyPrefix = gatewayReplies().ownPrefix();
+    }
+    gatewayReplies().add(this, name, carried);
+  }
+
+  @Override
+  public void rank(int nearer) {
+    if (rank != nearer) {
+      rank = nearer;
+      accounts.values().forEach(LinkedAccount::rankAgain);
+    }
+  }
+
+  /** Measures the answer to a request, if the other server tracks its latency. */
+  void timeResponder(Account account, Message request) {
+    if (ResponderTiming.isAskedFor(request) && leaf == null && environment.accounts().hasSystem()) {
+      links
+          .timings()
+          .add(
+              ResponderTiming.awaiting(
+                  request, account.name(), environment.accounts().system(), outbound),
+              account.index());
+    }
+  }
+
+  /** Tells a receiver the place of its link among the gateways. */
+  void place(LinkReceiver receiver) {
+    receiver.place(replyPrefix, rank);
   }
 
   @Override
@@ -206,17 +247,22 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     return publication;
   }
 
+  /** The view of messages that are delivered without a copy. */
+  Publication row() {
+    return row;
+  }
+
   LoopContext context() {
     return context;
   }
 
-  void count(Account account, int size) {
+  void count(Account account, int times, int size) {
     if (account != counted) {
       flushCounts();
       counted = account;
     }
-    messages++;
-    bytes += size;
+    messages += times;
+    bytes += (long) times * size;
   }
 
   @Override
@@ -289,7 +335,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     accounts.values().forEach(LinkedAccount::end);
     accounts.clear();
     outbound.release();
-    onEnd.accept(this);
+    links.ended(this);
   }
 
   @Override

@@ -12,9 +12,11 @@ import io.natrium.kernel.route.Publisher;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.link.InterestListener;
 import io.natrium.spi.link.LinkAccount;
+import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.subject.Subjects;
+import io.natrium.spi.wire.Wire;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +31,11 @@ final class LinkedAccount implements LinkAccount, Publisher {
   /** Queue members of one server that make a difference to the others. */
   static final int MOST_WEIGHT = 1 << 20;
 
+  /** Fewer bytes are copied, so that they join the run of the messages around them. */
+  private static final int SHORTEST_ROW = 1 << 10;
+
+  private static final byte[] NO_PREFIX = {};
+
   private final LinkSession link;
   private final String name;
   private final LinkReceiver receiver;
@@ -41,10 +48,21 @@ final class LinkedAccount implements LinkAccount, Publisher {
   /** Null while there is none. */
   private Account account;
 
+  /** Null until such a message comes. */
+  private PrefixedMessages prefixed;
+
   LinkedAccount(LinkSession link, String name, LeafOrigin origin) {
     this.link = link;
     this.name = name;
     this.receiver = new LinkReceiver(link.role(), name, link.heads(), origin);
+    link.place(receiver);
+  }
+
+  void rankAgain() {
+    link.place(receiver);
+    if (account != null) {
+      account.index().invalidate();
+    }
   }
 
   String name() {
@@ -60,6 +78,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
       interests.values().forEach(account.index()::remove);
     }
     account = current;
+    prefixed = null;
     receiver.meter(current.past().over(link.role()));
     interests.values().forEach(account.index()::add);
     origins.values().forEach(part -> part.follow(current));
@@ -130,27 +149,88 @@ final class LinkedAccount implements LinkAccount, Publisher {
       fanOut.endRun();
       publication.rewind();
     }
+    boolean mapped =
+        ReplyPrefix.begins(message.buffer(), message.replyOffset(), message.replyLength());
+    byte[] prefix = mapped ? prefixed().takePrefix(message) : NO_PREFIX;
+    mapped &= link.role() != LinkRole.LEAF; // a leaf node shall not divert the messages of others
+    publication.replyPrefix(mapped ? prefix : NO_PREFIX);
     if (StreamDelivery.is(message)) {
       delivery.add(message, publication);
     } else {
       publication.add(null, message);
     }
-    link.count(account, message.headerLength() + message.payloadLength());
+    link.count(account, 1, message.headerLength() + message.payloadLength());
+    link.timeResponder(account, message);
+    if (mapped) {
+      prefixed.keepWayBack(publication.message());
+    }
+    boolean delivered =
+        isReturnedReply(message)
+            ? prefixed().deliverReply(publication)
+            : route(publication, queues, mapped);
+    return delivered ? PublishResult.DELIVERED : PublishResult.NO_INTEREST;
+  }
+
+  private boolean isReturnedReply(Message message) {
+    return link.leaf() == null
+        && ReplyPrefix.begins(message.buffer(), message.subjectOffset(), message.subjectLength());
+  }
+
+  private PrefixedMessages prefixed() {
+    if (prefixed == null) {
+      prefixed = new PrefixedMessages(link, account, receiver.origin());
+    }
+    return prefixed;
+  }
+
+  private boolean route(Publication publication, List<byte[]> queues, boolean alone) {
+    FanOut fanOut = link.context().fanOut();
     Message copy = publication.message();
     MessageTrace trace =
         copy.headerLength() == 0 ? null : LinkTraces.begin(copy, account, link.peer(name));
     if (trace != null) {
       boolean found = fanOut.routeTraced(this, link.cache(account), publication, queues, trace);
       link.traced(trace);
-      return found ? PublishResult.DELIVERED : PublishResult.NO_INTEREST;
+      return found;
     }
     MatchResult match =
         link.cache(account).match(copy.buffer(), copy.subjectOffset(), copy.subjectLength());
-    boolean delivered =
-        queues != null && queues.isEmpty()
-            ? match.plain().length > 0 && fanOut.route(this, match, publication)
-            : fanOut.routeNamed(this, match, publication, queues);
-    return delivered ? PublishResult.DELIVERED : PublishResult.NO_INTEREST;
+    return queues != null && queues.isEmpty() && !alone
+        ? match.plain().length > 0 && fanOut.route(this, match, publication)
+        : fanOut.routeNamed(this, match, publication, queues);
+  }
+
+  /** Delivers from the link's own bytes, in which all behind the subject is what receivers get. */
+  @Override
+  public void publishRow(Message first, int times, int stride) {
+    byte[] buffer = first.buffer();
+    int tail = first.subjectOffset() + first.subjectLength() + 1;
+    int payload = first.payloadOffset();
+    int size = first.payloadLength();
+    if (times * stride < SHORTEST_ROW
+        || account == null
+        || isReturnedReply(first)
+        || payload != tail + Wire.digits(size) + 2
+        || buffer[payload - 2] != '\r') {
+      LinkAccount.super.publishRow(first, times, stride);
+      return;
+    }
+    link.count(account, times, size);
+    MatchResult match =
+        link.cache(account).matchLasting(buffer, first.subjectOffset(), first.subjectLength());
+    Publication row = link.row();
+    row.message()
+        .wrap(buffer)
+        .subject(first.subjectOffset(), first.subjectLength())
+        .headers(payload, 0)
+        .payload(payload, size);
+    row.tail(tail, payload + size + 2 - tail);
+    FanOut fanOut = link.context().fanOut();
+    for (int left = times; left > 0; row.advance(stride)) {
+      left -= fanOut.route(this, match, row, left, stride);
+    }
+    fanOut.endRun();
+    row.letGo();
   }
 
   Collection<SubscriptionEntry> entries() {

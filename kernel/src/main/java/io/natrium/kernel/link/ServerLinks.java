@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Opens links to other servers. Thread: any but where the contract names the loop. */
 public final class ServerLinks implements Links {
@@ -23,6 +24,8 @@ public final class ServerLinks implements Links {
   private final SessionEnvironment environment;
   private final InterestLedger ledger = new InterestLedger();
   private final LostInterest lostInterest;
+  private final GatewayReplies gatewayReplies;
+  private final PassingInterest timings;
   private final Advertisements advertisements;
   private final Set<LinkSession> open = ConcurrentHashMap.newKeySet();
 
@@ -34,7 +37,12 @@ public final class ServerLinks implements Links {
   public ServerLinks(
       SessionEnvironment environment,
       ScheduledExecutorService background,
-      Advertisements advertisements) {
+      Advertisements advertisements,
+      Supplier<String> serverId) {
+    this.gatewayReplies =
+        new GatewayReplies(
+            () -> ReplyPrefix.of(advertisements.current().cluster(), serverId.get()), background);
+    this.timings = new PassingInterest(background, ResponderTiming.NANOS);
     this.environment = environment;
     this.advertisements = advertisements;
     this.lostInterest = new LostInterest(background);
@@ -50,8 +58,7 @@ public final class ServerLinks implements Links {
   }
 
   private LinkSession open(LinkSpec spec, StreamChannel channel, long id, OutboundBuffer outbound) {
-    LinkSession link =
-        new LinkSession(environment, lostInterest, spec, channel, id, outbound, open::remove);
+    LinkSession link = new LinkSession(environment, this, spec, channel, id, outbound);
     open.add(link);
     return link;
   }
@@ -61,6 +68,23 @@ public final class ServerLinks implements Links {
     Session session = Session.ofLeafNode(environment, channel);
     return new LeafSession(
         environment, ledger, session, open(spec, channel, session.id(), session.outbound()));
+  }
+
+  LostInterest lostInterest() {
+    return lostInterest;
+  }
+
+  GatewayReplies gatewayReplies() {
+    return gatewayReplies;
+  }
+
+  PassingInterest timings() {
+    return timings;
+  }
+
+  void ended(LinkSession link) {
+    open.remove(link);
+    gatewayReplies.remove(link);
   }
 
   /** Closes all links once what is pending was sent. */

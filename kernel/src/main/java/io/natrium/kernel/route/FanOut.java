@@ -144,15 +144,18 @@ public final class FanOut {
   private boolean joinsRun(Publisher publisher, MatchResult match, Publication publication) {
     boolean headers = publication.hasHeaders();
     byte[] source = publication.message().buffer();
+    boolean alone =
+        publication.isReaddressed()
+            || (match.reachesGateway() && publication.message().replyLength() > 0);
     if (match == runMatch
         && headers == runHeaders
         && publisher == runPublisher
         && source == run.source()
-        && !publication.isReaddressed()) {
+        && !alone) {
       return true;
     }
     endRun();
-    if (publication.isReaddressed() || !formsRun(publisher, match, headers)) {
+    if (alone || !formsRun(publisher, match, headers)) {
       return false;
     }
     if (match.sinks().length > 0) {
@@ -289,6 +292,12 @@ public final class FanOut {
       Publisher publisher, MatchResult match, Publication publication, List<byte[]> queues) {
     endRun();
     return single.deliver(publisher, match, publication, queues, false);
+  }
+
+  /** Sends a message to another server, whatever its interest. */
+  public boolean send(Target link, Publication publication) {
+    endRun();
+    return deliverTo(Publisher.SERVER, link, publication);
   }
 
   /** A random number from 0 to 2^32 - 1. */

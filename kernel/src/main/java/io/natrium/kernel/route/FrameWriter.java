@@ -1,7 +1,10 @@
 package io.natrium.kernel.route;
 
 import io.natrium.kernel.interest.MatchResult.Target;
+import io.natrium.kernel.interest.RecentInterest;
+import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.outbound.Frame;
+import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Wire;
 
@@ -13,12 +16,13 @@ final class FrameWriter {
 
   private static final byte[] VERB = {'H', 'M', 'S', 'G', ' '};
 
-  private static final byte[] NO_NAMES = {};
+  private static final byte[] NOTHING = {};
 
   /** What the sizes and line ends of a frame take. */
   private static final int LINES = 32;
 
   private final Frame frame = new Frame();
+  private RecentInterest recent;
   private byte[] tail = new byte[256];
   private byte[] head = new byte[256];
 
@@ -28,8 +32,8 @@ final class FrameWriter {
    * @param origin the origin cluster that a route has to learn, null for none
    */
   Frame write(Target target, Publication publication, byte[] origin) {
-    if (origin != null || (target.isLink() && publication.isReaddressed())) {
-      return write(target, publication, origin, NO_NAMES, 0);
+    if (origin != null || (target.isLink() && mayChangeReply(target, publication))) {
+      return write(target, publication, origin, NOTHING, 0);
     }
     Message message = publication.message();
     boolean headers = publication.hasHeaders() && target.entry().outbound().headers();
@@ -61,14 +65,22 @@ final class FrameWriter {
     int headerLength = headers ? message.headerLength() : 0;
     int bodyLength = headerLength + message.payloadLength();
     int shown = publication.isReaddressed() ? publication.shownLength() : 0;
-    room(namesLength + message.replyLength() + shown + LINES + publication.bodyLength());
+    byte[] prefix = replyPrefix(link.entry(), publication);
+    room(
+        prefix.length
+            + namesLength
+            + message.replyLength()
+            + shown
+            + LINES
+            + publication.bodyLength());
     int at = 0;
     if (message.replyLength() > 0) {
       if (namesLength > 0) {
         tail[at++] = '+';
         tail[at++] = ' ';
       }
-      at = copy(message, message.replyOffset(), message.replyLength(), at);
+      System.arraycopy(prefix, 0, tail, at, prefix.length);
+      at = copy(message, message.replyOffset(), message.replyLength(), at + prefix.length);
       if (shown > 0) {
         tail[at++] = '@';
         at += publication.copyShown(tail, at);
@@ -94,6 +106,20 @@ final class FrameWriter {
     }
     frame.tail(tail, 0, at, bodyLength);
     return frame;
+  }
+
+  private static boolean mayChangeReply(Target link, Publication publication) {
+    return publication.isReaddressed()
+        || publication.replyPrefix().length > 0
+        || (link.entry().isGateway() && publication.message().replyLength() > 0);
+  }
+
+  private byte[] replyPrefix(SubscriptionEntry link, Publication publication) {
+    if (link.isGateway() && publication.message().replyLength() > 0) {
+      recent = recent == null ? new RecentInterest() : recent;
+      return recent.prefixFor(link, publication.message());
+    }
+    return link.link().role() == LinkRole.ROUTE ? publication.replyPrefix() : NOTHING;
   }
 
   /** Makes {@code LMSG origin account subject } of a route's {@code RMSG account subject }. */

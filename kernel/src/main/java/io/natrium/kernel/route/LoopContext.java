@@ -37,9 +37,14 @@ public final class LoopContext {
   }
 
   public MatchCache cache(Account account, LinkRole from) {
-    return linkCaches
-        .computeIfAbsent(from, role -> new IdentityHashMap<>())
-        .computeIfAbsent(account, key -> new MatchCache(key.index(), from));
+    Map<Account, MatchCache> byAccount =
+        linkCaches.computeIfAbsent(from, role -> new IdentityHashMap<>());
+    MatchCache cache = byAccount.get(account);
+    if (cache == null) {
+      cache = new MatchCache(account.index(), from);
+      byAccount.put(account, cache);
+    }
+    return cache;
   }
 
   /** Removes the caches of former accounts and invalid results, in well under a millisecond. */

@@ -26,6 +26,7 @@ public final class Publication {
   private int shownLength;
   private byte[] own = NONE;
   private int used;
+  private byte[] replyPrefix = NONE;
 
   public Message message() {
     return message;
@@ -47,6 +48,15 @@ public final class Publication {
     message.subject(message.subjectOffset() + bytes, message.subjectLength());
     message.headers(message.headerOffset() + bytes, message.headerLength());
     message.payload(message.payloadOffset() + bytes, message.payloadLength());
+  }
+
+  /** The gateway prefix that the reply subject came with, empty for none. Routes pass it on. */
+  byte[] replyPrefix() {
+    return replyPrefix;
+  }
+
+  public void replyPrefix(byte[] prefix) {
+    replyPrefix = prefix;
   }
 
   public int tailOffset() {

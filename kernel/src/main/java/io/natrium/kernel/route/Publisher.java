@@ -8,6 +8,9 @@ public interface Publisher {
 
   Publisher SERVER = new Publisher() {};
 
+  /** A client in another cluster whose reply has come back by its gateway prefix. */
+  Publisher RETURNED = new Publisher() {};
+
   /** The buffer of the publishing connection, null for clients inside the server. */
   default OutboundBuffer outbound() {
     return null;

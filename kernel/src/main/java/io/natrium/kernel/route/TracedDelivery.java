@@ -135,6 +135,7 @@ final class TracedDelivery {
     String hop = trace.nextHop();
     Message message = publication.message();
     Publication marked = new Publication();
+    marked.replyPrefix(publication.replyPrefix());
     marked.compose(
         message.subject().getBytes(UTF_8),
         message.replyLength() == 0 ? new byte[0] : message.reply().getBytes(UTF_8),

@@ -14,6 +14,7 @@ import io.natrium.kernel.route.ImportRoute;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.route.Publisher;
 import io.natrium.kernel.trace.MessageTrace;
+import io.natrium.spi.account.AccountExport;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 
@@ -99,7 +100,8 @@ final class ServiceImportRoute extends ImportRoute {
   private byte[] awaitTraces(Account to, byte[] destination) {
     ServiceReplyRoute.subscribe(to, gate);
     return to.replies()
-        .await(from, destination, service.response(), service.thresholdNanos(), null);
+        .await(
+            from, destination, AccountExport.ResponseType.STREAM, service.thresholdNanos(), null);
   }
 
   /** The reply subject for the service; null if too many replies are awaited. */

@@ -48,11 +48,14 @@ record TracedImport(
     String there = new String(back, UTF_8);
     compose(subject, reply, headers, there);
     trace.destination(there);
+    int hops = trace.hops();
     try {
       return via.passOn(to, publisher, room, trace);
     } finally {
       trace.destination(destination);
-      to.replies().forget(back); // no other server has the message
+      if (trace.hops() == hops) {
+        to.replies().forget(back); // no other server has the message
+      }
     }
   }
 

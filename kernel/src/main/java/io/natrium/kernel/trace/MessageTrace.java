@@ -114,6 +114,11 @@ public final class MessageTrace {
     return before.isEmpty() || peerIsClient ? Integer.toString(hops) : before + '.' + hops;
   }
 
+  /** How many other servers have got the message. */
+  public int hops() {
+    return hops;
+  }
+
   /**
    * The message went on to another server, or not; {@code why} is null if there is nothing to say.
    */

@@ -8,11 +8,12 @@ import io.natrium.cluster.monitor.ClusterDescription;
 import io.natrium.cluster.monitor.RoutezDocument;
 import io.natrium.cluster.route.ClusterName;
 import io.natrium.cluster.route.RouteConnection;
-import io.natrium.cluster.route.RouteTarget;
+import io.natrium.shared.link.LinkListener;
 import io.natrium.shared.link.LinkLogin;
+import io.natrium.shared.link.StreamsElsewhere;
 import io.natrium.spi.Registration;
 import io.natrium.spi.auth.PasswordCheck;
-import io.natrium.spi.config.HostPort;
+import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.plugin.ConfigHandle;
@@ -22,13 +23,7 @@ import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.plugin.ServerReady;
-import io.natrium.spi.transport.ListenSpec;
-import io.natrium.spi.transport.Listener;
-import io.natrium.spi.transport.StreamChannel;
-import io.natrium.spi.transport.TransportProvider;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,8 +46,7 @@ public final class ClusterPlugin implements ServerPlugin {
   private volatile Optional<ServerProfile> profile = Optional.empty();
   private volatile Optional<PasswordCheck> hashes = Optional.empty();
   private Registration place = () -> {};
-  private Registration loan = () -> {};
-  private Listener listener;
+private Registration loan = () -> {}; private LinkListener listener;
   private OwnInfo ownInfo;
   private ClusterMesh mesh;
 
@@ -61,7 +55,7 @@ public final class ClusterPlugin implements ServerPlugin {
 
   @Override
   public void declare(Declaration declaration) {
-    options = declaration.section(new ClusterSection(this::changed, StreamsElsewhere::isOn));
+    options = declaration.section(new ClusterSection(this::plan));
     declaration.uses(ServerProfile.class, true);
     declaration.uses(PasswordCheck.class, false);
     declaration.uses(ServerReady.class, false);
@@ -80,7 +74,7 @@ public final class ClusterPlugin implements ServerPlugin {
     }
     if (!now.listens()) {
       if (!now.name().isEmpty()) {
-        ClusterDescription.register(context.monitoring(), now, now.name());
+        ClusterDescription.register(context.monitoring(), now.name());
       }
       return;
     }
@@ -94,8 +88,7 @@ public final class ClusterPlugin implements ServerPlugin {
             name,
             ownInfo,
             new LinkLogin(() -> hashes, executor),
-            executor,
-            this::dial);
+            executor);
     LOG.info("Cluster name is {}", name.current());
     if (name.isDynamic()) {
       LOG.warn("Cluster name was dynamically generated, consider setting one");
@@ -123,41 +116,26 @@ public final class ClusterPlugin implements ServerPlugin {
     mesh.keepOnly(name);
   }
 
-  private TransportProvider tcp() {
-    return context
-        .transports()
-        .byScheme("tcp")
-        .orElseThrow(() -> new IllegalStateException("routes need the plugin tcp"));
-  }
-
   private int listen(ClusterOptions now) throws IOException {
-    HostPort address = now.listen();
-    ListenSpec spec = new ListenSpec(address.host(), Math.max(0, address.port()), now.tls());
-    listener = tcp().listen(spec, peer -> new RouteConnection(mesh, null));
-    int port = ((InetSocketAddress) listener.boundAddress()).getPort();
-    ownInfo.port(port);
-    context.transports().announce("cluster", "nats://" + new HostPort(address.host(), port));
-    LOG.info("Listening for route connections on {}", new HostPort(address.host(), port));
-    boolean open = now.tls().isEmpty() && now.access().user().isEmpty();
-    if (open && !InetAddress.getByName(address.host()).isLoopbackAddress()) {
-      LOG.warn("Any server that reaches this port may join: set authorization or tls of cluster");
-    }
-    return port;
-  }
-
-  private CompletionStage<StreamChannel> dial(RouteTarget target) {
-    return tcp()
-        .dial(target.url().dialSpec(options.get().routes()), new RouteConnection(mesh, target));
+    listener =
+        new LinkListener(
+            context.transports(),
+            "cluster",
+            now.listen(),
+            now.terms(),
+            () -> new RouteConnection(mesh, null));
+    ownInfo.port(listener.address().port());
+    LOG.info("Listening for route connections on {}", listener.address());
+    return listener.address().port();
   }
 
   /** Thread: the conductor's. */
-  private void changed(ClusterOptions from, ClusterOptions to) {
-    if (mesh != null) {
-      mesh.changed(from, to);
-      if (from.hasJetStream() != to.hasJetStream()) {
-        lendStreams(to);
-      }
-    }
+  private ReloadPlan plan(ClusterOptions from, ClusterOptions to) {
+    return listener == null
+        ? ReloadPlan.apply(() -> {})
+        : listener.plan(to.tls().stream().toList(), () -> changed(from, to)); }
+
+private void changed(ClusterOptions from, ClusterOptions to) { mesh.changed(from, to); if (from.hasJetStream() != to.hasJetStream()) { lendStreams(to); }
   }
 
   @Override

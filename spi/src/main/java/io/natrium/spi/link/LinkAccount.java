@@ -36,4 +36,19 @@ public interface LinkAccount {
    * @param origin name of the cluster of the leaf nodes, empty if they have none
    */
   LinkAccount ofLeaves(String origin);
+
+  /**
+   * Delivers messages whose frames have the same control line and lie one behind the other in the
+   * buffer. They have no reply subject, no headers and no queue groups.
+   *
+   * @param first borrowed for the call, and moved on
+   * @param stride bytes from each frame to the next
+   */
+  default void publishRow(Message first, int times, int stride) {
+    for (int i = 0; i < times; i++) {
+      publish(first, List.of());
+      first.headers(first.headerOffset() + stride, 0);
+      first.payload(first.payloadOffset() + stride, first.payloadLength());
+    }
+  }
 }

@@ -4,6 +4,7 @@ import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Preview;
 import io.natrium.spi.session.WireSink;
 import io.natrium.spi.transport.Outbound;
+import java.util.function.Predicate;
 
 /**
  * One link as its protocol uses it. Thread: the loop of its channel, where a method says nothing
@@ -22,6 +23,18 @@ public interface LinkPort {
    * @param traces whether it goes on with the traces of messages
    */
   void introduce(String server, boolean traces);
+
+  /**
+   * Offers the link to replies that return over gateways (GW-06).
+   *
+   * @param name of a route the id of the other server; of a gateway that this server has opened the
+   *     name of the other cluster
+   * @param accounts the accounts that the link carries; called from any thread
+   */
+  void leadsTo(String name, Predicate<String> accounts);
+
+  /** Says of a gateway how many others are nearer. Queue groups prefer the nearest (GW-05). */
+  void rank(int nearer);
 
   /** What has passed so far. Thread: any. */
   LinkTraffic traffic();

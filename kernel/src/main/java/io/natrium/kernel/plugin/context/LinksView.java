@@ -53,6 +53,16 @@ record LinksView(Links links, RegistrationLedger ledger) implements Links {
   private record Port(LinkPort target, Registration entry) implements LinkPort {
 
     @Override
+    public void leadsTo(String name, Predicate<String> accounts) {
+      target.leadsTo(name, accounts);
+    }
+
+    @Override
+    public void rank(int nearer) {
+      target.rank(nearer);
+    }
+
+    @Override
     public long id() {
       return target.id();
     }

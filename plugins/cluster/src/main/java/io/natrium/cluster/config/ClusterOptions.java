@@ -1,5 +1,6 @@
 package io.natrium.cluster.config;
 
+import io.natrium.shared.link.LinkLogin;
 import io.natrium.shared.link.config.CompressionMode;
 import io.natrium.shared.link.config.CompressionOptions;
 import io.natrium.shared.link.config.LinkAccess;
@@ -65,5 +66,10 @@ public record ClusterOptions(
   /** True if the server has routes at all. */
   public boolean listens() {
     return listen.port() != 0;
+  }
+
+  /** What a server has to show that connects. */
+  public LinkLogin.Terms terms() {
+    return new LinkLogin.Terms(access, tls, routes);
   }
 }

@@ -1,30 +1,27 @@
 package io.natrium.cluster.config;
 
+import io.natrium.shared.link.StreamsElsewhere;
 import io.natrium.shared.link.config.CompressionMode;
 import io.natrium.shared.link.config.CompressionOptions;
 import io.natrium.shared.link.config.LinkAccess;
 import io.natrium.shared.link.config.LinkAddresses;
 import io.natrium.shared.link.config.LinkTiming;
-import io.natrium.shared.link.config.LinkUrl;
 import io.natrium.spi.account.PermissionsReader;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
-import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.config.ConfigView;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.config.TlsOptions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
+import java.util.function.BiFunction;
 
 /** Reads {@code cluster}. Thread: the reader of the configuration. */
 public final class ClusterSection implements ConfigSection<ClusterOptions> {
@@ -39,19 +36,19 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
 
   private static final String KEY = "cluster";
 
-  private final BiConsumer<ClusterOptions, ClusterOptions> changes;
-  private final Predicate<ConfigValue> switchedOn;
+  private final BiFunction<ClusterOptions, ClusterOptions, ReloadPlan> changes;
+  
 
   /**
    * Makes the section.
    *
-   * @param changes told the former and the new options of a reload that was accepted
-   * @param switchedOn whether a value of {@code jetstream} switches it on
+   * @param changes plans a reload from the former to the new options
+   
    */
   public ClusterSection(
-      BiConsumer<ClusterOptions, ClusterOptions> changes, Predicate<ConfigValue> switchedOn) {
+      BiFunction<ClusterOptions, ClusterOptions, ReloadPlan> changes) {
     this.changes = changes;
-    this.switchedOn = switchedOn;
+    
   }
 
   @Override
@@ -71,19 +68,14 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
 
   @Override
   public ClusterOptions read(ConfigFields fields, Problems problems) {
-    boolean hasJetStream =
-        fields
-            .root()
-            .findLast("jetstream")
-            .filter(entry -> switchedOn.test(entry.value()))
-            .isPresent();
-    return fields
-        .fields(KEY)
-        .map(block -> readBlock(block, hasJetStream))
-        .orElse(ClusterOptions.NONE);
+    String gateway =
+        LinkAddresses.foreignBlock(fields, "gateway")
+            .flatMap(block -> block.text("name"))
+            .orElse("");
+    return fields.fields(KEY).map(block -> readBlock(block, gateway, StreamsElsewhere.areHere(fields))).orElse(ClusterOptions.NONE);
   }
 
-  private static ClusterOptions readBlock(ConfigFields block, boolean hasJetStream) {
+  private static ClusterOptions readBlock(ConfigFields block, String gateway, boolean hasJetStream) {
     Optional<TlsOptions> tls =
         block.entry("tls").map(entry -> TlsOptions.read(entry, block.problems(), false).mutual());
     Access access = access(block, tls);
@@ -94,11 +86,11 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
     }
     ClusterOptions options =
         new ClusterOptions(
-            name(block),
+            name(block, gateway),
             LinkAddresses.listen(block),
             LinkAddresses.advertise(block, "advertise", "cluster_advertise"),
             block.bool("no_advertise").orElse(false),
-            routes(block),
+            LinkAddresses.urls(block, "routes", "route"),
             poolSize(block),
             List.copyOf(new LinkedHashSet<>(block.texts("accounts").orElse(List.of()))),
             CompressionOptions.read(block, CompressionMode.S2_FAST, CompressionMode.ACCEPT),
@@ -118,24 +110,17 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
     return options;
   }
 
-  private static String name(ConfigFields block) {
-    String name = block.text("name").orElse("");
+  /** The name of the gateway, if there is one, is that of the cluster. */
+  private static String name(ConfigFields block, String gateway) {
+    String name = block.text("name").filter(text -> !text.isEmpty()).orElse(gateway);
     if (name.indexOf(' ') >= 0) {
       block.error("name", "cluster name cannot contain spaces or new lines");
+    } else if (name.equals("_")) {
+      block.error("name", "cluster name is reserved");
+    } else if (!gateway.isEmpty() && !gateway.equals(name)) {
+      block.error("name", "cluster name conflicts between cluster and gateway definitions");
     }
     return name;
-  }
-
-  private static List<LinkUrl> routes(ConfigFields block) {
-    List<LinkUrl> routes = new ArrayList<>();
-    for (String url : new LinkedHashSet<>(block.texts("routes").orElse(List.of()))) {
-      try {
-        routes.add(LinkUrl.parse(url));
-      } catch (IllegalArgumentException wrong) {
-        block.error("routes", "error parsing route url [\"" + url + "\"]");
-      }
-    }
-    return routes;
   }
 
   private static int poolSize(ConfigFields block) {
@@ -186,12 +171,12 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
 
   @Override
   public ReloadPlan plan(ClusterOptions from, ClusterOptions to) {
-    if (from.equals(to)) {
+    if (from.equals(to) && to.tls().isEmpty()) { // files of certificates may have changed
       return ReloadPlan.unchanged();
     }
     if (!from.listen().equals(to.listen())) {
       return ReloadPlan.reject("config reload not supported for Cluster: restart the server");
     }
-    return ReloadPlan.apply(() -> changes.accept(from, to));
+    return changes.apply(from, to);
   }
 }

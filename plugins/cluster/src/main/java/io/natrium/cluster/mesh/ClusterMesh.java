@@ -7,7 +7,9 @@ import io.natrium.cluster.route.Mesh;
 import io.natrium.cluster.route.RouteConnection;
 import io.natrium.cluster.route.RouteInfo;
 import io.natrium.cluster.route.RouteTarget;
+import io.natrium.shared.link.DialThread;
 import io.natrium.shared.link.LinkLogin;
+import io.natrium.shared.link.OtherServers;
 import io.natrium.shared.link.config.PingRule;
 import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.link.Links;
@@ -16,11 +18,12 @@ import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.transport.TlsInfo;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +31,11 @@ import java.util.function.Supplier;
  * to the others, which then connect to it. Thread: any.
  */
 public final class ClusterMesh implements Mesh {
+
+  private static final String ACCOUNT_REQUEST = "route_acc_add_reqid";
+
+  /** Accounts that got a route of their own by a reload at another server. */
+  private final Set<String> askedFor = ConcurrentHashMap.newKeySet();
 
   private final PluginContext context;
   private final Supplier<ClusterOptions> options;
@@ -40,14 +48,13 @@ public final class ClusterMesh implements Mesh {
   private final RouteDialer dialer;
   private final ClientAddresses addresses;
   private final LinkLogin login;
-  private final AccountConnections connections;
+  private final OtherServers others;
 
   /**
    * Makes a mesh without connections.
    *
    * @param login decides which servers may come in
    * @param executor one thread, for dialling
-   * @param dial opens a connection
    */
   public ClusterMesh(
       PluginContext context,
@@ -56,8 +63,7 @@ public final class ClusterMesh implements Mesh {
       ClusterName clusterName,
       OwnInfo ownInfo,
       LinkLogin login,
-      ScheduledExecutorService executor,
-      Function<RouteTarget, CompletionStage<?>> dial) {
+      ScheduledExecutorService executor) {
     this.context = context;
     this.options = options;
     this.profile = profile;
@@ -67,20 +73,20 @@ public final class ClusterMesh implements Mesh {
     this.gossip = new Gossip(ownInfo, table);
     this.dialer =
         new RouteDialer(
-            executor,
+            new DialThread(executor, context.transports()),
             options,
             profile,
             id -> table.missing(id, rule()),
-            dial,
+            target -> new RouteConnection(this, target),
             context.server().id());
     this.addresses = new ClientAddresses(context.links());
     this.login = login;
-    this.connections =
-        context.accounts().system().isEmpty() ? null : new AccountConnections(context, executor);
+    this.others =
+        context.accounts().system().isEmpty() ? null : new OtherServers(context, executor);
   }
 
   private PoolRule rule() {
-    return PoolRule.of(options.get(), context.accounts().system());
+    return PoolRule.of(options.get(), context.accounts().system(), askedFor);
   }
 
   /** What other plugins use of INFO. */
@@ -106,19 +112,67 @@ public final class ClusterMesh implements Mesh {
   public void changed(ClusterOptions from, ClusterOptions to) {
     clusterName.configure(to.name());
     dialer.configured(to.routes());
+    for (RouteConnection route : table.all()) {
+      route.requirePinned(to.tls());
+      if (route
+          .target()
+          .filter(
+              target ->
+                  target.explicit() && to.routes().stream().noneMatch(target.url()::isAddressOf))
+          .isPresent()) {
+        route.close("Route Removed");
+      }
+    }
+    PoolRule former = PoolRule.of(from, context.accounts().system(), askedFor);
+    askedFor.removeAll(to.accounts());
+    PoolRule rule = PoolRule.of(to, context.accounts().system(), askedFor);
+    rule.dedicated().stream()
+        .filter(account -> former.size() > 0 && !former.dedicated().contains(account))
+        .forEach(account -> askForRoute(account, former.size()));
     boolean sameTerms =
-        from.poolSize() == to.poolSize()
-            && from.accounts().equals(to.accounts())
+        former.equals(rule)
             && from.compression().equals(to.compression())
             && from.permissions().equals(to.permissions())
             && from.access().equals(to.access())
-            && from.tls().equals(to.tls())
+            && from.tls().isPresent() == to.tls().isPresent()
             && from.timing().equals(to.timing());
-    if (!sameTerms) {
-      table.all().forEach(route -> route.close("Configuration Reload"));
+    if (!sameTerms) { // on the loop, behind the requests for routes
+      table
+          .all()
+          .forEach(
+              route -> route.channel().loop().execute(() -> route.close("Configuration Reload")));
     } else if (from.noAdvertise() != to.noAdvertise() || !from.advertise().equals(to.advertise())) {
       table.oneOfEach().forEach(route -> addresses.put(told(route, to)));
       tellAll();
+    }
+  }
+
+  /**
+   * The other servers refuse the route of an account unless they have been asked for it (RLD-06).
+   */
+  private void askForRoute(String account, int poolSize) { table.oneOfEach().forEach(route -> dialer.complete(route.info()));
+    gossip.tell(
+        ownInfo
+            .get()
+            .with("route_account", account)
+            .with("route_pool_size", poolSize)
+            .with(ACCOUNT_REQUEST, UUID.randomUUID().toString())
+            .fields());
+  }
+
+  /** A request without an account is the answer to one. */
+  private void grantRoute(RouteConnection route, RouteInfo request) {
+    String account = request.account();
+    if (account.isEmpty()) {
+      return;
+    }
+    route.send(request.with("route_account", null).frame());
+    if (!rule().dedicated().contains(account)
+        && askedFor.size() < ClusterSection.MOST_CONNECTIONS
+        && askedFor.add(account)) { table.oneOfEach().forEach(each -> dialer.complete(each.info()));
+      table.all().stream()
+          .filter(each -> each.carries(account))
+          .forEach(each -> each.close("Configuration Reload"));
     }
   }
 
@@ -176,9 +230,7 @@ public final class ClusterMesh implements Mesh {
   @Override
   public void authenticate(
       String user, String password, Optional<TlsInfo> tls, Consumer<Boolean> then) {
-    ClusterOptions now = options.get();
-    login.judge(
-        new LinkLogin.Terms(now.access(), now.tls(), now.routes()), user, password, tls, then);
+    login.judge(options.get().terms(), user, password, tls, then);
   }
 
   @Override
@@ -224,7 +276,7 @@ public final class ClusterMesh implements Mesh {
     for (RouteConnection other : table.oneOfEach()) {
       boolean understands = account.isEmpty() || other.info().poolSize() > 0;
       if (understands && !other.info().id().equals(info.id())) {
-        other.send(frame);
+        other.tell(frame);
       }
     }
   }
@@ -233,14 +285,16 @@ public final class ClusterMesh implements Mesh {
   public void confirmed(RouteConnection route) {
     table.confirm(route);
     dialer.established(route);
-    if (connections != null && !route.account().isEmpty()) {
-      connections.ask();
+    if (others != null && route.carries(context.accounts().system())) {
+      others.alive(route.info().id());
     }
   }
 
   @Override
   public void heard(RouteConnection route, RouteInfo info) {
-    if (!info.fields().text("gateway").isEmpty()) {
+    if (info.fields().has(ACCOUNT_REQUEST)) {
+      grantRoute(route, info);
+    } else if (!info.fields().text("gateway").isEmpty()) {
       gossip.heard(info);
     } else if (!info.id().equals(route.info().id())) {
       if (!info.id().equals(context.server().id())) {
@@ -259,8 +313,8 @@ public final class ClusterMesh implements Mesh {
     if (table.leave(route)) {
       gossip.left(route.info().id());
       addresses.remove(route.info().id());
-      if (connections != null) {
-        connections.forget(route.info().id());
+      if (others != null) {
+        others.forget(route.info().id());
       }
     }
     dialer.lost(route);

@@ -1,5 +1,6 @@
 package io.natrium.cluster.mesh;
 
+import io.natrium.cluster.route.RouteConnection;
 import io.natrium.cluster.route.RouteInfo;
 import io.natrium.spi.Registration;
 import io.natrium.spi.json.JsonObject;
@@ -7,6 +8,7 @@ import io.natrium.spi.link.ClusterGossip;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Lets other plugins add to INFO and hear that of the other servers. Thread: any. */
@@ -35,7 +37,7 @@ final class Gossip implements ClusterGossip {
   @Override
   public void tell(JsonObject info) {
     byte[] frame = new RouteInfo(info).frame();
-    table.oneOfEach().forEach(route -> route.send(frame));
+    table.oneOfEach().forEach(route -> route.tell(frame));
   }
 
   @Override
@@ -46,7 +48,12 @@ final class Gossip implements ClusterGossip {
   }
 
   synchronized void joined(RouteInfo info) {
-    servers.put(info.id(), info);
+    RouteInfo former = servers.put(info.id(), info);
+    if (former != null && !Objects.equals(former.exports(), info.exports())) {
+      table.all().stream()
+          .filter(route -> route.info().id().equals(info.id()))
+          .forEach(RouteConnection::repeatInterest);
+    }
     listeners.forEach(listener -> listener.joined(info.id(), info.fields()));
   }
 

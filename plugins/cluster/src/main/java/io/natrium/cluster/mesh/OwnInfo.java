@@ -3,6 +3,7 @@ package io.natrium.cluster.mesh;
 import io.natrium.cluster.config.ClusterOptions;
 import io.natrium.cluster.route.ClusterName;
 import io.natrium.cluster.route.RouteInfo;
+import io.natrium.shared.link.ServerFields;
 import io.natrium.spi.Registration;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.auth.SubjectRules;
@@ -61,23 +62,8 @@ public final class OwnInfo implements Supplier<RouteInfo> {
     Optional<HostPort> advertised = now.advertise();
     String host = advertised.map(HostPort::host).orElse(now.listen().host());
     int told = advertised.map(HostPort::port).filter(number -> number > 0).orElse(port);
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("server_id", server.id());
-    fields.put("server_name", server.name());
-    fields.put("version", server.version());
-    fields.put("proto", RouteInfo.TRACING);
-    fields.put("go", "java" + Runtime.version().feature());
-    fields.put("host", host);
-    fields.put("port", told);
-    fields.put("headers", true);
-    if (!now.access().user().isEmpty()) {
-      fields.put("auth_required", true);
-    }
-    if (now.tls().isPresent()) {
-      fields.put("tls_required", true);
-      fields.put("tls_verify", true);
-    }
-    fields.put("max_payload", profile.get().map(ServerProfile::maxPayload).orElse(1 << 20));
+    Map<String, Object> fields =
+        ServerFields.of(server, new HostPort(host, told), now.terms(), profile.get());
     advertised.ifPresent(
         address -> fields.put("ip", "nats-route://" + new HostPort(host, told) + '/'));
     fields.put("cluster", clusterName.current());

@@ -3,8 +3,8 @@ package io.natrium.cluster.mesh;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.cluster.config.ClusterOptions;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -14,21 +14,25 @@ import java.util.function.Predicate;
  * @param size connections in the pool, 0 for a server that has a single one for everything
  * @param dedicated accounts with a connection of their own
  */
-record PoolRule(int size, List<String> dedicated) {
+record PoolRule(int size, Set<String> dedicated) {
 
   private static final int FNV_OFFSET = 0x811C9DC5;
   private static final int FNV_PRIME = 0x01000193;
 
-  /** The rule of this server; the system account has a connection of its own. */
-  static PoolRule of(ClusterOptions options, String systemAccount) {
+  /**
+   * The rule of this server; the system account has a connection of its own, and so have the
+   * accounts for which other servers have asked.
+   */
+  static PoolRule of(ClusterOptions options, String systemAccount, Set<String> asked) {
     if (options.poolSize() == 0) {
-      return new PoolRule(0, List.of());
+      return new PoolRule(0, Set.of());
     }
-    List<String> dedicated = new ArrayList<>(options.accounts());
-    if (!systemAccount.isEmpty() && !dedicated.contains(systemAccount)) {
+    Set<String> dedicated = new HashSet<>(options.accounts());
+    dedicated.addAll(asked);
+    if (!systemAccount.isEmpty()) {
       dedicated.add(systemAccount);
     }
-    return new PoolRule(options.poolSize(), List.copyOf(dedicated));
+    return new PoolRule(options.poolSize(), Set.copyOf(dedicated));
   }
 
   Predicate<String> accountsAt(int index) {

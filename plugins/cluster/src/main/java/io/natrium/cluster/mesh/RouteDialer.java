@@ -5,25 +5,23 @@ import io.natrium.cluster.route.RouteConnection;
 import io.natrium.cluster.route.RouteInfo;
 import io.natrium.cluster.route.RouteTarget;
 import io.natrium.shared.link.Backoff;
+import io.natrium.shared.link.DialThread;
 import io.natrium.shared.link.config.LinkUrl;
 import io.natrium.spi.plugin.ServerProfile;
-import java.time.Duration;
+import io.natrium.spi.transport.StreamHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Opens connections to the servers that the configuration or other servers name, one after another
- * until nothing is missing, and again when one is lost. Owned by the thread of its executor; public
- * methods may be called by any.
+ * until nothing is missing, and again when one is lost. Owned by the dial thread; public methods
+ * may be called by any.
  */
 final class RouteDialer {
 
@@ -31,9 +29,6 @@ final class RouteDialer {
 
   /** Connections that cross those of the other server are closed, and tried again at once. */
   private static final int QUICK_TRIES = 3;
-
-  /** How long to look for a server that others have named, beyond what the options say. */
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   /** A server to be connected to. */
   private static final class Goal {
@@ -44,6 +39,7 @@ final class RouteDialer {
     private boolean busy;
     private final Backoff backoff = new Backoff();
     private boolean over;
+    private int turn;
 
     Goal(LinkUrl url, boolean explicit, int gossipMode, String serverId) {
       this.url = url;
@@ -53,11 +49,11 @@ final class RouteDialer {
     }
   }
 
-  private final ScheduledExecutorService executor;
+  private final DialThread thread;
   private final Supplier<ClusterOptions> options;
   private final Supplier<Optional<ServerProfile>> profile;
   private final Function<String, Optional<String>> missing;
-  private final Function<RouteTarget, CompletionStage<?>> dial;
+  private final Function<RouteTarget, StreamHandler> handlers;
   private final String ownId;
   private final List<Goal> goals = new ArrayList<>();
 
@@ -66,45 +62,26 @@ final class RouteDialer {
    *
    * @param missing what is missing between this server and one of that id, see {@link
    *     RouteTable#missing}
-   * @param dial opens a connection
+   * @param handlers makes the handler of a connection
    */
   RouteDialer(
-      ScheduledExecutorService executor,
+      DialThread thread,
       Supplier<ClusterOptions> options,
       Supplier<Optional<ServerProfile>> profile,
       Function<String, Optional<String>> missing,
-      Function<RouteTarget, CompletionStage<?>> dial,
+      Function<RouteTarget, StreamHandler> handlers,
       String ownId) {
-    this.executor = executor;
+    this.thread = thread;
     this.options = options;
     this.profile = profile;
     this.missing = missing;
-    this.dial = dial;
+    this.handlers = handlers;
     this.ownId = ownId;
-  }
-
-  private void run(long delayMillis, Runnable task) {
-    try {
-      executor.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException stopped) {
-      LOG.debug("No more routes are opened: the plugin stops");
-    }
-  }
-
-  private static void run(Runnable task) {
-    try {
-      task.run();
-    } catch (RuntimeException | Error fault) {
-      // The executor would keep it in a future that nobody looks at.
-      LOG.error("Routes cannot be opened", fault);
-      throw fault;
-    }
   }
 
   /** Connects to the servers of the configuration, and gives up those that it no longer names. */
   void configured(List<LinkUrl> routes) {
-    run(
-        0,
+    thread.run(
         () -> {
           goals.removeIf(goal -> goal.explicit && !routes.contains(goal.url) && end(goal));
           for (LinkUrl url : routes) {
@@ -126,19 +103,41 @@ final class RouteDialer {
   }
 
   /** Connects to a server that another one has named. */
-  void named(RouteInfo about) {
+  void named(RouteInfo about) { connect(about, String::isEmpty); }
+
+/** Opens the routes of accounts to a server that has opened all others itself. */
+void complete(RouteInfo server) { connect(server, account -> true); }
+
+private void connect(RouteInfo about, Predicate<String> purposes) {
     LinkUrl address = about.address();
-    run(
-        0,
+    thread.run(
         () -> {
-          if (missing.apply(about.id()).filter(String::isEmpty).isEmpty()
-              || goals.stream()
-                  .anyMatch(
-                      goal -> goal.serverId.equals(about.id()) || goal.url.isAddressOf(address))) {
+          if (missing.apply(about.id()).filter(purposes).isEmpty()) {
             return;
+          }
+          for (Goal goal : goals) {
+            if (goal.serverId.equals(about.id()) || goal.url.isAddressOf(address)) {
+              later(goal, Backoff.spreadMillis()); // the server is back: the pause is over
+              return;
+            }
           }
           LinkUrl url = options.get().access().credentialsFor(address, options.get().routes());
           add(new Goal(url, false, about.gossipMode(), about.id()));
+        });
+  }
+
+  /**
+   * Only the last pause counts, so that the routes of a pool, which end together, cause one
+   * attempt.
+   */
+  private void later(Goal goal, long millis) {
+    int turn = ++goal.turn;
+    thread.after(
+        millis,
+        () -> {
+          if (goal.turn == turn) {
+            next(goal);
+          }
         });
   }
 
@@ -152,29 +151,25 @@ final class RouteDialer {
     }
     goal.busy = true;
     LOG.debug("Trying to connect to route on {}", goal.url);
-    dial.apply(new RouteTarget(goal.url, goal.explicit, goal.gossipMode, account.get()))
-        .whenComplete(
-            (channel, failure) -> {
-              if (failure != null) {
-                run(0, () -> failed(goal, failure.getMessage()));
-              }
-            });
+    RouteTarget target = new RouteTarget(goal.url, goal.explicit, goal.gossipMode, account.get());
+    thread.dial(
+        goal.url.dialSpec(options.get().routes()),
+        handlers.apply(target),
+        why -> failed(goal, why));
   }
 
   private void failed(Goal goal, String why) {
     goal.busy = false;
     goal.backoff.failed();
-    if (goal.backoff.isReported(profile.get())) {
+    boolean wanted =
+        goal.explicit || goal.backoff.failures() <= 1 + options.get().timing().connectRetries();
+    if (wanted && goal.backoff.isReported(profile.get())) {
       LOG.error("Error trying to connect to route (attempt {}): {}", goal.backoff.failures(), why);
     } else {
       LOG.debug("Error trying to connect to route (attempt {}): {}", goal.backoff.failures(), why);
     }
-    boolean patient = goal.backoff.failingFor().compareTo(PATIENCE) < 0;
-    if (goal.explicit
-        || patient
-        || goal.backoff.failures() <= options.get().timing().connectRetries()) {
-      boolean grows = options.get().timing().connectBackoff() || !goal.explicit;
-      run(goal.backoff.pauseMillis(grows), () -> next(goal));
+    if (wanted || goal.backoff.isPatient()) {
+      later(goal, goal.backoff.pauseMillis(options.get().timing().connectBackoff()));
     } else {
       LOG.info("The server at {} is not looked for any more", goal.url);
       goals.remove(goal);
@@ -184,8 +179,7 @@ final class RouteDialer {
 
   /** The other server has accepted a connection: the next one may follow. */
   void established(RouteConnection route) {
-    run(
-        0,
+    thread.run(
         () -> {
           for (Goal goal : List.copyOf(goals)) {
             if (route.target().filter(target -> target.url() == goal.url).isPresent()) {
@@ -200,7 +194,7 @@ final class RouteDialer {
 
   /** A connection is gone: another one takes its place, if the server has to be connected to. */
   void lost(RouteConnection route) {
-    run(0, () -> List.copyOf(goals).forEach(goal -> lost(goal, route)));
+    thread.run(() -> List.copyOf(goals).forEach(goal -> lost(goal, route)));
   }
 
   private void lost(Goal goal, RouteConnection route) {
@@ -221,8 +215,8 @@ final class RouteDialer {
       if (refused) {
         goal.backoff.failed();
       }
-      boolean soon = refused ? goal.backoff.failures() <= QUICK_TRIES : !goal.explicit;
-      run((soon ? 0 : goal.backoff.pauseMillis(false)) + Backoff.spreadMillis(), () -> next(goal));
+      boolean soon = refused && goal.backoff.failures() <= QUICK_TRIES;
+      later(goal, soon ? Backoff.spreadMillis() : Backoff.afterLossOf(route));
     }
   }
 }

@@ -6,14 +6,12 @@ import io.natrium.cluster.mesh.ClusterMesh;
 import io.natrium.cluster.route.RouteConnection;
 import io.natrium.cluster.route.RouteTarget;
 import io.natrium.shared.link.InterestLine;
-import io.natrium.spi.config.GoDuration;
+import io.natrium.shared.link.LinkFigures;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.link.LinkTraffic;
 import io.natrium.spi.monitor.MonitorEndpoint;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.ServerIdentity;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
@@ -46,7 +44,7 @@ public record RoutezDocument(ServerIdentity server, ClusterMesh mesh) implements
     out.name("routes").beginArray();
     for (RouteConnection route : routes) {
       out.beginObject();
-      write(route, now, out);
+      write(route, out);
       if (detail || list) {
         interests(route, detail, out);
       }
@@ -67,28 +65,16 @@ public record RoutezDocument(ServerIdentity server, ClusterMesh mesh) implements
     return !request.text("subs").isEmpty() && request.flag("subs");
   }
 
-  private static void write(RouteConnection route, Instant now, JsonOut out) {
+  private static void write(RouteConnection route, JsonOut out) {
     out.name("rid").value(route.id());
     out.name("remote_id").value(route.info().id());
     out.name("remote_name").value(route.info().name());
     out.name("did_solicit").value(route.target().isPresent());
     out.name("is_configured").value(route.target().filter(RouteTarget::explicit).isPresent());
-    out.name("ip").value(route.channel().peer().host());
-    out.name("port").value(route.channel().peer().port());
-    out.name("start").value(route.started().toString());
-    out.name("last_activity").value(route.lastActivity().toString());
-    out.name("rtt").value(GoDuration.format(Duration.ofNanos(route.roundTrip())));
-    out.name("uptime").value(GoDuration.formatSeconds(Duration.between(route.started(), now)));
-    out.name("idle").value(GoDuration.formatSeconds(Duration.between(route.lastActivity(), now)));
+    LinkFigures.writeTimes(route, out);
     optional(out, "import", route.info().fields().members().get("import"));
     optional(out, "export", route.info().fields().members().get("export"));
-    LinkTraffic traffic = route.traffic();
-    out.name("pending_size").value(traffic.pending());
-    out.name("in_msgs").value(traffic.messagesIn());
-    out.name("out_msgs").value(traffic.messagesOut());
-    out.name("in_bytes").value(traffic.bytesIn());
-    out.name("out_bytes").value(traffic.bytesOut());
-    out.name("subscriptions").value(traffic.subscriptions());
+    LinkFigures.writeTraffic(route, "pending_size", out);
   }
 
   /** Lists what the other server is interested in. */

@@ -7,17 +7,20 @@ import io.natrium.shared.link.Dialect;
 import io.natrium.shared.link.InterestLine;
 import io.natrium.shared.link.InterestWriter;
 import io.natrium.shared.link.LinkConnection;
+import io.natrium.shared.link.ServerFields;
 import io.natrium.shared.link.SubjectFilter;
 import io.natrium.shared.link.Verb;
 import io.natrium.spi.Registration;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.link.LinkAccount;
+import io.natrium.spi.link.LinkHeads;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.link.LinkSpec;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.transport.StreamChannel;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * what their clients are interested in, and send messages to where there is interest. What comes
  * out of order closes the connection. Owned by the loop of its channel.
  */
-public final class RouteConnection extends LinkConnection {
+public final class RouteConnection extends LinkConnection implements LinkHeads {
 
   private static final Logger LOG = LoggerFactory.getLogger(RouteConnection.class);
 
@@ -35,7 +38,8 @@ public final class RouteConnection extends LinkConnection {
     GREETING,
     /** It has shown credentials and has to say who it is. */
     IDENTIFYING,
-    ESTABLISHED
+    ESTABLISHED,
+    ENDED
   }
 
   private final Mesh mesh;
@@ -45,6 +49,7 @@ public final class RouteConnection extends LinkConnection {
   private State state = State.GREETING;
   private SubjectFilter accepted;
   private volatile String account = "";
+  private volatile Predicate<String> carried = name -> false;
   private volatile RouteInfo info;
 
   /**
@@ -75,13 +80,46 @@ public final class RouteConnection extends LinkConnection {
     return account;
   }
 
+  /** True if this server tells the interest of an account over the connection. */
+  public boolean carries(String name) {
+    return carried.test(name);
+  }
+
+  /** Sends an INFO from the loop, so that it cannot get ahead of the handshake. */
+  public void tell(byte[] frame) {
+    channel().loop().execute(() -> send(frame));
+  }
+
+  /** Tells all interest again: the other server may now export what it has ignored so far. */
+  public void repeatInterest() {
+    channel()
+        .loop()
+        .execute(
+            () -> {
+              if (state == State.ESTABLISHED) {
+                tellInterest();
+              }
+            });
+  }
+
+  @Override
+  public byte[] head(String name, byte[] subject, boolean headers) {
+    return dialect().head(name, subject, headers);
+  }
+
+  /** Interest with a wildcard may cover a subject that is not exported. */
+  @Override
+  public boolean allows(byte[] subject) {
+    return accepted.allows(subject);
+  }
+
   // ---- the beginning
 
   @Override
   public void onOpen(StreamChannel opened) {
     ClusterOptions options = mesh.options();
     accepted = new SubjectFilter(options.permissions().flatMap(Permissions::subscribe));
-    LinkSpec spec = new LinkSpec(LinkRole.ROUTE, this::head, options.timing().writes());
+    LinkSpec spec = new LinkSpec(LinkRole.ROUTE, this, options.timing().writes());
     attach(opened, mesh.links().open(spec, opened), options.access().timeout());
     secure(
         options.tls(),
@@ -231,7 +269,7 @@ public final class RouteConnection extends LinkConnection {
     }
     Admitted admitted = (Admitted) admission;
     state = State.ESTABLISHED;
-    link().introduce(info.name(), info.protocol() >= RouteInfo.TRACING);
+    link().introduce(info.name(), info.protocol() >= ServerFields.TRACING);
     if (target != null) {
       send(
           mesh.ownInfo()
@@ -241,16 +279,26 @@ public final class RouteConnection extends LinkConnection {
               .with("gossip_mode", target.gossipMode() == 0 ? null : target.gossipMode())
               .frame());
     }
-    SubjectFilter wanted =
-        new SubjectFilter(mesh.options().permissions().flatMap(Permissions::publish));
-    interest =
-        mesh.links()
-            .observe(
-                LinkRole.ROUTE,
-                admitted.accounts(),
-                new InterestWriter(link().wire(), wanted, dialect()));
+    carried = admitted.accounts();
+    link().leadsTo(info.id(), carried);
+    tellInterest();
     establish(dialect(), mesh.pings());
     LOG.info("{} - rid:{} - Route connection created", label(), id());
+  }
+
+  private void tellInterest() {
+    SubjectFilter wanted =
+        new SubjectFilter(mesh.options().permissions().flatMap(Permissions::publish));
+    Registration former = interest;
+    interest =
+        mesh.links()
+            .observe(LinkRole.ROUTE, carried, new InterestWriter(link().wire(), wanted, dialect()));
+    former.close();
+  }
+
+  @Override
+  public LinkAccount rowsOf(String named) {
+    return linked("", named);
   }
 
   @Override
@@ -278,12 +326,9 @@ public final class RouteConnection extends LinkConnection {
     return account.isEmpty() ? Dialect.ALL_ACCOUNTS : Dialect.ONE_ACCOUNT;
   }
 
-  private byte[] head(String name, byte[] subject, boolean headers) {
-    return dialect().head(name, subject, headers);
-  }
-
   @Override
   protected void closed(String why) {
+    state = State.ENDED;
     interest.close();
     LOG.info("{} - rid:{} - Router connection closed: {}", label(), id(), why);
     mesh.left(this);

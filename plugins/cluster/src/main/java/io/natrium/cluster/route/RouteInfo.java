@@ -27,9 +27,6 @@ public record RouteInfo(JsonObject fields) {
   /** It does, though it would not by itself. */
   public static final int GOSSIP_OVERRIDE = 2;
 
-  /** The level of the protocol from which on servers go on with traces. */
-  public static final int TRACING = 3;
-
   /** Makes one of fields, which may be texts, numbers, booleans, lists and maps of them. */
   static RouteInfo of(Map<String, Object> fields) {
     return new RouteInfo(new JsonObject(fields));
@@ -84,6 +81,11 @@ public record RouteInfo(JsonObject fields) {
 
   String compression() {
     return fields.text("compression");
+  }
+
+  /** What the server lets others subscribe to, null for everything. */
+  public Object exports() {
+    return fields.members().get("export");
   }
 
   public boolean isLeaving() {

@@ -2,8 +2,10 @@ package io.natrium.shared.link;
 
 import io.natrium.spi.plugin.ServerProfile;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 
 /** Counts the failed attempts to reach a server and gives the pauses. Owned by whoever dials. */
 public final class Backoff {
@@ -11,6 +13,7 @@ public final class Backoff {
   private static final long PAUSE_MILLIS = 1_000;
   private static final long LONGEST_PAUSE_MILLIS = 30_000;
   private static final int SPREAD_MILLIS = 100;
+  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private int failures;
   private long since;
@@ -19,6 +22,14 @@ public final class Backoff {
   /** A short random time, so that two servers that dial each other do not do so in step. */
   public static long spreadMillis() {
     return ThreadLocalRandom.current().nextInt(SPREAD_MILLIS);
+  }
+
+  /**
+   * The pause after the loss of a connection: hardly any, unless it was closed as soon as it began.
+   */
+  public static long afterLossOf(LinkConnection lost) {
+    long lasted = Duration.between(lost.started(), Instant.now()).abs().toMillis();
+    return Math.max(0, PAUSE_MILLIS - lasted) + spreadMillis();
   }
 
   /** Counts a failure. */
@@ -44,9 +55,9 @@ public final class Backoff {
     return failures;
   }
 
-  /** The time since the first of these failures. */
-  public Duration failingFor() {
-    return Duration.ofNanos(failures == 0 ? 0 : System.nanoTime() - since);
+  /** True for ten minutes: so long a server is looked for that only others have named. */
+  public boolean isPatient() {
+    return failures == 0 || System.nanoTime() - since < PATIENCE_NANOS;
   }
 
   /**

@@ -2,6 +2,7 @@ package io.natrium.shared.link;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.spi.link.LinkAccount;
 import io.natrium.spi.session.Message;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,6 +36,14 @@ public final class FrameParser {
     /** Says whether a message may have so many bytes; if not, it has closed the connection. */
     default boolean takes(int size) {
       return true;
+    }
+
+    /**
+     * Where plain messages without an origin may go in rows, past {@link #message}; null for
+     * nowhere.
+     */
+    default LinkAccount rowsOf(String account) {
+      return null;
     }
   }
 
@@ -196,7 +205,7 @@ public final class FrameParser {
       frameLength = next - at;
       return INCOMPLETE;
     }
-    if (buffer[next - 2] != '\r' || buffer[next - 1] != '\n') {
+    if (!endsLine(buffer, next)) {
       throw badMessage(buffer, at, body);
     }
     message.wrap(buffer).subject(words.start(subject), words.length(subject));
@@ -204,8 +213,25 @@ public final class FrameParser {
     readReply(subject + 1, sizes);
     String origin = withOrigin ? words.name(0).text() : "";
     String account = dialect.namesAccount() ? words.name(subject - 1).text() : "";
-    frames.message(origin, account, message, queues);
+    LinkAccount rows = withHeaders || sizes > subject + 1 ? null : frames.rowsOf(account);
+    if (rows == null) {
+      frames.message(origin, account, message, queues);
+      return next;
+    }
+    int stride = next - at;
+    int times = 1;
+    while (end - next >= stride
+        && Arrays.equals(buffer, at, body, buffer, next, next + body - at)
+        && endsLine(buffer, next + stride)) {
+      times++;
+      next += stride;
+    }
+    rows.publishRow(message, times, stride);
     return next;
+  }
+
+  private static boolean endsLine(byte[] buffer, int end) {
+    return buffer[end - 2] == '\r' && buffer[end - 1] == '\n';
   }
 
   /** Reads what stands between subject and sizes. */

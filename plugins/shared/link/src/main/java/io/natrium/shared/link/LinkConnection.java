@@ -16,6 +16,7 @@ import io.natrium.spi.transport.CloseCause;
 import io.natrium.spi.transport.Outbound;
 import io.natrium.spi.transport.StreamChannel;
 import io.natrium.spi.transport.StreamHandler;
+import io.natrium.spi.transport.TlsInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -62,6 +64,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   /** Input behind {@link #hold}; decompressed, if the connection was compressed by then. */
   private byte[] held = NOTHING;
 
+  private volatile TlsInfo encryption;
   private volatile LinkPings pings;
   private volatile long lastActivity = started.toEpochMilli();
   private volatile CompressionMode compression = CompressionMode.OFF;
@@ -101,6 +104,11 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   /** How the bytes of the connection are compressed. */
   public final CompressionMode compression() {
     return compression;
+  }
+
+  /** What {@link #secure} has agreed on, empty for a connection in clear. */
+  public final Optional<TlsInfo> tls() {
+    return Optional.ofNullable(encryption);
   }
 
   /** Nanoseconds, 0 while unknown. */
@@ -179,6 +187,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
         .whenComplete(
             (agreed, failure) -> {
               if (failure == null) {
+                encryption = agreed;
                 guard(then);
               } else {
                 reason = "TLS Handshake Failure";
@@ -381,6 +390,15 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
       reason = why;
     }
     channel.close(true);
+  }
+
+  /** Closes the connection if a block pins keys, and not that of the other server. Thread: any. */
+  public final void requirePinned(Optional<TlsOptions> block) {
+    Set<String> pinned = block.map(TlsOptions::pinnedCerts).orElse(Set.of());
+    if (!tls().map(agreed -> agreed.isPinned(pinned)).orElse(pinned.isEmpty())) {
+      LOG.error("{} - The certificate is not among the pinned ones", label());
+      close("TLS Handshake Failure");
+    }
   }
 
   /** Tells the other server an error, and closes the connection. */

@@ -2,6 +2,10 @@ package io.natrium.shared.link.config;
 
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.HostPort;
+import io.natrium.spi.config.Problems;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads the addresses of a listener for other servers. Thread: the reader of the configuration. */
@@ -40,5 +44,29 @@ public final class LinkAddresses {
                 return Optional.empty();
               }
             });
+  }
+
+  /**
+   * Reads a URL, or a list of them.
+   *
+   * @param kind {@code route} or {@code gateway}, for errors
+   */
+  public static List<LinkUrl> urls(ConfigFields block, String field, String kind) {
+    List<LinkUrl> urls = new ArrayList<>();
+    for (String url : new LinkedHashSet<>(block.texts(field).orElse(List.of()))) {
+      try {
+        urls.add(LinkUrl.parse(url));
+      } catch (IllegalArgumentException wrong) {
+        String shown = url.replaceFirst("(://).*@", "$1[REDACTED]@");
+        block.error(
+            field, "error parsing " + kind + " url [\"" + shown + "\"]: write nats://host:port");
+      }
+    }
+    return urls;
+  }
+
+  /** A block that another plugin owns, which also reports what is wrong with it. */
+  public static Optional<ConfigFields> foreignBlock(ConfigFields fields, String key) {
+    return ConfigFields.of(fields.root(), new Problems()).fields(key);
   }
 }

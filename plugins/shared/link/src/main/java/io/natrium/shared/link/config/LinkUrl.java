@@ -2,11 +2,11 @@ package io.natrium.shared.link.config;
 
 import io.natrium.spi.config.HostPort;
 import io.natrium.spi.transport.DialSpec;
-import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -18,6 +18,13 @@ import java.util.regex.Pattern;
 public record LinkUrl(String host, int port, String user, String password) {
 
   private static final int MAX_PORT = 65_535;
+
+  /**
+   * {@link java.net.URI} finds no host in a name with an underscore, which containers often have.
+   */
+  private static final Pattern FORM =
+      Pattern.compile("(?:[\\w+-]+://)?(?:(.*)@)?(\\[[^\\]]+\\]|[^\\s:/@]+):(\\d{1,5})(?:/.*)?");
+
   private static final Pattern NUMERIC = Pattern.compile("[0-9.]+|.*:.*");
   private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(1);
 
@@ -27,15 +34,16 @@ public record LinkUrl(String host, int port, String user, String password) {
    * @throws IllegalArgumentException if it is none
    */
   public static LinkUrl parse(String text) {
-    URI uri = URI.create(text.contains("://") ? text.strip() : "nats-route://" + text.strip());
-    if (uri.getHost() == null || uri.getPort() <= 0 || uri.getPort() > MAX_PORT) {
+    Matcher parts = FORM.matcher(text.strip());
+    int port = parts.matches() ? Integer.parseInt(parts.group(3)) : 0;
+    if (port == 0 || port > MAX_PORT) {
       throw new IllegalArgumentException("no host and port");
     }
-    String host = uri.getHost();
-    String credentials = uri.getRawUserInfo() == null ? "" : uri.getRawUserInfo();
+    String host = parts.group(2);
+    String credentials = parts.group(1) == null ? "" : parts.group(1);
     return of(
         new HostPort(
-            host.startsWith("[") ? host.substring(1, host.length() - 1) : host, uri.getPort()),
+            host.startsWith("[") ? host.substring(1, host.length() - 1) : host, port),
         credentials);
   }
 

@@ -1,9 +1,10 @@
-package io.natrium.cluster;
+package io.natrium.shared.link;
 
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.config.ConfigBoolean;
+import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigText;
 import io.natrium.spi.config.ConfigValue;
@@ -14,12 +15,12 @@ import java.util.Set;
  * Which accounts may ask other servers of the cluster for their streams: those that have JetStream
  * in the configuration, or the default account if there is no other. Thread: any.
  */
-record StreamsElsewhere(Accounts accounts) {
+public record StreamsElsewhere(Accounts accounts) {
 
   private static final Set<String> OFF = Set.of("disabled", "disable", "false");
 
   /** Lets the accounts use the API of JetStream, which is in the system account. */
-  Registration use() {
+  public Registration use() {
     return accounts.lendSystemService("$JS.API.>", this::isEntitled);
   }
 
@@ -36,8 +37,11 @@ record StreamsElsewhere(Accounts accounts) {
         && Set.of(Grant.GLOBAL_ACCOUNT, accounts.system()).containsAll(accounts.configured());
   }
 
+/** True if the configuration switches JetStream on at this server. */
+public static boolean areHere(ConfigFields fields) { return fields.root().findLast("jetstream").filter(entry -> isOn(entry.value())).isPresent(); }
+
   /** True unless a value of {@code jetstream} switches it off. */
-  static boolean isOn(ConfigValue value) {
+  private static boolean isOn(ConfigValue value) {
     if (value instanceof ConfigBoolean flag) {
       return flag.value();
     } else if (value instanceof ConfigText text) {

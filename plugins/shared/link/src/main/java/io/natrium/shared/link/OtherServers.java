@@ -1,4 +1,4 @@
-package io.natrium.cluster.mesh;
+package io.natrium.shared.link;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -9,22 +9,29 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Learns how many clients each account has at the other servers, so that limits of accounts hold
- * over the cluster. Every server tells that in the system account whenever it changes. Owned by its
- * executor; public methods may be called by any thread.
+ * Learns which other servers there are, and how many clients each account has at them, so that
+ * limits of accounts hold over all clusters (SYS-05, SYS-15). Every server tells that in the system
+ * account whenever it changes. Owned by its executor; public methods may be called by any thread.
  */
-final class AccountConnections {
+public final class OtherServers {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AccountConnections.class);
+  private static final Logger LOG = LoggerFactory.getLogger(OtherServers.class);
+
+  /** Servers tell their statistics every 10 s, and the connections of accounts every 30 s. */
+  private static final Duration SILENCE = Duration.ofSeconds(90);
 
   private final Accounts accounts;
   private final Executor executor;
@@ -32,8 +39,10 @@ final class AccountConnections {
   private final InternalClient client;
   private final String inbox;
   private final Map<String, Set<String>> accountsByServer = new HashMap<>();
+  private final Map<String, Long> lastHeard = new ConcurrentHashMap<>();
 
-  AccountConnections(PluginContext context, Executor executor) {
+  /** Begins to listen in the system account, which the server has to have. */
+  public OtherServers(PluginContext context, ScheduledExecutorService executor) {
     this.accounts = context.accounts();
     this.executor = executor;
     this.ownId = context.server().id();
@@ -41,6 +50,31 @@ final class AccountConnections {
     this.inbox = "$SYS._INBOX_." + ownId;
     client.subscribe("$SYS.ACCOUNT.*.SERVER.CONNS", null, executor, this::told);
     client.subscribe(inbox, null, executor, this::told);
+    client.subscribe("$SYS.SERVER.*.STATSZ", null, executor, event -> alive(sender(event)));
+    client.subscribe("$SYS.SERVER.*.SHUTDOWN", null, executor, event -> forget(sender(event)));
+    long pause = SILENCE.toSeconds() / 3;
+    executor.scheduleWithFixedDelay(this::forgetSilent, pause, pause, TimeUnit.SECONDS);
+    context.monitoring().describe("statsz.active_servers", out -> out.value(lastHeard.size() + 1));
+  }
+
+  private static String sender(Message event) {
+    return event.subject().split("\\.", -1)[2];
+  }
+
+  /** Notes a sign of life. A new server may have clients already. */
+  public void alive(String server) {
+    if (!server.equals(ownId) && lastHeard.put(server, System.nanoTime()) == null) {
+      ask();
+    }
+  }
+
+  private void forgetSilent() {
+    lastHeard.forEach(
+        (server, time) -> {
+          if (System.nanoTime() - time > SILENCE.toNanos()) {
+            forget(server);
+          }
+        });
   }
 
   private void told(Message message) {
@@ -49,6 +83,7 @@ final class AccountConnections {
       String server = event.object("server").text("id");
       String account = event.text("acc");
       if (!server.isEmpty() && !server.equals(ownId)) {
+        alive(server);
         accountsByServer.computeIfAbsent(server, key -> new HashSet<>()).add(account);
         // Of two servers that let in too many at once, one makes room.
         boolean makesRoom = ownId.compareTo(server) > 0;
@@ -62,7 +97,7 @@ final class AccountConnections {
   }
 
   /** Asks all servers for the connections of accounts with a limit. */
-  void ask() {
+  private void ask() {
     executor.execute(
         () ->
             accounts.configured().stream()
@@ -84,7 +119,8 @@ final class AccountConnections {
   }
 
   /** Forgets a server that is gone. */
-  void forget(String server) {
+  public void forget(String server) {
+    lastHeard.remove(server);
     executor.execute(
         () -> {
           Set<String> told = accountsByServer.remove(server);

@@ -1,0 +1,195 @@
+#!/usr/bin/env python3
+"""Tries clusters of Natrium (N) and nats-server (R): traffic, options, reloads and faults."""
+import signal
+import socket
+import threading
+import time
+
+import checks
+from checks import ACCOUNTS, JETSTREAM, connected
+from lab import Cable, background, free_port, main, same, settle, until
+
+
+def block(server, routes, more='', host='127.0.0.1'):
+    urls = ', '.join(f'"nats://{host}:{port}"' for port in routes)
+    return f'{ACCOUNTS}cluster {{ name: C, listen: "127.0.0.1:{server.route}", routes: [{urls}]\n{more}\n}}\n'
+
+
+def cluster(lab, kinds, *more, host='127.0.0.1'):
+    """Servers that know the first one only; they take the fields in `more` in turn."""
+    servers = [lab.server(kind, f's{n}') for n, kind in enumerate(kinds)]
+    for n, server in enumerate(servers):
+        server.start(block(server, [servers[0].route], more[n % len(more)] if more else '', host))
+    return servers
+
+
+def traffic(lab, kinds):
+    servers = cluster(lab, kinds)
+    shares = checks.shares(servers[0], servers + servers[-1:])
+    assert min(shares) > 600 / len(shares) * .6, shares
+    checks.everything(servers)
+    for server in servers:
+        same(server.get('routez')['num_routes'], 4 * (len(servers) - 1), 'routes')
+        same(len(server.client().info['connect_urls']), len(servers), 'connect_urls')
+
+
+def compression(lab, kinds):
+    servers = cluster(lab, kinds, 'compression: s2_best', 'compression: accept', 'compression: s2_auto')
+    checks.once_and_in_order(servers)
+    return [sorted({route['compression'] for route in server.get('routez')['routes']}) for server in servers]
+
+
+def pools(lab, kinds):
+    servers = cluster(lab, kinds, 'pool_size: 2, accounts: [B]', 'pool_size: 5, accounts: [B]', 'pool_size: -1')
+    checks.once_and_in_order(servers)
+    return [server.get('routez')['num_routes'] for server in servers]
+
+
+def unnamed(lab, kinds):
+    servers = [lab.server(kind, f's{n}') for n, kind in enumerate(kinds)]
+    for server in servers:
+        server.start(block(server, [servers[0].route]).replace('name: C,', ''))
+    until(lambda: all(server.get('routez')['num_routes'] == 4 * (len(servers) - 1) for server in servers), 'mesh')
+    checks.once_and_in_order(servers)
+
+
+def tls(lab, kinds):
+    fields = f'tls {{ {lab.certificate("one")} }}, authorization {{ user: r, password: p, timeout: 10 }}'
+    servers = cluster(lab, kinds, fields, host='r:p@localhost')
+    checks.once_and_in_order(servers)
+    stranger = lab.server('R', 'stranger')
+    stranger.start(block(stranger, [servers[0].route], fields, 'r:wrong@localhost'))
+    until(lambda: 'Authorization Violation' in stranger.log(), 'refusal')
+    last, config = servers[-1], servers[-1].config
+    before = {route['rid'] for route in last.get('routez')['routes']}
+    assert not last.reload(config.replace('one.pem', 'missing.pem')), 'took a missing certificate'
+    lab.certificate('two')
+    assert last.reload(config.replace('/one.', '/two.'))
+    assert before <= {route['rid'] for route in last.get('routez')['routes']}, 'a new certificate closed routes'
+    last.reload(config.replace('tls {', f'tls {{ pinned_certs: ["{"a" * 64}"],'))
+    until(lambda: last.get('routez')['num_routes'] == 0, 'keys that are not pinned go')
+
+
+def permissions(lab, kinds):
+    rules = 'permissions { import: {deny: "p.in"}, export: {deny: "p.out"} }'
+    servers = cluster(lab, kinds[:2], rules, '')
+    guarded, other = connected(servers)
+    inboxes = [other.subscribe('p.out'), other.subscribe('p.*'), guarded.subscribe('p.in'), guarded.subscribe('*.in')]
+
+    def passed():
+        settle(guarded, other)
+        guarded.publish('p.out')
+        other.publish('p.in')
+        settle(guarded, other)
+        return [sum(m.subject == subject for m in inbox) for inbox, subject in zip(inboxes, ['p.out'] * 2 + ['p.in'] * 2)]
+    first = passed()
+    same(first[:2], [0, 0], 'exported')
+    other.close()
+    other = servers[1].client()
+    inboxes[0] = other.subscribe('p.out')
+    settle(guarded, other)
+    servers[0].reload(servers[0].config.replace(rules, ''))
+    until(lambda: passed()[0], 'exported after the reload', 5)
+    return first
+
+
+def reloads(lab, kinds):
+    servers = cluster(lab, kinds)
+    connected(servers, 'sys')
+    time.sleep(2)
+    servers[0].reload(block(servers[0], [], 'accounts: [A]'))  # the others follow without a reload
+    until(lambda: all(server.get('routez')['num_routes'] == 5 * (len(servers) - 1) for server in servers), 'routes of A', 10)
+    checks.once_and_in_order(servers)
+    for fields in ('accounts: [A]', 'accounts: [A], compression: s2_fast', 'pool_size: 5'):
+        connected(servers)
+        for server in servers:
+            assert server.reload(block(server, [servers[0].route], fields)), server.log()[-300:]
+        time.sleep(3)
+        checks.once_and_in_order(servers)
+
+
+def route_removed(lab, kinds):
+    seed, other = cluster(lab, kinds[1::-1])
+    connected([seed, other])
+    config = other.config
+    other.reload(block(other, []))
+    until(lambda: other.get('routez')['num_routes'] == 0, 'routes are closed', 5)
+    other.reload(config)
+    connected([seed, other])
+
+
+def rejoin(lab, kinds):
+    """A server returns that only gossip leads to."""
+    servers = cluster(lab, kinds)
+    connected(servers)
+    servers[-1].stop()
+    time.sleep(16)
+    servers[-1].start()
+    return f'mesh {settle(*[server.client() for server in servers])} s after the start'
+
+
+def strangers(lab, kinds):
+    first, second = cluster(lab, kinds[:2])
+    connected([first, second])
+    for port, hello, error in ((first.route, '"lang":"go"', b'route port'), (first.route, '"gateway":"G"', b'Route port')):
+        with socket.create_connection(('127.0.0.1', port), 10) as peer:
+            peer.sendall(f'CONNECT {{{hello}}}\r\n'.encode())
+            assert error in peer.makefile('rb').read()
+    twin = lab.server('R', 'twin')
+    twin.start(block(twin, [first.route]) + f'server_name: {second.name}')
+    time.sleep(1.5)
+    return len({route['remote_id'] for route in first.get('routez')['routes']})
+
+
+def rolling(lab, kinds):
+    """Each server leaves in lame duck mode and returns as the other kind, while the others ask and answer."""
+    servers, asked = [lab.server(kind, f's{n}') for n, kind in enumerate(kinds)], 0
+    for server in servers:
+        server.start(block(server, [other.route for other in servers]) + 'lame_duck_grace_period: 1s')
+    for server in servers:
+        clients, answers, done = connected([other for other in servers if other != server]), [], threading.Event()
+        leaving = server.client()
+        time.sleep(1.5)
+        for responder in (clients[1], leaving):
+            responder.serve(f'{server.name} q')
+        settle(*clients, leaving)
+        asking = background(lambda: answers.extend(clients[0].request(server.name) for _ in iter(lambda: done.wait(.005), True)))
+        server.process.send_signal(signal.SIGUSR2)
+        until(lambda: leaving.info.get('ldm'), 'lame duck')
+        leaving.send(''.join(f'UNSUB {sid}\r\n' for sid in leaving.handlers))
+        until(lambda: f'127.0.0.1:{server.port}' not in clients[0].info['connect_urls'], 'address withdrawn')
+        server.process.wait()
+        server.kind = 'R' if server.kind == 'N' else 'N'
+        settle(*clients, server.start().client())
+        done.set()
+        asking.join()
+        same(answers.count(None), 0, 'lost requests')
+        asked += len(answers)
+    return f'{asked} requests, none lost'
+
+
+def streams_elsewhere(lab, kinds):
+    """Three nats-servers have JetStream, two more servers have none."""
+    servers = [lab.server(kind, f's{n}') for n, kind in enumerate('RRR' + kinds[:2])]
+    for n, server in enumerate(servers):
+        server.start(block(server, [other.route for other in servers[:3]]) + JETSTREAM * (n < 3))
+    clients = connected(servers)
+    checks.use_stream(clients[3], 'BEFORE', num_replicas=3)
+    leader = clients[3].api('STREAM.INFO.BEFORE')['cluster']['leader']
+    next(server for server in servers if server.name == leader).stop()
+    until(lambda: '"seq"' in (clients[4].request('BEFORE', 'two', 1) or ''), 'stored')
+    checks.use_stream(clients[4], 'AFTER', num_replicas=3)
+
+
+def cabled(lab, kinds):
+    servers = [lab.server(kind, f's{n}') for n, kind in enumerate(kinds)]
+    for n, server in enumerate(servers):
+        cables = [Cable(lab, other.route) for other in servers[:n]]
+        fields = f'ping_interval: 1s, ping_max: 3, advertise: "127.0.0.1:{free_port()}"'  # gossip finds no way around
+        server.start(block(server, [cable.port for cable in cables], fields))
+    return servers, cables
+
+
+if __name__ == '__main__':
+    main(__doc__, [traffic, compression, pools, unnamed, tls, permissions, reloads, route_removed, rejoin, strangers,
+                   rolling, streams_elsewhere, *checks.faults(cabled)], 'NNN,NRN,RNR')

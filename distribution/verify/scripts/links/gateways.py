@@ -1,0 +1,163 @@
+#!/usr/bin/env python3
+"""Tries superclusters of Natrium (N) and nats-server (R). A dash in the kinds separates clusters."""
+import socket
+import time
+
+import checks
+from checks import ACCOUNTS, JETSTREAM, connected
+from lab import Cable, free_port, main, same, until
+
+
+def block(server, cluster, remotes, more='', host='127.0.0.1'):
+    """The first letter of a server's name is that of its cluster; `remotes` has ports by those letters."""
+    listed = ', '.join(f'{{name: {name}, url: "nats://{host}:{port}"}}' for name, port in remotes.items())
+    routes = ', '.join(f'"nats://127.0.0.1:{other.route}"' for other in cluster)
+    return (f'{ACCOUNTS}gateway {{ name: {server.name[0]}, listen: "127.0.0.1:{server.gateway}", gateways: [{listed}]\n{more}\n}}\n'
+            + f'cluster {{ name: {server.name[0]}, listen: "127.0.0.1:{server.route}", routes: [{routes}] }}\n' * (len(cluster) > 1))
+
+
+def plan(lab, kinds):
+    return [[lab.server(kind, f'{name}{n}') for n, kind in enumerate(letters)] for name, letters in zip('ABCD', kinds.split('-'))]
+
+
+def singles(kinds):
+    """The kinds for one server in each cluster."""
+    return '-'.join(letters[0] for letters in kinds.split('-'))
+
+
+def supercluster(lab, kinds, more='', host='127.0.0.1'):
+    """Only the first server of each cluster knows an address, that of the very first server."""
+    clusters = plan(lab, kinds)
+    for cluster in clusters:
+        for server in cluster:
+            server.start(block(server, cluster, {'A': clusters[0][0].gateway} if server is cluster[0] else {}, more, host))
+    connected(sum(clusters, []))
+    return clusters
+
+
+def traffic(lab, kinds):
+    clusters = supercluster(lab, kinds)
+    for cluster in clusters:
+        far = next(other for other in clusters if other is not cluster)
+        same(checks.shares(cluster[0], [cluster[-1], far[0]]), [600, 0], 'own cluster first')
+        assert min(checks.shares(cluster[0], far)) > 100
+        same(len(cluster[-1].get('gatewayz')['outbound_gateways']), len(clusters) - 1)
+    checks.everything(sum(clusters, []))
+
+
+def cabled(lab, kinds):
+    """Each gateway runs through a cable. Gives the servers and the cables of the last one."""
+    servers = sum(plan(lab, singles(kinds)), [])
+    cables = {(one, other): Cable(lab, other.gateway) for one in servers for other in servers if one is not other}
+    for server in servers:
+        remotes = {other.name[0]: cable.port for (one, other), cable in cables.items() if one is server}
+        server.start(block(server, [server], remotes, f'ping_interval: 1s, ping_max: 3, advertise: "127.0.0.1:{free_port()}"'))
+    return servers, [cable for ends, cable in cables.items() if servers[-1] in ends]
+
+
+def nearest(lab, kinds):
+    """Queue groups follow the shortest round trip."""
+    (first, second, asker), cables = cabled(lab, kinds)
+    for far, expected in ((first, [0, 20]), (second, [20, 0])):
+        for cable in cables:
+            cable.delay = .1 * (cable.target == far.gateway)
+        until(lambda: checks.shares(asker, [first, second], 20) == expected, 'the nearer cluster gets all')
+
+
+def late_interest(lab, kinds):
+    """Replies find their way although the interest in them takes much longer than the request."""
+    clusters = plan(lab, kinds)[:2]
+    cables = {server: Cable(lab, server.gateway) for server in sum(clusters, [])}
+    for cluster, other in (clusters, clusters[::-1]):
+        for server in cluster:
+            server.start(block(server, cluster, {other[0].name[0]: cables[other[0]].port}, f'advertise: "127.0.0.1:{free_port()}"'))
+    connected(list(cables))
+    for cable in cables.values():
+        cable.delay = .01
+    checks.requests(list(cables))
+
+
+def failover(lab, kinds):
+    """The only configured address dies."""
+    seed, *others = sum(supercluster(lab, kinds), [])
+    seed.stop()
+    checks.once_and_in_order(others)
+    checks.once_and_in_order(others + [seed.start()])
+
+
+def tls(lab, kinds):
+    fields = (f'tls {{ {lab.certificate("one")} }}, advertise: localhost, '
+              'authorization { user: g, password: p, timeout: 10 }')
+    servers = sum(supercluster(lab, singles(kinds), fields, 'g:p@localhost'), [])
+    checks.once_and_in_order(servers)
+    first, stranger = servers[0], lab.server('R', 'X')
+    stranger.start(block(stranger, [], {'A': first.gateway}, fields, 'g:wrong@localhost'))
+    until(lambda: 'Authorization Violation' in stranger.log(), 'refusal')
+
+    def connections():
+        return sorted(each['connection']['cid'] for each in first.get('gatewayz')['outbound_gateways'].values())
+    config, before = first.config, connections()
+    assert not first.reload(config.replace('one.pem', 'missing.pem')), 'took a missing certificate'
+    assert not first.reload(config.replace('password: p', 'password: q')), 'took a password'
+    lab.certificate('two')
+    assert first.reload(config.replace('/one.', '/two.'))
+    same(connections(), before, 'connections')
+    assert first.reload(config.replace('tls {', f'tls {{ pinned_certs: ["{"a" * 64}"],'))
+    until(lambda: not connections() and not first.get('gatewayz')['inbound_gateways'], 'keys that are not pinned go')
+
+
+def strangers(lab, kinds):
+    (guarded,), (unknown,), (confused,) = plan(lab, singles(kinds))
+    guarded.start(block(guarded, [], {}, 'reject_unknown_cluster: true'))
+    unknown.start(block(unknown, [], {'A': guarded.gateway}))
+    confused.start(block(confused, [], {'X': guarded.gateway, 'Y': guarded.port}))
+    until(lambda: 'Connection to gateway "A" rejected' in unknown.log(), 'rejection')
+    until(lambda: 'gateway "Y" using wrong port' in confused.log() and 'Wrong Gateway' in confused.log(), 'errors')
+    with socket.create_connection(('127.0.0.1', guarded.gateway), 10) as client:
+        client.sendall(b'CONNECT {"lang":"go"}\r\n')
+        assert b'attempted to connect to gateway port' in client.makefile('rb').read()
+
+
+def streams_elsewhere(lab, kinds):
+    """A cluster of nats-servers has JetStream, the other clusters have none."""
+    home, *others = plan(lab, 'RRR-' + kinds.split('-')[0] + '-' + kinds[-1])
+    for cluster in [home] + others:
+        for server in cluster:
+            server.start(block(server, cluster, {'A': home[0].gateway}) + JETSTREAM * (cluster is home))
+    for n, client in enumerate(connected(home[:1] + sum(others, []))):
+        checks.use_stream(client, f'S{n}', num_replicas=3, placement={'cluster': 'A'})
+
+
+def streams_moved(lab, kinds):
+    """Two clusters of one kind have JetStream. A stream stays where it was created, until it is moved."""
+    clusters = plan(lab, kinds[0] * 3 + '-' + kinds[0] * 3)
+    for cluster in clusters:
+        for server in cluster:
+            server.start(block(server, cluster, {other[0].name[0]: other[0].gateway for other in clusters}) + JETSTREAM)
+    clients = connected(sum(clusters, []))
+    west, east = clients[0], clients[-1]
+
+    def holders(name):
+        group = west.api(f'STREAM.INFO.{name}').get('cluster', {})
+        return ''.join(server[:1] for server in [group.get('leader', '')] + [each['name'] for each in group.get('replicas', [])])
+    checks.use_stream(east, 'PLACED', num_replicas=3, placement={'cluster': 'A'})
+    checks.use_stream(west, 'SINGLE', placement={'cluster': 'B'})
+    checks.use_stream(east, 'NEAR', num_replicas=3)
+    same([holders(name) for name in ('PLACED', 'SINGLE', 'NEAR')], ['AAA', 'B', 'BBB'])
+    stored = 1 + sum('"seq"' in (west.request('NEAR', 'x' * 1000) or '') for _ in range(200))
+    config = west.api('STREAM.INFO.NEAR')['config'] | {'placement': {'cluster': 'A'}}
+    same(west.api('STREAM.UPDATE.NEAR', **config).get('error'), None)
+    start = time.monotonic()
+    while holders('NEAR') != 'AAA':
+        assert time.monotonic() - start < 60, 'not moved: ' + holders('NEAR')
+        stored += '"seq"' in (east.request('NEAR', 'x', 1) or '')
+        time.sleep(.05)
+    took = time.monotonic() - start
+    until(lambda: east.api('STREAM.INFO.NEAR').get('state', {}).get('messages', 0) >= stored, 'all messages')
+    until(lambda: east.api('CONSUMER.INFO.NEAR.push').get('ack_floor', {}).get('stream_seq') == 1, 'the consumer')
+    return f'moved in {took:.1f} s with {stored} messages'
+
+
+if __name__ == '__main__':
+    main(__doc__, [traffic, nearest, late_interest, failover, tls, strangers, streams_elsewhere, streams_moved,
+                   *checks.faults(cabled)], 'NN-RR-N,RN-NR-R')

@@ -1,0 +1,104 @@
+package io.natrium.kernel.link;
+
+import io.natrium.kernel.account.Account;
+import io.natrium.kernel.interest.LeafOrigin;
+import io.natrium.kernel.interest.LinkReceiver;
+import io.natrium.kernel.interest.MatchCache;
+import io.natrium.kernel.interest.MatchResult;
+import io.natrium.kernel.interest.RecentInterest;
+import io.natrium.kernel.interest.SubscriptionEntry;
+import io.natrium.kernel.route.FanOut;
+import io.natrium.kernel.route.Publication;
+import io.natrium.kernel.route.Publisher;
+import io.natrium.spi.link.LinkRole;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.Subjects;
+import java.util.Arrays;
+
+/**
+ * The messages with a {@link ReplyPrefix} that one link brings in one account, see {@link
+ * GatewayReplies}. Owned by the link's loop.
+ */
+final class PrefixedMessages {
+
+  private final LinkSession link;
+  private final Account account;
+  private final LeafOrigin origin;
+  private final GatewayReplies replies;
+  private final byte[] own;
+  private final RecentInterest interest = new RecentInterest();
+  private final byte[] prefix = new byte[ReplyPrefix.LENGTH];
+  private final MatchCache returned;
+
+  PrefixedMessages(LinkSession link, Account account, LeafOrigin origin) {
+    this.link = link;
+    this.account = account;
+    this.origin = link.role() == LinkRole.HUB ? origin : null;
+    this.replies = link.gatewayReplies();
+    this.own = replies.ownPrefix();
+    this.returned = MatchCache.ofReturnedReplies(account.index());
+  }
+
+  /** Takes the prefix off a reply subject. The result is valid until the next call. */
+  byte[] takePrefix(Message request) {
+    System.arraycopy(request.buffer(), request.replyOffset(), prefix, 0, prefix.length);
+    request.reply(request.replyOffset() + prefix.length, request.replyLength() - prefix.length);
+    return prefix;
+  }
+
+  /** Makes sure that the reply to the request of {@link #takePrefix} finds its way. */
+  void keepWayBack(Message request) {
+    LinkSession back =
+        link.role() == LinkRole.HUB
+            ? link
+            : replies.find(LinkRole.GATEWAY, account.name(), prefix, 0);
+    if (back == null || interest.isKnown(account.index(), request, back.outbound())) {
+      return;
+    }
+    byte[] reply =
+        Arrays.copyOfRange(
+            request.buffer(), request.replyOffset(), request.replyOffset() + request.replyLength());
+    if (Subjects.isValidLiteral(reply, 0, reply.length) && back.heads().allows(reply)) {
+      byte[] prefixed = Arrays.copyOf(prefix, prefix.length + reply.length);
+      System.arraycopy(reply, 0, prefixed, prefix.length, reply.length);
+      replies.keep(entry(back, reply, prefixed), account.index());
+    }
+  }
+
+  private SubscriptionEntry entry(LinkSession to, byte[] subject, byte[] prefixed) {
+    LinkReceiver receiver =
+        LinkReceiver.wayBack(to.role(), account.name(), to.heads(), origin, prefixed);
+    receiver.meter(account.past().over(to.role()));
+    receiver.place(own, 0);
+    return SubscriptionEntry.behind(receiver, to, to.outbound(), subject, null, 1);
+  }
+
+  /** Takes a reply on to the requester's server, or delivers it as if it was published here. */
+  boolean deliverReply(Publication publication) {
+    Message reply = publication.message();
+    byte[] buffer = reply.buffer();
+    int start = reply.subjectOffset();
+    if (!ReplyPrefix.agree(own, buffer, start, ReplyPrefix.CLUSTER)) {
+      return false;
+    }
+    FanOut fanOut = link.context().fanOut();
+    LinkSession route =
+        link.role() == LinkRole.GATEWAY
+            ? replies.find(LinkRole.ROUTE, account.name(), buffer, start)
+            : null;
+    if (route != null) {
+      byte[] subject = Arrays.copyOfRange(buffer, start, start + reply.subjectLength());
+      byte[] head = route.heads().head(account.name(), subject, reply.headerLength() > 0);
+      return route.heads().allows(Arrays.copyOfRange(subject, prefix.length, subject.length))
+          && fanOut.send(
+              new MatchResult.Target(entry(route, subject, subject), head, head, null),
+              publication);
+    }
+    reply.subject(start + prefix.length, reply.subjectLength() - prefix.length);
+    return fanOut.routeNamed(
+        Publisher.RETURNED,
+        returned.match(buffer, reply.subjectOffset(), reply.subjectLength()),
+        publication,
+        null);
+  }
+}

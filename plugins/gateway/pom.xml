@@ -1,0 +1,87 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.natrium</groupId>
+    <artifactId>natrium</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>natrium-plugin-gateway</artifactId>
+  <name>Natrium plugin: gateways to other clusters</name>
+  <properties>
+    <!-- Versions of the SPI that the plugin works with. -->
+    <plugin.requires>&gt;=0.1.0 &amp; &lt;0.2.0</plugin.requires>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-spi</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-link</artifactId>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <!-- Found by this when it is on the class path. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Plugin-Id>gateway</Plugin-Id>
+              <Plugin-Version>${project.version}</Plugin-Version>
+              <Plugin-Class>io.natrium.gateway.GatewayPlugin</Plugin-Class>
+              <Plugin-Dependencies>tcp</Plugin-Dependencies>
+              <Natrium-Start>configured</Natrium-Start>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+      <!-- One jar for the plugins directory, with its own classes only. -->
+      <plugin>
+        <artifactId>maven-assembly-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>plugin</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <descriptors>
+                <descriptor>src/assembly/plugin.xml</descriptor>
+              </descriptors>
+              <archiverConfig>
+                <compress>false</compress>
+              </archiverConfig>
+              <archive>
+                <addMavenDescriptor>false</addMavenDescriptor>
+                <manifestEntries>
+                  <Plugin-Id>gateway</Plugin-Id>
+                  <Plugin-Version>${project.version}</Plugin-Version>
+                  <Plugin-Class>io.natrium.gateway.GatewayPlugin</Plugin-Class>
+                  <Plugin-Dependencies>tcp</Plugin-Dependencies>
+                  <Plugin-Provider>Natrium</Plugin-Provider>
+                  <Plugin-Requires>${plugin.requires}</Plugin-Requires>
+                  <Natrium-Start>configured</Natrium-Start>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,2 @@
+/** The block {@code gateway} of the configuration. */
+package io.natrium.gateway.config;

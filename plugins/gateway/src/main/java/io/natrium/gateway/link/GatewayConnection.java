@@ -1,0 +1,94 @@
+package io.natrium.gateway.link;
+
+import io.natrium.gateway.config.GatewayOptions;
+import io.natrium.shared.link.Dialect;
+import io.natrium.shared.link.LinkConnection;
+import io.natrium.shared.link.Verb;
+import io.natrium.spi.link.LinkRole;
+import io.natrium.spi.link.LinkSpec;
+import io.natrium.spi.transport.StreamChannel;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What both ends of a gateway have in common. Owned by the loop of its channel; any thread may read
+ * the facts.
+ */
+public abstract sealed class GatewayConnection extends LinkConnection
+    permits InboundGateway, OutboundGateway {
+
+  private static final Logger LOG = LoggerFactory.getLogger(GatewayConnection.class);
+
+  final Supercluster supercluster;
+  private final Set<String> accounts = ConcurrentHashMap.newKeySet();
+
+  /** Null until the other server has said who it is. */
+  private volatile GatewayInfo peer;
+
+  GatewayConnection(Supercluster supercluster) {
+    super("Gateway");
+    this.supercluster = supercluster;
+  }
+
+  /** The name of the other cluster. */
+  public String cluster() {
+    return peer.cluster();
+  }
+
+  /** The id of the other server. */
+  public String serverId() {
+    return peer.serverId();
+  }
+
+  /** The accounts whose interest the connection has carried, sorted. */
+  public List<String> accounts() {
+    return accounts.stream().sorted().toList();
+  }
+
+  /** True if the account is new to the connection. */
+  boolean addAccount(String account) {
+    return accounts.add(account);
+  }
+
+  boolean isEstablished() {
+    return peer != null;
+  }
+
+  void attach(StreamChannel opened) {
+    GatewayOptions options = supercluster.options();
+    LinkSpec spec =
+        new LinkSpec(LinkRole.GATEWAY, Dialect.ALL_ACCOUNTS::head, options.timing().writes());
+    attach(opened, supercluster.links().open(spec, opened), options.access().timeout());
+  }
+
+  /** Ends the handshake; false if the connection is closed instead. */
+  boolean establish(GatewayInfo told) {
+    if (supercluster.own().hasServerNamed(told.serverName())) {
+      LOG.error("{} - Remote server has a duplicate name: \"{}\"", label(), told.serverName());
+      fail("Duplicate Server Name");
+      return false;
+    }
+    peer = told;
+    link().introduce(told.serverName(), told.traces());
+    establish(Dialect.ALL_ACCOUNTS, supercluster.pings());
+    return true;
+  }
+
+  /** Handles the operations that mean the same in both directions. */
+  void keepAlive(Verb verb, byte[] buffer, int start, int end) {
+    switch (verb) {
+      case PING -> pinged();
+      case PONG -> ponged();
+      case ERROR -> refused(buffer, start, end);
+      default -> require(verb == Verb.OK, verb);
+    }
+  }
+
+  @Override
+  protected void closed(String why) {
+    LOG.info("{} - gid:{} - Gateway connection closed: {}", label(), id(), why);
+  }
+}

@@ -1,0 +1,139 @@
+package io.natrium.gateway.link;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.gateway.config.GatewayOptions;
+import io.natrium.shared.link.InterestLine;
+import io.natrium.shared.link.ProtocolException;
+import io.natrium.shared.link.Verb;
+import io.natrium.spi.Registration;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.link.LinkAccount;
+import io.natrium.spi.link.LinkRole;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.transport.StreamChannel;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection that a server of another cluster has opened. It brings messages, and takes the
+ * interest of this cluster. Owned by the loop of its channel.
+ */
+final class InboundGateway extends GatewayConnection {
+
+  private static final Logger LOG = LoggerFactory.getLogger(InboundGateway.class);
+
+  /** The cluster that has signed in, null before. */
+  private String admitted;
+
+  private GatewayInfo greeting;
+  private Registration interest = () -> {};
+
+  InboundGateway(Supercluster supercluster) {
+    super(supercluster);
+  }
+
+  @Override
+  public void onOpen(StreamChannel opened) {
+    attach(opened);
+    secure(
+        supercluster.options().tls(),
+        false,
+        () -> {
+          hold();
+          supercluster.whenReady(() -> resume(this::greet));
+        });
+  }
+
+  private void greet() {
+    describe(supercluster.own().info());
+  }
+
+  /** Sends what this server says of itself, unless the other server knows that. Thread: any. */
+  synchronized void describe(GatewayInfo own) {
+    if (greeting == null || !own.fields().members().equals(greeting.fields().members())) {
+      greeting = own;
+      send(own.frame());
+    }
+  }
+
+  @Override
+  public void line(Verb verb, byte[] buffer, int start, int end) {
+    require((verb == Verb.CONNECT) == (admitted == null), verb);
+    switch (verb) {
+      case CONNECT -> connect(JsonObject.read(new String(buffer, start, end - start, UTF_8)));
+      case INFO -> info(GatewayInfo.read(buffer, start, end));
+      default -> keepAlive(verb, buffer, start, end);
+    }
+  }
+
+  private void connect(JsonObject shown) {
+    String cluster = shown.text("gateway");
+    hold();
+    supercluster
+        .login()
+        .judge(
+            supercluster.options().terms(),
+            shown.text("user"),
+            shown.text("pass"),
+            channel().tls(),
+            allowed -> resume(() -> judged(cluster, allowed)));
+  }
+
+  private void judged(String cluster, boolean allowed) {
+    GatewayOptions options = supercluster.options();
+    if (!allowed) {
+      refuse("Authorization Violation", "Authentication Failure");
+    } else if (cluster.isEmpty()) {
+      refuse("attempted to connect to gateway port", "Incorrect Port");
+    } else if (!options.admits(cluster)) {
+      LOG.error("{} - Rejecting connection from gateway \"{}\"", label(), cluster);
+      refuse("Connection to gateway \"" + options.name() + "\" rejected", "Wrong Gateway");
+    } else {
+      admitted = cluster;
+    }
+  }
+
+  private void info(GatewayInfo told) {
+    if (!told.cluster().equals(admitted)) {
+      throw new ProtocolException("CONNECT and INFO name different clusters");
+    }
+    if (isEstablished() || !establish(told)) {
+      return;
+    }
+    LOG.info(
+        "{} - gid:{} - Inbound gateway connection from \"{}\" ({}) registered",
+        label(),
+        id(),
+        admitted,
+        told.serverId());
+    GatewayInterest listener =
+        new GatewayInterest(this, supercluster.options().name(), link().wire());
+    interest = supercluster.links().observe(LinkRole.GATEWAY, account -> true, listener);
+    listener.endSnapshot();
+    supercluster.entered(this, told.urls());
+  }
+
+  @Override
+  public void interest(InterestLine told) {
+    throw new ProtocolException("interest came on an inbound connection");
+  }
+
+  @Override
+  public void message(String origin, String account, Message message, List<byte[]> queues) {
+    link().account(account).publish(message, queues);
+  }
+
+  @Override
+  public LinkAccount rowsOf(String account) {
+    return link().account(account);
+  }
+
+  @Override
+  protected void closed(String why) {
+    super.closed(why);
+    interest.close();
+    supercluster.left(this);
+  }
+}

@@ -1,0 +1,2 @@
+/** What monitoring shows of the gateways. */
+package io.natrium.gateway.monitor;

@@ -1,0 +1,2 @@
+/** Gateways join clusters to a supercluster. */
+package io.natrium.gateway;
