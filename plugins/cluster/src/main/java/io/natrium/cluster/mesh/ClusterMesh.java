@@ -150,7 +150,8 @@ public final class ClusterMesh implements Mesh {
   /**
    * The other servers refuse the route of an account unless they have been asked for it (RLD-06).
    */
-  private void askForRoute(String account, int poolSize) { table.oneOfEach().forEach(route -> dialer.complete(route.info()));
+  private void askForRoute(String account, int poolSize) {
+    table.oneOfEach().forEach(route -> dialer.complete(route.info()));
     gossip.tell(
         ownInfo
             .get()
@@ -169,7 +170,8 @@ public final class ClusterMesh implements Mesh {
     route.send(request.with("route_account", null).frame());
     if (!rule().dedicated().contains(account)
         && askedFor.size() < ClusterSection.MOST_CONNECTIONS
-        && askedFor.add(account)) { table.oneOfEach().forEach(each -> dialer.complete(each.info()));
+        && askedFor.add(account)) {
+      table.oneOfEach().forEach(each -> dialer.complete(each.info()));
       table.all().stream()
           .filter(each -> each.carries(account))
           .forEach(each -> each.close("Configuration Reload"));

@@ -103,12 +103,16 @@ final class RouteDialer {
   }
 
   /** Connects to a server that another one has named. */
-  void named(RouteInfo about) { connect(about, String::isEmpty); }
+  void named(RouteInfo about) {
+    connect(about, String::isEmpty);
+  }
 
-/** Opens the routes of accounts to a server that has opened all others itself. */
-void complete(RouteInfo server) { connect(server, account -> true); }
+  /** Opens the routes of accounts to a server that has opened all others itself. */
+  void complete(RouteInfo server) {
+    connect(server, account -> true);
+  }
 
-private void connect(RouteInfo about, Predicate<String> purposes) {
+  private void connect(RouteInfo about, Predicate<String> purposes) {
     LinkUrl address = about.address();
     thread.run(
         () -> {
