@@ -46,7 +46,8 @@ public final class ClusterPlugin implements ServerPlugin {
   private volatile Optional<ServerProfile> profile = Optional.empty();
   private volatile Optional<PasswordCheck> hashes = Optional.empty();
   private Registration place = () -> {};
-private Registration loan = () -> {}; private LinkListener listener;
+  private Registration loan = () -> {};
+  private LinkListener listener;
   private OwnInfo ownInfo;
   private ClusterMesh mesh;
 
@@ -133,9 +134,14 @@ private Registration loan = () -> {}; private LinkListener listener;
   private ReloadPlan plan(ClusterOptions from, ClusterOptions to) {
     return listener == null
         ? ReloadPlan.apply(() -> {})
-        : listener.plan(to.tls().stream().toList(), () -> changed(from, to)); }
+        : listener.plan(to.tls().stream().toList(), () -> changed(from, to));
+  }
 
-private void changed(ClusterOptions from, ClusterOptions to) { mesh.changed(from, to); if (from.hasJetStream() != to.hasJetStream()) { lendStreams(to); }
+  private void changed(ClusterOptions from, ClusterOptions to) {
+    mesh.changed(from, to);
+    if (from.hasJetStream() != to.hasJetStream()) {
+      lendStreams(to);
+    }
   }
 
   @Override

@@ -85,7 +85,9 @@ public final class GatewayPlugin implements ServerPlugin {
     if (!now.hasRoutes()
         && !context.accounts().system().isEmpty()) { // else the plugin cluster does both
       new OtherServers(context, executor);
-      if (now.borrowsStreams()) { new StreamsElsewhere(context.accounts()).use(); }
+      if (now.borrowsStreams()) {
+        new StreamsElsewhere(context.accounts()).use();
+      }
     }
     supercluster.start(address);
   }

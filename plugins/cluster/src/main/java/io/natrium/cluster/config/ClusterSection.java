@@ -37,18 +37,14 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
   private static final String KEY = "cluster";
 
   private final BiFunction<ClusterOptions, ClusterOptions, ReloadPlan> changes;
-  
 
   /**
    * Makes the section.
    *
    * @param changes plans a reload from the former to the new options
-   
    */
-  public ClusterSection(
-      BiFunction<ClusterOptions, ClusterOptions, ReloadPlan> changes) {
+  public ClusterSection(BiFunction<ClusterOptions, ClusterOptions, ReloadPlan> changes) {
     this.changes = changes;
-    
   }
 
   @Override
@@ -72,10 +68,14 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
         LinkAddresses.foreignBlock(fields, "gateway")
             .flatMap(block -> block.text("name"))
             .orElse("");
-    return fields.fields(KEY).map(block -> readBlock(block, gateway, StreamsElsewhere.areHere(fields))).orElse(ClusterOptions.NONE);
+    return fields
+        .fields(KEY)
+        .map(block -> readBlock(block, gateway, StreamsElsewhere.areHere(fields)))
+        .orElse(ClusterOptions.NONE);
   }
 
-  private static ClusterOptions readBlock(ConfigFields block, String gateway, boolean hasJetStream) {
+  private static ClusterOptions readBlock(
+      ConfigFields block, String gateway, boolean hasJetStream) {
     Optional<TlsOptions> tls =
         block.entry("tls").map(entry -> TlsOptions.read(entry, block.problems(), false).mutual());
     Access access = access(block, tls);

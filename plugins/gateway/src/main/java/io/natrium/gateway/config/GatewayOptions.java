@@ -30,7 +30,8 @@ public record GatewayOptions(
     LinkAccess access,
     Optional<TlsOptions> tls,
     LinkTiming timing,
-    boolean hasRoutes, boolean borrowsStreams) {
+    boolean hasRoutes,
+    boolean borrowsStreams) {
 
   /** The longest time between two pings on a gateway. */
   public static final Duration LONGEST_PING = Duration.ofSeconds(15);
@@ -44,7 +45,9 @@ public record GatewayOptions(
           false,
           LinkAccess.open(Optional.empty()),
           Optional.empty(),
-          LinkTiming.STANDARD, false, false);
+          LinkTiming.STANDARD,
+          false,
+          false);
 
   public GatewayOptions {
     remotes = List.copyOf(remotes);

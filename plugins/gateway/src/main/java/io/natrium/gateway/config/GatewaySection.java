@@ -56,10 +56,14 @@ public final class GatewaySection implements ConfigSection<GatewayOptions> {
         LinkAddresses.foreignBlock(fields, "cluster")
             .filter(block -> LinkAddresses.listen(block).port() != 0)
             .isPresent();
-    return fields.fields(KEY).map(block -> readBlock(block, hasRoutes, !hasRoutes && !StreamsElsewhere.areHere(fields))).orElse(GatewayOptions.NONE);
+    return fields
+        .fields(KEY)
+        .map(block -> readBlock(block, hasRoutes, !hasRoutes && !StreamsElsewhere.areHere(fields)))
+        .orElse(GatewayOptions.NONE);
   }
 
-  private static GatewayOptions readBlock(ConfigFields block, boolean hasRoutes, boolean borrowsStreams) {
+  private static GatewayOptions readBlock(
+      ConfigFields block, boolean hasRoutes, boolean borrowsStreams) {
     Optional<TlsOptions> tls = tls(block);
     Optional<ConfigFields> authorization = block.fields("authorization");
     GatewayOptions options =
@@ -73,7 +77,9 @@ public final class GatewaySection implements ConfigSection<GatewayOptions> {
                 .map(fields -> LinkAccess.read(fields, "Gateway", tls))
                 .orElse(LinkAccess.open(tls)),
             tls,
-            LinkTiming.read(block), hasRoutes, borrowsStreams);
+            LinkTiming.read(block),
+            hasRoutes,
+            borrowsStreams);
     checkName(block, options);
     if (options.timing().pingsLessOftenThan(GatewayOptions.LONGEST_PING)) {
       block

@@ -37,8 +37,10 @@ public record StreamsElsewhere(Accounts accounts) {
         && Set.of(Grant.GLOBAL_ACCOUNT, accounts.system()).containsAll(accounts.configured());
   }
 
-/** True if the configuration switches JetStream on at this server. */
-public static boolean areHere(ConfigFields fields) { return fields.root().findLast("jetstream").filter(entry -> isOn(entry.value())).isPresent(); }
+  /** True if the configuration switches JetStream on at this server. */
+  public static boolean areHere(ConfigFields fields) {
+    return fields.root().findLast("jetstream").filter(entry -> isOn(entry.value())).isPresent();
+  }
 
   /** True unless a value of {@code jetstream} switches it off. */
   private static boolean isOn(ConfigValue value) {
