@@ -81,8 +81,7 @@ public record GatewayzDocument(Supercluster supercluster, HostPort address)
     LinkFigures.writeTimes(gateway, out);
     LinkFigures.writeTraffic(gateway, "pending_bytes", out);
     out.name("name").value(gateway.serverId());
-    gateway
-        .tls()
+    gateway.encryption()
         .ifPresent(
             tls ->
                 out.name("tls_version")

@@ -107,7 +107,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   }
 
   /** What {@link #secure} has agreed on, empty for a connection in clear. */
-  public final Optional<TlsInfo> tls() {
+  public final Optional<TlsInfo> encryption() {
     return Optional.ofNullable(encryption);
   }
 
@@ -395,7 +395,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   /** Closes the connection if a block pins keys, and not that of the other server. Thread: any. */
   public final void requirePinned(Optional<TlsOptions> block) {
     Set<String> pinned = block.map(TlsOptions::pinnedCerts).orElse(Set.of());
-    if (!tls().map(agreed -> agreed.isPinned(pinned)).orElse(pinned.isEmpty())) {
+    if (!encryption().map(agreed -> agreed.isPinned(pinned)).orElse(pinned.isEmpty())) {
       LOG.error("{} - The certificate is not among the pinned ones", label());
       close("TLS Handshake Failure");
     }

@@ -42,8 +42,7 @@ public record LinkUrl(String host, int port, String user, String password) {
     String host = parts.group(2);
     String credentials = parts.group(1) == null ? "" : parts.group(1);
     return of(
-        new HostPort(
-            host.startsWith("[") ? host.substring(1, host.length() - 1) : host, port),
+        new HostPort(host.startsWith("[") ? host.substring(1, host.length() - 1) : host, port),
         credentials);
   }
 
