@@ -81,7 +81,8 @@ public record GatewayzDocument(Supercluster supercluster, HostPort address)
     LinkFigures.writeTimes(gateway, out);
     LinkFigures.writeTraffic(gateway, "pending_bytes", out);
     out.name("name").value(gateway.serverId());
-    gateway.encryption()
+    gateway
+        .encryption()
         .ifPresent(
             tls ->
                 out.name("tls_version")
