@@ -39,6 +39,11 @@ public final class Bench {
                                        what clients meet that connect the moment a server is ready,
                                        with TLS and without; with --java status 1 if a start costs
                                        more runs of "java -version" than its budget
+      bench mqtt [--reference COMMAND] [--mosquitto COMMAND] [--natrium COMMAND] [--modes REGEX]
+                 [--rounds N] [--warm S] [--time S] [--out FILE.jsonl]
+                                       MQTT 3.1.1 with those that are given, in turn; modes: qos0,
+                                       qos0-fan, qos1, qos1-stored, reconnect, devices, and on
+                                       request devices-stored and fleet
       bench embedded [--jvms N] [--warm N] [--out FILE.jsonl]
                                        start and stop of a server inside a JVM: the first one, and
                                        those after it
@@ -77,6 +82,7 @@ public final class Bench {
         case "first" -> {
           return FirstCommand.run(rest, out);
         }
+        case "mqtt" -> MqttCommand.run(rest, out);
         case "embedded" -> {
           return EmbeddedCommand.run(rest, out);
         }

@@ -279,6 +279,11 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
     owner = SubscriptionOwner.NONE;
   }
 
+  @Override
+  public boolean isActive() {
+    return owner != SubscriptionOwner.NONE;
+  }
+
   /** Thread: any. */
   public boolean ended() {
     return outbound.isShut(this);

@@ -124,10 +124,21 @@ public final class OutboundBuffer implements Outbound, Backlog {
 
   /**
    * Counts messages that a sink takes in place of the buffer; gives result bits with their number.
+   * The sink of a network peer writes to this buffer, so its publishers wait as for any other.
    */
-  public synchronized int admit(DeliveryGate gate, int offered) {
+  public synchronized int admit(DeliveryGate gate, int offered, long body) {
     int admitted = closed ? 0 : gate.admit(offered);
-    return admitted == 0 ? 0 : exhausted(gate, admitted << COUNT_SHIFT);
+    if (admitted == 0) {
+      return 0;
+    }
+    messages += admitted;
+    bodyBytes += body;
+    return exhausted(gate, admitted << COUNT_SHIFT | pressure());
+  }
+
+  /** True for the buffer of a network peer. */
+  public boolean hasChannel() {
+    return channel != null;
   }
 
   /** True if publishers should pause. Thread: any. */
@@ -214,12 +225,17 @@ public final class OutboundBuffer implements Outbound, Backlog {
     } else if (pending > maxPending) {
       closed = true;
       result |= OVERFLOW;
-    } else if (pending > stallAt) {
-      result |= STALLED;
-    } else if (pending > pool.patience() && isAlive()) {
-      result |= PRESSED;
+    } else {
+      result |= pressure();
     }
     return result;
+  }
+
+  private int pressure() {
+    if (pending > stallAt) {
+      return STALLED;
+    }
+    return pending > pool.patience() && isAlive() ? PRESSED : 0;
   }
 
   /**

@@ -471,7 +471,7 @@ public final class FanOut {
 
   private boolean deliverToSink(Target target, Publication publication, Publisher publisher) {
     SubscriptionEntry entry = target.entry();
-    int bits = entry.sink() == null ? 0 : entry.outbound().admit(entry, 1);
+    int bits = admit(entry, 1, publication.bodyLength());
     if (bits == 0) {
       return false;
     }
@@ -482,11 +482,19 @@ public final class FanOut {
 
   private void deliverToSink(Target target, SinkRun messages, Publisher publisher) {
     SubscriptionEntry entry = target.entry();
-    int bits = entry.sink() == null ? 0 : entry.outbound().admit(entry, messages.count());
+    int bits = admit(entry, messages.count(), messages.bodyBytes());
     if (bits != 0) {
       messages.deliver(sinks, target, bits >>> COUNT_SHIFT);
       settle(bits, entry, publisher);
     }
+  }
+
+  private int admit(SubscriptionEntry entry, int count, long body) {
+    int bits = entry.sink() == null ? 0 : entry.outbound().admit(entry, count, body);
+    if (bits != 0 && entry.outbound().hasChannel()) {
+      sent.add(entry, bits >>> COUNT_SHIFT, body);
+    }
+    return bits;
   }
 
   private void settle(int bits, SubscriptionEntry entry, Publisher publisher) {

@@ -2,6 +2,7 @@ package io.natrium.kernel.route;
 
 import io.natrium.kernel.interest.MatchResult.Target;
 import io.natrium.kernel.interest.MeteredSink;
+import io.natrium.kernel.interest.ReplyTracker;
 import io.natrium.kernel.outbound.Backlog;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
@@ -42,6 +43,10 @@ final class SinkCalls {
       return;
     }
     reach(sink);
+    ReplyTracker replies = target.entry().replies();
+    if (replies != null && message.replyLength() > 0) {
+      replies.delivered(message.buffer(), message.replyOffset(), message.replyLength());
+    }
     Message shown = target.subject() == null ? message : renamed(message, target.subject());
     try {
       if (inRow && sink instanceof MeteredSink metered) {

@@ -14,14 +14,20 @@ final class SinkRun {
   private final Message message = new Message();
   private int entries;
   private int count;
+  private long bodyBytes;
 
   void clear() {
     entries = 0;
     count = 0;
+    bodyBytes = 0;
   }
 
   int count() {
     return count;
+  }
+
+  long bodyBytes() {
+    return bodyBytes;
   }
 
   /** Adds messages of one form; the stride is the distance from each to the next. */
@@ -39,6 +45,7 @@ final class SinkRun {
     times[entries] = many;
     strides[entries++] = stride;
     count += many;
+    bodyBytes += (long) many * (from.headerLength() + from.payloadLength());
   }
 
   void deliver(SinkCalls calls, Target sink, int most) {

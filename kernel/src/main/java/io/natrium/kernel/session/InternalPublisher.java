@@ -118,6 +118,18 @@ final class InternalPublisher implements MessagePublisher, Publisher {
   }
 
   @Override
+  public boolean hasSpecificInterest(byte[] subject) {
+    MatchResult match = cache.match(subject, 0, subject.length);
+    for (MatchResult.Target target : match.plain()) {
+      byte[] pattern = target.entry().subjectBytes();
+      if (!Subjects.hasWildcard(pattern, 0, Subjects.tokenEnd(pattern, 0, pattern.length))) {
+        return true;
+      }
+    }
+    return match.groups().length > 0;
+  }
+
+  @Override
   public boolean flush() {
     behind = context.endBatch();
     latest = null;

@@ -1,8 +1,10 @@
 package io.natrium.kernel.session;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.account.Account;
+import io.natrium.kernel.interest.ByteKey;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.permission.ReservedSubjects;
@@ -43,6 +45,7 @@ final class ProtocolSession implements ClientSession, PublishPipeline.Peer {
   private final PeerRights rights;
   private final Registration timer;
   private Consumer<PublishResult> onJudged = result -> {};
+  private Message routed;
   private long sids;
 
   ProtocolSession(SessionEnvironment environment, SessionSpec spec) {
@@ -165,6 +168,25 @@ final class ProtocolSession implements ClientSession, PublishPipeline.Peer {
   }
 
   @Override
+  public void routing(Message message) {
+    routed = message;
+  }
+
+  @Override
+  public Message routed() {
+    return routed;
+  }
+
+  @Override
+  public void pauseReads(boolean pause) {
+    if (pause) {
+      session.pause();
+    } else {
+      session.resume();
+    }
+  }
+
+  @Override
   public void judged(PublishResult result) {
     onJudged.accept(result);
     flushTouched();
@@ -216,6 +238,7 @@ final class ProtocolSession implements ClientSession, PublishPipeline.Peer {
   @Override
   public void flushTouched() {
     pipeline.endBatch(false);
+    routed = null;
     publication.rewind();
   }
 
@@ -252,6 +275,15 @@ final class ProtocolSession implements ClientSession, PublishPipeline.Peer {
     @Override
     public boolean mayPublish(byte[] bytes, int offset, int length) {
       return session.authorization().mayPublish(Arrays.copyOfRange(bytes, offset, offset + length));
+    }
+
+    @Override
+    public String mapped(String subject) {
+      var mappings = session.account().mappings();
+      byte[] bytes = subject.getBytes(UTF_8);
+      byte[] mapped =
+          mappings == null ? null : mappings.map(bytes, 0, bytes.length, ByteKey.probe());
+      return mapped == null ? subject : new String(mapped, UTF_8);
     }
 
     @Override

@@ -29,6 +29,9 @@ public final class PublishPipeline {
     /** A message passed the checks and is routed next. */
     default void accepted() {}
 
+    /** A message goes to its receivers, after mappings and interceptors. */
+    default void routing(Message message) {}
+
     /** Nobody is subscribed to the subject of a message. */
     default void unheard(Message message) {}
 
@@ -127,6 +130,7 @@ public final class PublishPipeline {
   }
 
   private PublishResult route(MatchResult match, Publication publication, MessageTrace traced) {
+    peer.routing(publication.message());
     boolean delivered;
     if (traced == null) {
       delivered = !match.isEmpty() && session.route(match, publication);

@@ -111,6 +111,7 @@ final class MqttListener {
     out.optional("max_ack_pending", now.sessions().maxAckPending());
     tls.flatMap(tcp::certificateExpiry)
         .ifPresent(end -> out.name("tls_cert_not_after").value(end.toString()));
+    accounts.describe(out);
     out.endObject();
   }
 

@@ -3,12 +3,14 @@ package io.natrium.mqtt;
 import io.natrium.mqtt.account.MqttAccounts;
 import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.options.MqttSection;
+import io.natrium.spi.account.UserDirectory;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.transport.TransportProvider;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,6 +37,7 @@ public final class MqttPlugin implements ServerPlugin {
   @Override
   public void declare(Declaration declaration) {
     options = declaration.section(new MqttSection(this::plan));
+    declaration.uses(UserDirectory.class, false).uses(ServerProfile.class, false).drainsFirst();
   }
 
   @Override
@@ -44,12 +47,7 @@ public final class MqttPlugin implements ServerPlugin {
       LOG.debug("No port is configured for MQTT clients");
       return;
     }
-    accounts =
-        new MqttAccounts(
-            context.sessions(),
-            context.server().name(),
-            options::get,
-            context.executors().pool("timer", 1));
+    accounts = new MqttAccounts(context, options::get);
     TransportProvider tcp =
         context
             .transports()

@@ -37,6 +37,11 @@ final class Defaults implements Declaration {
   }
 
   @Override
+  public Declaration drainsFirst() {
+    return this;
+  }
+
+  @Override
   public Declaration authenticates() {
     return this;
   }

@@ -35,6 +35,12 @@ public interface Declaration {
   Declaration authenticates();
 
   /**
+   * Says that at a shutdown the plugin is drained before all others and while its peers are
+   * connected, because it needs other plugins to store their state.
+   */
+  Declaration drainsFirst();
+
+  /**
    * Says that {@code start} may take longer than the usual 30 seconds, as that of a store does that
    * recovers after a crash.
    *

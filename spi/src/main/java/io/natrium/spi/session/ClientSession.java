@@ -39,6 +39,15 @@ public interface ClientSession {
   PublishResult publish(Message message);
 
   /**
+   * The message of the last publish or verdict as subscribers got it, after mappings and
+   * interceptors. Valid until the next publish or flush, and only if the message was not refused.
+   */
+  Message routed();
+
+  /** Stops or resumes reading from the peer, beside the pauses of the kernel. Calls alternate. */
+  void pauseReads(boolean pause);
+
+  /**
    * Says who is told what became of each message that was held, in the order of their publishes.
    * Nobody is told any more once the connection has ended.
    */

@@ -36,6 +36,7 @@ public enum CloseReason {
   CLUSTER_NAMES_IDENTICAL("Cluster Names Identical"),
   WRONG_GATEWAY("Wrong Gateway"),
   KICKED("Kicked"),
+  DUPLICATE_CLIENT_ID("Duplicate Client ID"),
   PROXY_NOT_TRUSTED("Proxy Not Trusted"),
   PROXY_REQUIRED("Proxy Required");
 

@@ -40,6 +40,12 @@ public interface MessagePublisher extends AutoCloseable {
   boolean hasInterest(byte[] subject);
 
   /**
+   * Whether anybody is subscribed to a subject other than by a wildcard in the first token. A
+   * client that watches {@code >} does not wait for the messages of a consumer.
+   */
+  boolean hasSpecificInterest(byte[] subject);
+
+  /**
    * Asks the receivers of everything published so far to send.
    *
    * @return false if a receiver is behind; a publisher that can wait then asks {@link #awaitRoom}

@@ -28,4 +28,7 @@ public interface PeerRights {
 
   /** Whether the peer may be given messages of a subject without wildcards. */
   boolean mayReceive(byte[] bytes, int offset, int length);
+
+  /** The subject to which the mappings of the peer's account send a publish. Allocates. */
+  String mapped(String subject);
 }

@@ -16,4 +16,9 @@ public interface Subscription {
 
   /** Messages delivered so far; a snapshot. */
   long delivered();
+
+  /** False once it has ended, also because its peer lost the permission. */
+  default boolean isActive() {
+    return true;
+  }
 }

@@ -14,7 +14,9 @@ import java.net.SocketTimeoutException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /** An MQTT client that says exactly what it is told. One thread. */
 final class MqttPeer implements AutoCloseable {
@@ -25,7 +27,7 @@ final class MqttPeer implements AutoCloseable {
   static final int UNSUBACK = 0xb0;
   static final int DISCONNECT = 0xe0;
 
-  private static final int PATIENCE = 10_000;
+  private static final int PATIENCE = 30_000;
 
   private final Socket socket;
   private final DataInputStream in;
@@ -43,6 +45,10 @@ final class MqttPeer implements AutoCloseable {
 
     int at(int index) {
       return body[index] & 0xff;
+    }
+
+    String hex() {
+      return HexFormat.of().formatHex(body);
     }
 
     int last() {
@@ -112,6 +118,7 @@ final class MqttPeer implements AutoCloseable {
     private final int port;
     private int version = 4;
     private int flags = 2;
+    private int keepAlive = 60;
     private String user;
     private String password;
     private byte[] properties = {};
@@ -129,15 +136,32 @@ final class MqttPeer implements AutoCloseable {
     /** Asks for the former session; MQTT 5 keeps it for so many seconds. */
     Connect keep(int seconds) throws IOException {
       flags &= ~2;
-      if (version == 5) {
-        properties = new Body().raw((byte) 17).number(seconds, 4).done();
-      }
-      return this;
+      return property(17, seconds, 4);
     }
 
     /** How many messages may be in flight to the client, of MQTT 5. */
     Connect receiveMaximum(int most) throws IOException {
-      properties = new Body().raw((byte) 33).number(most, 2).done();
+      return property(33, most, 2);
+    }
+
+    Connect maximumPacket(int bytes) throws IOException {
+      return property(39, bytes, 4);
+    }
+
+    /** Adds a property of MQTT 5 whose value is a number of so many bytes. */
+    Connect property(int id, int value, int size) throws IOException {
+      properties = new Body().raw(properties).raw((byte) id).number(value, size).done();
+      return this;
+    }
+
+    Connect keepAlive(int seconds) {
+      keepAlive = seconds;
+      return this;
+    }
+
+    /** Has the will retained, with QoS 1. */
+    Connect retainWill() {
+      flags |= 0x28;
       return this;
     }
 
@@ -148,10 +172,14 @@ final class MqttPeer implements AutoCloseable {
     }
 
     Connect will(String topic, String payload) throws IOException {
+      return will(topic, payload, 0);
+    }
+
+    Connect will(String topic, String payload, int delay) throws IOException {
       flags |= 4;
       Body body = new Body();
       if (version == 5) {
-        body.raw((byte) 0);
+        body.raw((byte) 5, (byte) 24).number(delay, 4);
       }
       will = body.text(topic).text(payload).done();
       return this;
@@ -160,7 +188,7 @@ final class MqttPeer implements AutoCloseable {
     MqttPeer open(String clientId) throws IOException {
       MqttPeer peer = new MqttPeer(port, version);
       int all = flags | (user == null ? 0 : 0x80) | (password == null ? 0 : 0x40);
-      Body body = new Body().text("MQTT").raw((byte) version, (byte) all).number(60, 2);
+      Body body = new Body().text("MQTT").raw((byte) version, (byte) all).number(keepAlive, 2);
       if (version == 5) {
         body.raw((byte) properties.length).raw(properties);
       }
@@ -202,7 +230,17 @@ final class MqttPeer implements AutoCloseable {
       rest >>= 7;
     } while (rest > 0);
     packet.write(body);
-    socket.getOutputStream().write(packet.toByteArray());
+    write(packet.toByteArray());
+  }
+
+  void write(byte[] bytes) throws IOException {
+    socket.getOutputStream().write(bytes);
+  }
+
+  /** Sends nothing more, and reads until the server closes too. */
+  boolean finish() throws IOException {
+    socket.shutdownOutput();
+    return isClosed();
   }
 
   /** The next packet, null at the end of the connection. */
@@ -225,9 +263,11 @@ final class MqttPeer implements AutoCloseable {
     }
   }
 
-  /** The next packet of a kind; publishes before it are kept for later. */
+  /** The next packet of a kind; packets before it are kept for later. */
   Packet until(int kind) throws IOException {
-    Packet next = next();
+    Optional<Packet> kept = unread.stream().filter(each -> each.kind() == kind).findFirst();
+    kept.ifPresent(unread::remove);
+    Packet next = kept.isPresent() ? kept.get() : next();
     while (next != null && next.kind() != kind) {
       unread.add(next);
       next = next();
@@ -307,7 +347,7 @@ final class MqttPeer implements AutoCloseable {
 
   /** The next publish, not acknowledged. */
   Received look() throws IOException {
-    Packet packet = unread.isEmpty() ? until(0x30) : unread.poll();
+    Packet packet = until(0x30);
     if (packet == null) {
       throw new EOFException("the server closed the connection");
     }

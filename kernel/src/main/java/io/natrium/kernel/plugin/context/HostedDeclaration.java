@@ -29,6 +29,7 @@ public final class HostedDeclaration implements Declaration {
   private final Set<Class<?>> provided = new LinkedHashSet<>();
   private final Map<Class<?>, Boolean> used = new LinkedHashMap<>();
   private boolean authenticates;
+  private boolean drainsFirst;
   private Duration startLimit;
   private volatile boolean closed;
 
@@ -70,6 +71,18 @@ public final class HostedDeclaration implements Declaration {
     checkOpen();
     authenticates = true;
     return this;
+  }
+
+  @Override
+  public Declaration drainsFirst() {
+    checkOpen();
+    drainsFirst = true;
+    return this;
+  }
+
+  /** Whether a shutdown drains the plugin before all others. */
+  public boolean isDrainedFirst() {
+    return drainsFirst;
   }
 
   @Override

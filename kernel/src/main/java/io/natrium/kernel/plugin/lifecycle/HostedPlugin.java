@@ -318,6 +318,10 @@ final class HostedPlugin {
             && running.ledger().names(Kind.PROTOCOL).isEmpty());
   }
 
+  boolean drainsFirst() {
+    return declaration != null && declaration.isDrainedFirst();
+  }
+
   /** Asks it to finish; the answer is waited for with {@link Drain#await}. */
   Drain beginDrain(DrainReason why, Duration grace) {
     boolean leaves = why == DrainReason.UNLOAD || why == DrainReason.RELOAD;

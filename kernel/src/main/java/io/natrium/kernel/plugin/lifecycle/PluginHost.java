@@ -250,7 +250,11 @@ public final class PluginHost implements AutoCloseable {
     turn.finish();
     locked(
         () -> {
-          phases.drain(plugin -> !plugin.carriesPeers(), DrainReason.SHUTDOWN, grace);
+          phases.drain(HostedPlugin::drainsFirst, DrainReason.SHUTDOWN, grace);
+          phases.drain(
+              plugin -> !plugin.carriesPeers() && !plugin.drainsFirst(),
+              DrainReason.SHUTDOWN,
+              grace);
           return null;
         });
   }
@@ -259,7 +263,10 @@ public final class PluginHost implements AutoCloseable {
   public void drainTransports(Duration grace) {
     locked(
         () -> {
-          phases.drain(HostedPlugin::carriesPeers, DrainReason.SHUTDOWN, grace);
+          phases.drain(
+              plugin -> plugin.carriesPeers() && !plugin.drainsFirst(),
+              DrainReason.SHUTDOWN,
+              grace);
           return null;
         });
   }

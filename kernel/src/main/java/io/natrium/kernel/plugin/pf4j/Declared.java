@@ -77,6 +77,12 @@ public final class Declared implements Declaration {
   }
 
   @Override
+  public Declaration drainsFirst() {
+    others.add("drains first");
+    return this;
+  }
+
+  @Override
   public Declaration startWithin(Duration limit) {
     others.add("starts within " + limit);
     return this;

@@ -2,6 +2,7 @@ package io.natrium.auth.basic;
 
 import io.natrium.spi.account.ConfiguredUsers;
 import io.natrium.spi.account.UserCheck;
+import io.natrium.spi.account.UserDirectory;
 import io.natrium.spi.auth.PasswordCheck;
 import io.natrium.spi.auth.TrustedProxies;
 import io.natrium.spi.plugin.ConfigHandle;
@@ -40,6 +41,7 @@ public final class BasicAuthPlugin implements ServerPlugin {
     declaration.provides(TrustedProxies.class);
     declaration.provides(PasswordCheck.class);
     declaration.provides(UserCheck.class);
+    declaration.provides(UserDirectory.class);
     declaration.uses(ConfiguredUsers.class, false);
     declaration.uses(ServerProfile.class, false);
   }
@@ -71,6 +73,7 @@ public final class BasicAuthPlugin implements ServerPlugin {
             () -> profile.map(ServerProfile::certificateWays).orElse(Set.of()),
             hashing);
     authenticator.prepare();
+    context.publish(UserDirectory.class, authenticator::users);
     context.auth().register(authenticator);
   }
 

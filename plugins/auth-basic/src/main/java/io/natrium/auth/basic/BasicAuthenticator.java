@@ -60,6 +60,10 @@ final class BasicAuthenticator implements Authenticator {
     table();
   }
 
+  List<UserSpec> users() {
+    return table().all();
+  }
+
   private UserTable table() {
     AuthorizationOptions optionsNow = options.get();
     ConfiguredUsers accountsNow = accounts.get();

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The users of one configuration, ready to be looked up. Immutable. */
 final class UserTable {
@@ -29,6 +30,7 @@ final class UserTable {
 
   private final AuthorizationOptions options;
   private final List<UserSpec> inAccounts;
+  private final List<UserSpec> all;
   private final Map<String, Entry> byName = new HashMap<>();
   private final Map<String, Entry> byKey = new HashMap<>();
   private final Secret password;
@@ -39,10 +41,15 @@ final class UserTable {
     this.open = open && options.noAuthUser().isEmpty();
     this.options = options;
     this.inAccounts = inAccounts;
+    this.all = Stream.concat(options.users().stream(), inAccounts.stream()).toList();
     this.password = Secret.of(options.password());
     this.token = Secret.of(options.token());
     inAccounts.forEach(this::add);
     options.users().forEach(this::add);
+  }
+
+  List<UserSpec> all() {
+    return all;
   }
 
   private void add(UserSpec spec) {

@@ -66,4 +66,9 @@ final class AccountOutlet implements Outlet {
   public boolean hasInterest(byte[] subject) {
     return outbox() != null && outbox.hasInterest(subject);
   }
+
+  @Override
+  public boolean hasSubscriber(byte[] subject) {
+    return outbox() != null && outbox.hasSpecificInterest(subject);
+  }
 }

@@ -26,4 +26,9 @@ interface Outlet {
 
   /** Whether anybody is subscribed to a subject. */
   boolean hasInterest(byte[] subject);
+
+  /** Whether a deliver subject has a subscriber. One that watches all subjects does not count. */
+  default boolean hasSubscriber(byte[] subject) {
+    return hasInterest(subject);
+  }
 }

@@ -23,6 +23,9 @@ final class PushSubscribers implements Receivers {
   private static final long LONGEST_LOOK = 250_000_000;
   private static final long LONGEST_LOOK_WHILE_ACTIVE = 2_000_000_000;
 
+  /** With so many consumers more in a stream, each looks less often by its usual interval. */
+  private static final int CROWD = 2000;
+
   private static final String DIGITS =
       "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
@@ -40,6 +43,7 @@ final class PushSubscribers implements Receivers {
   private long asked;
   private String question = "";
   private int questions;
+  private int slowdown = 1;
 
   /**
    * Begins with the subscribers there are.
@@ -61,9 +65,14 @@ final class PushSubscribers implements Receivers {
     checkInterest(now);
   }
 
+  /** Says how many consumers the stream has, so that all their looks together stay cheap. */
+  void among(int consumers) {
+    slowdown = 1 + consumers / CROWD;
+  }
+
   /** Looks whether anybody is subscribed. */
   void checkInterest(long now) {
-    boolean interest = outlet.hasInterest(subject);
+    boolean interest = outlet.hasSubscriber(subject);
     if (interest != active) {
       active = interest;
       inactiveSince = now;
@@ -78,12 +87,12 @@ final class PushSubscribers implements Receivers {
   /** Subscribers come and go without a word; asking whether there are any costs next to nothing. */
   private long untilNextLook(long now) {
     if (!active) {
-      return Math.max(SHORTEST_LOOK, Math.min(LONGEST_LOOK, (now - inactiveSince) / 16));
+      return slowdown * Math.max(SHORTEST_LOOK, Math.min(LONGEST_LOOK, (now - inactiveSince) / 16));
     }
     long threshold = Timestamp.span(config.inactiveThreshold());
     return threshold == 0
         ? NEVER - now
-        : Math.max(LONGEST_LOOK, Math.min(LONGEST_LOOK_WHILE_ACTIVE, threshold / 4));
+        : slowdown * Math.max(LONGEST_LOOK, Math.min(LONGEST_LOOK_WHILE_ACTIVE, threshold / 4));
   }
 
   /** Whether anybody is subscribed. */
@@ -163,7 +172,7 @@ final class PushSubscribers implements Receivers {
 
   @Override
   public void onTime(long now) {
-    if (now >= looksAt || now >= heartbeatAt) {
+    if (active || now >= looksAt) {
       checkInterest(now);
     }
     if (active && now >= heartbeatAt) {

@@ -57,6 +57,10 @@ final class RetentionCheck {
    * asked for yet; other streams do not.
    */
   void sweep() {
+    sweep(messages.filter(List.of()));
+  }
+
+  private void sweep(StoredMessages.Filter filter) {
     if (retention == Retention.LIMITS) {
       return;
     }
@@ -69,10 +73,9 @@ final class RetentionCheck {
         }
       }
     }
-    StoredMessages.Filter all = messages.filter(List.of());
-    for (long sequence = messages.next(messages.firstSequence(), all);
+    for (long sequence = messages.next(messages.firstSequence(), filter);
         sequence != 0 && sequence < end;
-        sequence = messages.next(sequence + 1, all)) {
+        sequence = messages.next(sequence + 1, filter)) {
       if (!isNeeded(sequence, retention == Retention.WORKQUEUE)) {
         messages.settled(sequence);
       }
@@ -82,9 +85,9 @@ final class RetentionCheck {
   /**
    * A consumer passes over messages. A work queue keeps them, since nobody has acknowledged them.
    */
-  void sweepInterest() {
+  void sweepInterest(FilterGroup passed) {
     if (retention == Retention.INTEREST) {
-      sweep();
+      sweep(passed.filter());
     }
   }
 }

@@ -77,6 +77,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   @Override
   void run(long now) {
+    if (consumer.subscribers() != null) {
+      consumer.subscribers().among(home.count());
+    }
     Outcome outcome = consumer.run(now, TURN);
     home.onChanged(this, now);
     long abandoned = consumer.abandonedAt(now);
@@ -126,6 +129,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     consumer.dropGone(now);
     if (requests == null) {
       consumer.subscribers().checkInterest(now);
+      home.schedule().wake(this);
     } else {
       requests.dropGone();
     }

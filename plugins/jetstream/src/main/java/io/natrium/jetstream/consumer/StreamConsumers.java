@@ -318,9 +318,10 @@ final class StreamConsumers implements StreamListener {
       context.events().paused(consumer, consumer.pausedUntil() > now);
     }
     FilterGroup group = index.group(filters);
-    if (group != consumer.upcoming().group()) {
+    FilterGroup former = consumer.upcoming().group();
+    if (group != former) {
       known.join(index, group);
-      retention.sweepInterest();
+      retention.sweepInterest(former);
     }
     log.writeAll(known, now);
     schedule.wake(known);
@@ -389,9 +390,7 @@ final class StreamConsumers implements StreamListener {
     latest = now;
     remove(each, Status.CONSUMER_DELETED);
     log.writeDeleted(each, now);
-    if (config.retention() == Retention.INTEREST) {
-      retention.sweep();
-    }
+    retention.sweepInterest(each.consumer().upcoming().group());
   }
 
   /** Stops all consumers without deleting them, because another replica runs them. */
@@ -475,7 +474,7 @@ final class StreamConsumers implements StreamListener {
       }
     }
     consumer.reset(first);
-    retention.sweepInterest();
+    retention.sweepInterest(consumer.upcoming().group());
     log.writeAll(known, now);
     schedule.wake(known);
     return new AccountConsumers.Reset(known.info(false, now), first);

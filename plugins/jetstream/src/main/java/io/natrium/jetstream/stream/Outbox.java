@@ -61,6 +61,11 @@ public final class Outbox {
     return publisher.hasInterest(subject);
   }
 
+  /** Whether anybody is subscribed to a subject other than by a wildcard in the first token. */
+  public boolean hasSpecificInterest(byte[] subject) {
+    return publisher.hasSpecificInterest(subject);
+  }
+
   void flush() {
     if (isTouched) {
       isTouched = false;

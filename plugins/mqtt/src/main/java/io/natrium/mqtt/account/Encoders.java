@@ -1,7 +1,9 @@
 package io.natrium.mqtt.account;
 
+import io.natrium.mqtt.message.MessageOrigin;
 import io.natrium.mqtt.message.PublishEncoder;
 import io.natrium.mqtt.session.Matched;
+import io.natrium.spi.session.Message;
 
 /**
  * Memory in which publishers write packets, so that no connection needs its own. A thread mostly
@@ -18,6 +20,12 @@ public final class Encoders {
 
     private final PublishEncoder packets = new PublishEncoder();
     private final Matched matched = new Matched();
+
+    /** Writes a message as {@link #matched} says; see {@link PublishEncoder#write}. */
+    public boolean write(Message message, int prefix, int version, int qos, long stored) {
+      boolean retain = matched.keepsRetain() && MessageOrigin.isRetained(message);
+      return packets.write(message, prefix, version, qos, retain, matched.identifiers(), stored);
+    }
 
     /** Writes packets. */
     public PublishEncoder packets() {

@@ -1,63 +1,96 @@
 package io.natrium.mqtt.account;
 
+import io.natrium.mqtt.codec.ReasonCode;
+import io.natrium.mqtt.message.Sender;
 import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.retained.RetainedMessages;
-import io.natrium.mqtt.session.SessionStore;
+import io.natrium.mqtt.stream.ApplicationStreams;
 import io.natrium.mqtt.stream.LoopPublisher;
 import io.natrium.mqtt.stream.MqttStreams;
+import io.natrium.mqtt.stream.Requests;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.IoLoop;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /** What the MQTT clients of one account share. Thread: any. */
 public final class MqttAccount {
+  private static final String ADVISORY = "$JS.EVENT.ADVISORY.STREAM.";
 
   private final String name;
-  private final String place;
   private final InternalClient client;
-  private final StreamApi api;
-  private final SessionStore sessions;
-  private final RetainedMessages retained;
   private final Supplier<MqttOptions> options;
+  private final Executor thread;
+  private final Requests requests;
+  private final StreamApi api;
+  private final RetainedMessages retained;
+  private final ApplicationStreams applicationStreams;
   private final Wills wills;
   private final SharedGroups groups;
+  private final ClientIdentifiers identifiers;
   private final Map<IoLoop, LoopPublisher> publishers = new ConcurrentHashMap<>();
-  private final Map<String, Occupant> occupants = new ConcurrentHashMap<>();
-  private CompletableFuture<Void> streams;
+  private final AtomicReference<CompletableFuture<String>> ready = new AtomicReference<>();
 
   /**
-   * Makes it; its streams are looked for when the first client comes.
+   * Makes it; the first client opens its streams.
    *
-   * @param place what tells this server from others in subjects
+   * @param server what tells this server from others in subjects
    */
   MqttAccount(
       String name,
-      String place,
+      String server,
       InternalClient client,
       Supplier<MqttOptions> options,
-      ScheduledExecutorService timer) {
+      ScheduledExecutorService thread) {
     this.name = name;
-    this.place = place;
     this.client = client;
     this.options = options;
+    this.thread = thread;
     String domain = options.get().sessions().domain();
-    this.api = new StreamApi(client, domain, () -> options.get().sessions().apiTimeout());
-    this.sessions = new SessionStore(api, domain);
-    this.retained = new RetainedMessages(client, api);
-    int window = options.get().sessions().maxAckPending();
-    this.groups = new SharedGroups(client, api, window);
-    this.wills = new Wills(client, retained, timer);
+    requests = new Requests(client, newInbox(), thread);
+    api = new StreamApi(requests, domain, this::timeout);
+    retained = new RetainedMessages(client, api, server, thread);
+    applicationStreams = new ApplicationStreams(api);
+    groups = new SharedGroups(api, options);
+    wills = new Wills(client, api, retained, thread);
+    identifiers = new ClientIdentifiers(client, requests, wills, domain, server, thread);
+    for (String event : List.of("CREATED.", "UPDATED.", "DELETED.", "RESTORE_COMPLETE.")) {
+      String prefix = ADVISORY + event;
+      client.subscribe(
+          prefix + '*',
+          null,
+          thread,
+          advisory -> onStreamEvent(event, advisory.subject().substring(prefix.length())));
+    }
   }
 
-  /** The name of the account. */
-  public String name() {
-    return name;
+  private static String newInbox() {
+    return "$MQTT.JSA." + AccountHash.of(UUID.randomUUID().toString());
+  }
+
+  private Duration timeout() {
+    return options.get().sessions().apiTimeout();
+  }
+
+  private void onStreamEvent(String event, String stream) {
+    if (event.equals("DELETED.") && stream.startsWith("$MQTT_")) {
+      checkStreamsAgain();
+      retained.close();
+      identifiers.evictAll(ReasonCode.UNSPECIFIED_ERROR);
+    } else {
+      applicationStreams.onChanged(stream);
+    }
   }
 
   /** A client of the account that lives inside the server. */
@@ -68,16 +101,6 @@ public final class MqttAccount {
   /** The JetStream of the account. */
   public StreamApi api() {
     return api;
-  }
-
-  /** The sessions that are kept. */
-  public SessionStore sessions() {
-    return sessions;
-  }
-
-  /** The options in force. */
-  public MqttOptions options() {
-    return options.get();
   }
 
   /** The groups of shared subscriptions. */
@@ -95,57 +118,68 @@ public final class MqttAccount {
     return retained;
   }
 
-  /** Completes when the streams are there; fails if the account cannot have them. */
-  public synchronized CompletionStage<Void> ready() {
-    if (streams == null || streams.isCompletedExceptionally()) {
-      MqttOptions.Sessions now = options.get().sessions();
-      streams =
-          new MqttStreams(api, now.replicas())
-              .open(now.domain())
-              .thenCompose(done -> retained.open("$MQTT.sub." + place))
-              .toCompletableFuture();
-    }
-    return streams;
+  /** The streams that store messages of NATS publishers. */
+  public ApplicationStreams applicationStreams() {
+    return applicationStreams;
+  }
+
+  /** Who uses which client identifier. */
+  public ClientIdentifiers identifiers() {
+    return identifiers;
+  }
+
+  /** Opens the streams, and gives the {@code home} of a {@link Sender}; fails without JetStream. */
+  public CompletionStage<String> ready() {
+    CompletableFuture<Void> begin = new CompletableFuture<>();
+    CompletableFuture<String> current =
+        ready.updateAndGet(
+            known ->
+                known == null || known.isCompletedExceptionally()
+                    ? begin.thenCompose(now -> open())
+                    : known);
+    begin.complete(null);
+    return current;
+  }
+
+  private CompletionStage<String> open() {
+    MqttOptions.Sessions now = options.get().sessions();
+    return new MqttStreams(api, now.replicas())
+        .open(now.domain())
+        .thenComposeAsync(
+            messages ->
+                retained
+                    .open()
+                    .thenCombine(
+                        applicationStreams.load(),
+                        (indexed, listed) -> Sender.home(name, messages.text("created"))),
+            thread);
+  }
+
+  /** Has the next client look for the streams, which may be gone. */
+  public void checkStreamsAgain() {
+    ready.updateAndGet(known -> known == null || known.isDone() ? null : known);
   }
 
   /** The publisher of a loop. Thread: that loop. */
   public LoopPublisher publisher(IoLoop loop) {
-    return publishers.computeIfAbsent(loop, first -> new LoopPublisher(client.publisher()));
+    return publishers.computeIfAbsent(
+        loop, first -> new LoopPublisher(client, newInbox(), loop, this::timeout));
   }
 
-  /**
-   * Makes a connection the one of its client identifier.
-   *
-   * @return completes when the one before is gone; fails with a SecurityException if that is one of
-   *     another user
-   */
-  public CompletionStage<Void> occupy(String clientId, Occupant newcomer) {
-    Occupant former = occupants.get(clientId);
-    while (former == null || former.user().equals(newcomer.user())) {
-      boolean placed =
-          former == null
-              ? occupants.putIfAbsent(clientId, newcomer) == null
-              : occupants.replace(clientId, former, newcomer);
-      if (placed) {
-        return former == null ? CompletableFuture.completedStage(null) : former.giveWay();
-      }
-      former = occupants.get(clientId);
+  /** Does what is due. Thread: the plugin's. */
+  void onTime() {
+    requests.expire();
+    retained.onTime();
+    if (identifiers.size() > 0) {
+      applicationStreams.retry();
     }
-    return CompletableFuture.failedStage(
-        new SecurityException("the client identifier is in use by another user"));
   }
 
-  /** Tells all clients that the server goes away; completes when they are gone. */
+  /** Ends all connections and publishes all wills. */
   CompletionStage<Void> close() {
-    return CompletableFuture.allOf(
-        occupants.values().stream()
-            .map(Occupant::goAway)
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture<?>[]::new));
-  }
-
-  /** Takes a connection out, if it is still the one of its client identifier. */
-  public boolean leave(String clientId, Occupant gone) {
-    return occupants.remove(clientId, gone);
+    requests.listen();
+    return identifiers
+        .evictAll(ReasonCode.SERVER_SHUTTING_DOWN)
+        .thenCompose(gone -> wills.publishDelayed());
   }
 }

@@ -1,44 +1,79 @@
 package io.natrium.mqtt.account;
 
 import io.natrium.mqtt.options.MqttOptions;
+import io.natrium.spi.account.UserDirectory;
+import io.natrium.spi.account.UserSpec;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.session.Sessions;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.IoLoop;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What the MQTT clients of the server share. Thread: any. */
 public final class MqttAccounts {
 
+  private static final Logger LOG = LoggerFactory.getLogger(MqttAccounts.class);
+  private static final long TICK_MILLIS = 500;
+
   private final Sessions sessions;
   private final String server;
-  private final ScheduledExecutorService timer;
+  private final ScheduledExecutorService thread;
   private final Supplier<MqttOptions> options;
   private final Encoders encoders = new Encoders();
   private final Map<IoLoop, LoopMemory> memories = new ConcurrentHashMap<>();
-  private final long started = System.currentTimeMillis();
-  private final AtomicLong connections = new AtomicLong();
   private final Map<String, MqttAccount> byName = new ConcurrentHashMap<>();
+  private volatile Optional<UserDirectory> directory = Optional.empty();
+  private volatile boolean allowsNonTls;
 
-  /**
-   * Makes it, without an account.
-   *
-   * @param server identity of the server, different from that of every other
-   */
-  public MqttAccounts(
-      Sessions sessions,
-      String server,
-      Supplier<MqttOptions> options,
-      ScheduledExecutorService timer) {
-    this.timer = timer;
-    this.server = AccountHash.of(server);
-    this.sessions = sessions;
+  /** The users at the last tick, null before the first. Owned by the plugin's thread. */
+  private List<UserSpec> users;
+
+  /** Makes it, without an account, and starts the plugin's thread. */
+  public MqttAccounts(PluginContext context, Supplier<MqttOptions> options) {
     this.options = options;
+    server = AccountHash.of(context.server().name());
+    sessions = context.sessions();
+    thread = context.executors().pool("sessions", 1);
+    context.whenAvailable(
+        UserDirectory.class,
+        found -> {
+          directory = found;
+          thread.execute(this::tick);
+        });
+    context.whenAvailable(
+        ServerProfile.class,
+        found -> allowsNonTls = found.filter(ServerProfile::allowsNonTls).isPresent());
+    thread.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private void tick() {
+    try {
+      byName.values().forEach(MqttAccount::onTime);
+      directory.map(UserDirectory::users).ifPresent(this::follow);
+    } catch (RuntimeException failure) { // a timer that throws never runs again
+      LOG.error("A timer of MQTT failed", failure);
+    }
+  }
+
+  private void follow(List<UserSpec> now) {
+    if (users != null && !users.equals(now)) {
+      RevokedPublishers revoked = new RevokedPublishers(users, now);
+      byName.values().forEach(account -> account.retained().removeIf(revoked::contains));
+    }
+    users = now;
   }
 
   /** The ways into the router. */
@@ -61,14 +96,26 @@ public final class MqttAccounts {
     return memories.computeIfAbsent(loop, first -> new LoopMemory());
   }
 
-  /** The beginning of subjects on which streams answer one connection; no other has it. */
-  public String replies() {
-    return "$MQTT.JSA." + server + '.' + connections.incrementAndGet() + '.';
+  /** The hash of the name of this server. */
+  public String server() {
+    return server;
   }
 
-  /** When this server began to take clients, in ms since 1970. */
-  public long started() {
-    return started;
+  /** Whether a client of a listener with TLS may do without it (MQTT-19). */
+  public boolean allowsNonTls() {
+    return allowsNonTls;
+  }
+
+  /** Writes the counters of {@code VARZ} as fields of an object. */
+  public void describe(JsonOut out) {
+    out.name("clients").value(sum(account -> account.identifiers().size()));
+    out.name("takeovers").value(sum(account -> account.identifiers().takeovers()));
+    out.name("retained_messages").value(sum(account -> account.retained().size()));
+    out.name("delayed_wills").value(sum(account -> account.wills().size()));
+  }
+
+  private long sum(ToLongFunction<MqttAccount> counter) {
+    return byName.values().stream().mapToLong(counter).sum();
   }
 
   /** Tells all clients that the server goes away; completes when they are gone. */
@@ -84,6 +131,6 @@ public final class MqttAccounts {
   public MqttAccount of(String name) {
     return byName.computeIfAbsent(
         name,
-        first -> new MqttAccount(name, server, sessions.internal(name, "mqtt"), options, timer));
+        first -> new MqttAccount(name, server, sessions.internal(name, "mqtt"), options, thread));
   }
 }

@@ -4,13 +4,17 @@ import java.util.concurrent.CompletionStage;
 
 /** The connection that uses a client identifier. Thread: any. */
 public interface Occupant {
-
   /** The name of its user, empty if it has none. */
   String user();
 
-  /** Ends the connection because the server goes away; completes when it is gone. */
-  CompletionStage<Void> goAway();
+  /** When its CONNECT came, in ms since 1970. */
+  long since();
 
-  /** Ends the connection because the client has come back by another; completes when it is gone. */
-  CompletionStage<Void> giveWay();
+  /**
+   * Ends the connection.
+   *
+   * @param reason the reason code for the client
+   * @return completes when another connection may resume the session
+   */
+  CompletionStage<Void> evict(int reason);
 }

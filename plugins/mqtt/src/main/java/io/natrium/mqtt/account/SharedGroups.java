@@ -1,112 +1,100 @@
 package io.natrium.mqtt.account;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.mqtt.message.PublishedMessage;
+import io.natrium.mqtt.options.MqttOptions;
+import io.natrium.mqtt.session.MergedFilters;
 import io.natrium.mqtt.session.TopicSubscription;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.mqtt.stream.StreamException;
 import io.natrium.spi.json.JsonObject;
-import io.natrium.spi.session.InternalClient;
-import io.natrium.spi.session.MessageSink;
-import io.natrium.spi.session.Subscription;
 import io.natrium.spi.subject.AccountHash;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The groups of shared subscriptions. Messages with QoS 1 and 2 of a group wait in one consumer,
- * and each goes to one member that is there; what a member leaves behind goes to the next. Thread:
- * any.
+ * and each goes to one member that is connected. Thread: any.
  */
 public final class SharedGroups {
-
-  /** Workers may take their time; what a member that is gone had is given to others at once. */
-  private static final Duration ACK_WAIT = Duration.ofHours(1);
-
   /** How long a group without members keeps messages at least, and at most. */
   private static final long SHORTEST_SECONDS = 5;
 
   private static final long LONGEST_SECONDS = Duration.ofDays(7).toSeconds();
 
-  private final InternalClient client;
   private final StreamApi api;
-  private final int window;
-  private final Map<String, CompletionStage<Long>> known = new ConcurrentHashMap<>();
+  private final Supplier<MqttOptions> options;
 
-  SharedGroups(InternalClient client, StreamApi api, int window) {
-    this.client = client;
+  SharedGroups(StreamApi api, Supplier<MqttOptions> options) {
     this.api = api;
-    this.window = window;
+    this.options = options;
+  }
+
+  /** The subject on which the members of a group get its messages, as a queue group. */
+  public static String deliverSubject(TopicSubscription subscription) {
+    return "$MQTT.sub." + name(subscription);
+  }
+
+  private static String name(TopicSubscription subscription) {
+    return "share_" + AccountHash.of(subscription.filter());
   }
 
   /**
-   * Makes a client a member.
+   * Creates or updates the consumer of a group for a new member.
    *
    * @param expiry seconds for which its session is kept: the group outlives it by as much
-   * @param sink takes its share
    */
-  public CompletionStage<Subscription> join(
-      TopicSubscription subscription, long expiry, MessageSink sink) {
-    String name = "share_" + AccountHash.of(subscription.filter());
-    long seconds = Math.max(SHORTEST_SECONDS, Math.min(expiry, LONGEST_SECONDS));
-    return known
-        .compute(name, (key, before) -> prepared(key, before, subscription, seconds))
-        .thenApply(ready -> client.subscribe("$MQTT.sub." + name, subscription.group(), sink));
+  public CompletionStage<JsonObject> prepare(TopicSubscription subscription, long expiry) {
+    long threshold =
+        TimeUnit.SECONDS.toNanos(Math.max(SHORTEST_SECONDS, Math.min(expiry, LONGEST_SECONDS)));
+    return write(subscription, "create", threshold)
+        .exceptionallyCompose(
+            failure ->
+                StreamException.codeOf(failure) == StreamException.CONSUMER_EXISTS
+                    ? CompletableFuture.completedStage(null)
+                    : CompletableFuture.failedStage(failure))
+        .thenCompose(
+            created ->
+                created != null
+                    ? CompletableFuture.completedStage(created)
+                    : prolong(subscription, threshold));
   }
 
-  /**
-   * Creates the consumer, which may have ended with its last member, or makes it outlive its
-   * members longer than it did.
-   */
-  private CompletionStage<Long> prepared(
-      String name, CompletionStage<Long> before, TopicSubscription subscription, long seconds) {
-    if (before == null) {
-      return first(name, subscription, seconds);
-    }
-    return before
-        .exceptionally(failure -> 0L)
-        .thenCompose(threshold -> create(name, subscription, Math.max(threshold, seconds)));
+  private CompletionStage<JsonObject> prolong(TopicSubscription subscription, long threshold) {
+    return api.request("CONSUMER.INFO." + MqttStreams.MESSAGES + '.' + name(subscription))
+        .thenCompose(
+            info ->
+                write(
+                    subscription,
+                    "update",
+                    Math.max(threshold, info.object("config").number("inactive_threshold"))));
   }
 
-  /** The consumer may be there from before a restart, with messages that nobody acknowledged. */
-  private CompletionStage<Long> first(String name, TopicSubscription subscription, long seconds) {
-    String path = MqttStreams.MESSAGES + '.' + name;
-    return api.request("CONSUMER.INFO." + path)
-        .thenCompose(info -> rewound(path, info))
-        .exceptionally(absent -> 0L)
-        .thenCompose(threshold -> create(name, subscription, Math.max(threshold, seconds)));
-  }
-
-  private CompletionStage<Long> rewound(String path, JsonObject info) {
-    long threshold = info.object("config").number("inactive_threshold") / 1_000_000_000L;
-    return info.number("num_ack_pending") == 0
-        ? CompletableFuture.completedStage(threshold)
-        : api.request("CONSUMER.RESET." + path).thenApply(reset -> threshold);
-  }
-
-  private CompletionStage<Long> create(String name, TopicSubscription subscription, long seconds) {
-    String subject = PublishedMessage.STORED + new String(subscription.subject(), UTF_8);
+  private CompletionStage<JsonObject> write(
+      TopicSubscription subscription, String action, long threshold) {
+    MqttOptions.Sessions now = options.get().sessions();
     List<String> filters =
-        subscription.parent() == null
-            ? List.of(subject)
-            : List.of(subject, PublishedMessage.STORED + new String(subscription.parent(), UTF_8));
+        MergedFilters.of(List.of(subscription)).stream()
+            .map(each -> PublishedMessage.STORED + each)
+            .toList();
     return api.request(
-            "CONSUMER.CREATE." + MqttStreams.MESSAGES + '.' + name,
-            out -> {
-              out.name("stream_name").value(MqttStreams.MESSAGES).name("config").beginObject();
-              out.name("durable_name").value(name);
-              out.name("deliver_subject").value("$MQTT.sub." + name);
-              out.name("deliver_group").value(subscription.group());
-              out.name("deliver_policy").value("new").name("ack_policy").value("explicit");
-              out.name("ack_wait").value(ACK_WAIT.toNanos()).name("max_deliver").value(-1);
-              out.name("max_ack_pending").value(window).name("filter_subjects").values(filters);
-              out.name("inactive_threshold").value(seconds * 1_000_000_000L).endObject();
-            })
-        .thenApply(created -> seconds);
+        "CONSUMER.CREATE." + MqttStreams.MESSAGES + '.' + name(subscription),
+        out -> {
+          out.name("stream_name").value(MqttStreams.MESSAGES).name("action").value(action);
+          out.name("config").beginObject().name("durable_name").value(name(subscription));
+          out.name("deliver_subject").value(deliverSubject(subscription));
+          out.name("deliver_group").value(subscription.group());
+          out.name("deliver_policy").value("new").name("ack_policy").value("explicit");
+          out.name("ack_wait").value(now.ackWait().toNanos()).name("max_deliver").value(-1);
+          out.name("max_ack_pending")
+              .value(now.maxAckPending())
+              .name("filter_subjects")
+              .values(filters);
+          out.name("inactive_threshold").value(threshold).endObject();
+        });
   }
 }

@@ -1,16 +1,21 @@
 package io.natrium.mqtt.account;
 
-import io.natrium.mqtt.codec.ConnectPacket;
-import io.natrium.mqtt.codec.PacketException;
-import io.natrium.mqtt.codec.PacketReader;
-import io.natrium.mqtt.codec.PublishProperties;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.mqtt.message.MessageOrigin;
 import io.natrium.mqtt.message.PublishedMessage;
 import io.natrium.mqtt.retained.RetainedMessages;
-import io.natrium.mqtt.topic.Topics;
+import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.mqtt.stream.StreamException;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PeerRights;
+import io.natrium.spi.wire.Quoted;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -19,106 +24,124 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes the wills of clients that have gone, some after a delay. Thread: any. */
+/** Publishes the wills of clients that have gone, some after a delay (MQTT-07). Thread: any. */
 public final class Wills {
-
   private static final Logger LOG = LoggerFactory.getLogger(Wills.class);
 
-  /** Of wills that wait, in one account; over it they are published without a delay. */
-  private static final long MOST_WAITING = 16 << 20;
+  /** Bytes of wills that may wait in one account; further ones are published without a delay. */
+  private static final long MOST_WAITING = 128 << 20;
+
+  private static final int BYTES_PER_WILL = 400;
 
   private final InternalClient client;
+  private final StreamApi api;
   private final RetainedMessages retained;
   private final ScheduledExecutorService timer;
   private final Map<String, Delayed> delayed = new ConcurrentHashMap<>();
   private final AtomicLong waiting = new AtomicLong();
 
-  /** A will that waits. */
-  private record Delayed(Runnable publish, int size, ScheduledFuture<?> timer) {}
+  /** A will that may be published; {@code mapped} is its subject after the account's mappings. */
+  private record Allowed(Message message, String mapped, String user) {
+    int size() {
+      return BYTES_PER_WILL + message.buffer().length;
+    }
+  }
 
-  Wills(InternalClient client, RetainedMessages retained, ScheduledExecutorService timer) {
+  private record Delayed(Allowed will, ScheduledFuture<?> timer) {}
+
+  Wills(
+      InternalClient client,
+      StreamApi api,
+      RetainedMessages retained,
+      ScheduledExecutorService timer) {
     this.client = client;
+    this.api = api;
     this.retained = retained;
     this.timer = timer;
   }
 
   /**
-   * Publishes a will, if its client may publish there.
+   * Publishes a will, if its client may publish there. Thread: the client's loop.
    *
    * @param delay seconds to wait
+   * @return completes when the will is stored or waits; never fails
    */
-  public void publish(String clientId, ConnectPacket.Will will, long delay, PeerRights rights) {
-    PublishedMessage message = new PublishedMessage();
-    PublishProperties properties = new PublishProperties().clear();
-    try {
-      if (will.properties().length > 0) {
-        byte[] bytes = will.properties();
-        properties.readWill(new PacketReader().on(bytes, 0, bytes.length));
-      }
-    } catch (PacketException e) {
-      throw new IllegalStateException("the properties were read before", e);
-    }
-    byte[] topic = will.topic();
-    int flags = will.qos() << 1 | (will.retain() ? 1 : 0);
-    PacketReader payload = new PacketReader().on(will.payload(), 0, will.payload().length);
-    boolean composed = message.compose(flags, topic, 0, topic.length, properties, "", payload);
-    Message live = message.live();
-    if (!composed
-        || Topics.isReserved(topic, 0, topic.length)
-        || !rights.mayPublish(live.buffer(), live.subjectOffset(), live.subjectLength())) {
-      LOG.error("The will of MQTT client \"{}\" may not be published", clientId);
-      return;
-    }
-    Runnable publish =
-        () -> {
-          client.publish(message.live());
-          if (will.qos() > 0) {
-            client.publish(message.stored());
-          }
-          if (will.retain()) {
-            client.publish(
-                retained.put(message.live(), will.qos(), rights.user(), properties.expiry()));
-          }
-        };
-    int size = live.buffer().length;
-    if (delay <= 0) {
-      publish.run();
-    } else if (waiting.addAndGet(size) > MOST_WAITING) {
-      waiting.addAndGet(-size);
-      publish.run();
+  public CompletionStage<?> publish(String clientId, Message will, long delay, PeerRights rights) {
+    Allowed allowed = new Allowed(will, rights.mapped(will.subject()), rights.user());
+    byte[] subject = allowed.mapped().getBytes(UTF_8);
+    if (will.subject().startsWith("$MQTT.")
+        || !rights.mayPublish(subject, 0, subject.length)
+        || will.headerLength() + will.payloadLength() > rights.maxPayload()) {
+      LOG.error("The will of MQTT client {} may not be published", Quoted.of(clientId));
+    } else if (delay <= 0 || waiting.get() + allowed.size() > MOST_WAITING) {
+      return publish(allowed);
     } else {
-      ScheduledFuture<?> end = timer.schedule(() -> fire(clientId), delay, TimeUnit.SECONDS);
-      delayed.put(clientId, new Delayed(publish, size, end));
+      waiting.addAndGet(allowed.size());
+      delayed.compute(
+          clientId,
+          (id, none) ->
+              new Delayed(
+                  allowed,
+                  timer.schedule(
+                      () -> {
+                        end(id, true);
+                      },
+                      delay,
+                      TimeUnit.SECONDS)));
     }
+    return CompletableFuture.completedStage(null);
   }
 
-  private Delayed take(String clientId) {
+  private CompletableFuture<?> publish(Allowed will) {
+    Message message = will.message();
+    int qos = MessageOrigin.qos(message);
+    List<CompletableFuture<?>> steps = new ArrayList<>();
+    if (MessageOrigin.isRetained(message)) {
+      Message mapped = Message.of(will.mapped(), null, message.headers(), message.payload());
+      steps.add(retained.put(mapped, qos, will.user()).toCompletableFuture());
+    }
+    if (qos > 0) {
+      steps.add(
+          api.store(PublishedMessage.STORED + will.mapped(), message.headers(), message.payload())
+              .toCompletableFuture());
+    }
+    client.publish(message);
+    return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
+        .exceptionally(
+            failure -> {
+              if (!StreamException.isCancelled(failure)) {
+                LOG.error(
+                    "Unable to store the will on {}: {}",
+                    Quoted.of(will.mapped()),
+                    failure.getMessage());
+              }
+              return null;
+            });
+  }
+
+  /** The client is back. Its will is published if it begins a new session, and dropped if not. */
+  void onReturn(String clientId, boolean anew) {
+    end(clientId, anew);
+  }
+
+  /** Publishes the wills that wait, since no stream keeps them. */
+  CompletionStage<Void> publishDelayed() {
+    return CompletableFuture.allOf(
+        delayed.keySet().stream().map(id -> end(id, true)).toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<?> end(String clientId, boolean publish) {
     Delayed taken = delayed.remove(clientId);
     if (taken != null) {
-      waiting.addAndGet(-taken.size());
+      taken.timer().cancel(false);
+      waiting.addAndGet(-taken.will().size());
     }
-    return taken;
+    return taken != null && publish
+        ? publish(taken.will())
+        : CompletableFuture.completedFuture(null);
   }
 
-  private void fire(String clientId) {
-    Delayed due = take(clientId);
-    if (due != null) {
-      due.publish().run();
-    }
-  }
-
-  /**
-   * The client has come back.
-   *
-   * @param anew whether its former session ends, and its will with it
-   */
-  public void onReturn(String clientId, boolean anew) {
-    Delayed former = take(clientId);
-    if (former != null) {
-      former.timer().cancel(false);
-      if (anew) {
-        former.publish().run();
-      }
-    }
+  int size() {
+    return delayed.size();
   }
 }

@@ -48,7 +48,7 @@ public record ConnectPacket(
    * @throws PacketException if it is not one that can be answered well; its reason is for CONNACK
    */
   public static ConnectPacket read(PacketReader in) throws PacketException {
-    int level = version(in);
+    int level = level(in);
     int version = level & ~BRIDGE;
     int flags = in.readByte();
     check(flags, version);
@@ -67,7 +67,17 @@ public record ConnectPacket(
         version, (flags & CLEAN) != 0, keepAlive, clientId, user, password, will, properties);
   }
 
-  private static int version(PacketReader in) throws PacketException {
+  /** Reads only the protocol level of a packet, which says how to answer a fault in the rest. */
+  public static int version(PacketReader in) throws PacketException {
+    return level(in) & ~BRIDGE;
+  }
+
+  /** Seconds for which the session is to outlive the connection. */
+  public long sessionExpiry() {
+    return version == 4 && !clean ? ConnectProperties.FOR_EVER : properties.sessionExpiry();
+  }
+
+  private static int level(PacketReader in) throws PacketException {
     String name = in.readString();
     int version = in.readByte();
     if (name.equals("MQIsdp")) {

@@ -28,6 +28,7 @@ public record DisconnectPacket(int reason, long sessionExpiry) {
         }
       }
     }
+    in.finish();
     return new DisconnectPacket(reason, expiry);
   }
 }

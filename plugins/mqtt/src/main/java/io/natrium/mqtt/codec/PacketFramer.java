@@ -83,6 +83,11 @@ public final class PacketFramer {
     }
   }
 
+  /** Whether bytes came that wait for {@link #resume}. */
+  public boolean isWaiting() {
+    return waited;
+  }
+
   /** How many bytes wait for the rest of their packet, or to be taken. */
   public int held() {
     return kept == null ? 0 : length;

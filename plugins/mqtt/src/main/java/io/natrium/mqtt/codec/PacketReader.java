@@ -2,10 +2,12 @@ package io.natrium.mqtt.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** Reads the fields of one packet after another. Owned by one thread; keeps nothing. */
+/** Reads the fields of one packet after another. Owned by one thread. */
 public final class PacketReader {
 
-  private byte[] bytes = {};
+  private static final byte[] NONE = {};
+
+  private byte[] bytes = NONE;
   private int at;
   private int end;
   private int textLength;
@@ -16,6 +18,11 @@ public final class PacketReader {
     at = offset;
     end = offset + length;
     return this;
+  }
+
+  /** Lets go of the last packet, which may be large. */
+  public void clear() {
+    on(NONE, 0, 0);
   }
 
   /** The array that is read. */

@@ -54,14 +54,20 @@ public final class PacketWriter {
     return writeShort((int) (value >> 16)).writeShort((int) value);
   }
 
-  /** Writes a number of one to four bytes. */
-  public PacketWriter writeVariable(int value) {
-    int rest = value;
+  /** Writes a number with seven bits in each byte. */
+  public PacketWriter writeVariable(long value) {
+    long rest = value;
     while (rest > 0x7f) {
-      writeByte(rest | 0x80);
+      writeByte((int) rest | 0x80);
       rest >>>= 7;
     }
-    return writeByte(rest);
+    return writeByte((int) rest);
+  }
+
+  /** Writes what another writer has, behind its length. */
+  public PacketWriter writeProperties(PacketWriter properties) {
+    return writeVariable(properties.length())
+        .write(properties.bytes, properties.start, properties.length());
   }
 
   /** Writes bytes as they are. */
@@ -100,6 +106,11 @@ public final class PacketWriter {
   /** The array with the packet. */
   public byte[] bytes() {
     return bytes;
+  }
+
+  /** A copy of what was written. */
+  public byte[] copy() {
+    return Arrays.copyOfRange(bytes, start, end);
   }
 
   /** Where the packet begins. */

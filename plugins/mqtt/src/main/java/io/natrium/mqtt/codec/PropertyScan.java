@@ -4,19 +4,12 @@ package io.natrium.mqtt.codec;
 final class PropertyScan {
 
   private final PacketReader in;
-  private final boolean ids;
   private final int end;
   private int id;
   private long seen;
 
   PropertyScan(PacketReader in) throws PacketException {
-    this(in, false);
-  }
-
-  /** With {@code ids}, subscription identifiers may come several times. */
-  PropertyScan(PacketReader in, boolean ids) throws PacketException {
     this.in = in;
-    this.ids = ids;
     int length = in.readVariable();
     if (length > in.left()) {
       throw PacketException.malformed("the properties are longer than the packet");
@@ -32,7 +25,7 @@ final class PropertyScan {
       return false;
     }
     id = in.readVariable();
-    if (id != Property.USER && !(ids && id == Property.SUBSCRIPTION_ID)) {
+    if (id != Property.USER) {
       long bit = id < Long.SIZE ? 1L << id : 0;
       if ((seen & bit) != 0) {
         throw PacketException.violation("property " + id + " comes twice");

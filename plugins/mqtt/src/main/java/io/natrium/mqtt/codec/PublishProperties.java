@@ -18,7 +18,6 @@ public final class PublishProperties {
   private long expiry;
   private long willDelay;
   private int alias;
-  private int subscription;
   private final Place contentType = new Place();
   private final Place response = new Place();
   private final Place correlation = new Place();
@@ -58,7 +57,6 @@ public final class PublishProperties {
     expiry = NEVER;
     willDelay = 0;
     alias = 0;
-    subscription = 0;
     contentType.at(0, -1);
     response.at(0, -1);
     correlation.at(0, -1);
@@ -79,7 +77,7 @@ public final class PublishProperties {
   private void read(PacketReader in, boolean will) throws PacketException {
     clear();
     bytes = in.bytes();
-    PropertyScan scan = new PropertyScan(in, true);
+    PropertyScan scan = new PropertyScan(in);
     while (scan.next()) {
       switch (scan.id()) {
         case Property.PAYLOAD_FORMAT -> text = flag(in);
@@ -103,12 +101,8 @@ public final class PublishProperties {
             throw new PacketException(ReasonCode.TOPIC_ALIAS_INVALID, "topic alias cannot be 0");
           }
         }
-        case Property.SUBSCRIPTION_ID -> {
-          if (will) {
-            throw scan.unexpected();
-          }
-          subscription = in.readVariable();
-        }
+        case Property.SUBSCRIPTION_ID ->
+            throw PacketException.violation("a client may not send a subscription identifier");
         default -> throw scan.unexpected();
       }
     }
@@ -133,7 +127,7 @@ public final class PublishProperties {
     pairs[at + 3] = in.textLength();
   }
 
-  /** A copy of the properties that were read, length included, without what only a will has. */
+  /** A copy of the properties that were read, length included. */
   byte[] copy(PacketReader in, int from) {
     return Arrays.copyOfRange(in.bytes(), from, in.position());
   }
@@ -161,11 +155,6 @@ public final class PublishProperties {
   /** The topic alias, 0 for none. */
   public int alias() {
     return alias;
-  }
-
-  /** The subscription identifier, which clients may not send; 0 for none. */
-  public int subscription() {
-    return subscription;
   }
 
   /** The type of the payload. */

@@ -1,17 +1,21 @@
 package io.natrium.mqtt.connection;
 
-import io.natrium.mqtt.account.MqttAccounts;
+import io.natrium.mqtt.client.MqttClient;
+import io.natrium.mqtt.codec.AckPacket;
 import io.natrium.mqtt.codec.ConnectPacket;
-import io.natrium.mqtt.codec.ConnectProperties;
 import io.natrium.mqtt.codec.DisconnectPacket;
 import io.natrium.mqtt.codec.PacketException;
 import io.natrium.mqtt.codec.PacketReader;
 import io.natrium.mqtt.codec.PacketType;
 import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.mqtt.codec.SubscribePacket;
-import io.natrium.mqtt.session.StoredSession;
+import io.natrium.mqtt.inbound.ClientPublishes;
+import io.natrium.mqtt.message.PublishedMessage;
+import io.natrium.mqtt.outbound.ClientSubscriptions;
+import io.natrium.mqtt.session.SessionConsumer;
 import io.natrium.mqtt.stream.LoopPublisher;
 import io.natrium.spi.session.CloseReason;
+import io.natrium.spi.session.Message;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,59 +24,56 @@ import java.util.concurrent.CompletionStage;
  * A client that is connected: hands each packet to the part that it concerns. Owned by the loop.
  */
 final class ConnectedClient {
+  private static final byte[] PING_RESPONSE = {(byte) PacketType.PINGRESP, 0};
 
   private final MqttConnection connection;
   private final MqttClient client;
   private final ClientPublishes publishes;
   private final ClientSubscriptions subscriptions;
-  private final Deliveries deliveries;
-  private final LastingSession lasting;
   private final LoopPublisher streams;
   private Optional<ConnectPacket.Will> will;
   private long expiry;
 
-  ConnectedClient(MqttConnection connection, MqttAccounts accounts, MqttClient client) {
+  ConnectedClient(MqttConnection connection, MqttClient client) {
     this.connection = connection;
     this.client = client;
-    this.will = client.connect().will();
-    this.expiry = client.expiry();
-    ConnectProperties properties = client.connect().properties();
-    int window =
-        Math.min(accounts.options().sessions().maxAckPending(), properties.receiveMaximum());
-    deliveries =
-        new Deliveries(
-            connection.session().wire(), client.version(), window, properties.maximumPacket());
-    publishes = new ClientPublishes(connection, accounts, client);
-    subscriptions = new ClientSubscriptions(connection, accounts, client, deliveries);
-    lasting =
-        client.isLasting()
-            ? new LastingSession(connection, accounts, client, deliveries, subscriptions.filters())
-            : null;
-    subscriptions.keepIn(lasting);
-    streams = client.account().publisher(connection.channel().loop());
+    will = client.connect().will();
+    expiry = client.connect().sessionExpiry();
+    subscriptions = new ClientSubscriptions(client);
+    publishes = new ClientPublishes(client, subscriptions);
+    streams = client.streams();
   }
 
-  int version() {
-    return client.version();
-  }
-
-  /** Takes up the former session, if there is one; completes when the client may go on. */
-  CompletionStage<Void> open(Optional<StoredSession> former) {
-    former.ifPresent(session -> subscriptions.restore(session.subscriptions()));
-    return lasting == null
-        ? CompletableFuture.completedStage(null)
-        : lasting.open(former.isPresent());
+  /** Resumes the stored session, if there is one. */
+  void open(SessionConsumer.Position position) {
+    if (client.isLasting()) {
+      connection.holdUntil(subscriptions.restore(position), restored -> {});
+    }
   }
 
   void take(int first, PacketReader in) throws PacketException {
     int version = client.version();
     switch (first & PacketType.MASK) {
       case PacketType.PUBLISH -> publishes.publish(first, in);
-      case PacketType.PUBREL -> publishes.release(in.readId());
-      case PacketType.PUBACK, PacketType.PUBCOMP -> deliveries.acknowledged(in.readId());
-      case PacketType.PUBREC -> received(in);
-      case PacketType.SUBSCRIBE -> subscriptions.subscribe(SubscribePacket.read(in, version));
-      case PacketType.UNSUBSCRIBE -> subscriptions.end(SubscribePacket.readEnd(in, version));
+      case PacketType.PUBACK, PacketType.PUBREC, PacketType.PUBCOMP ->
+          subscriptions.acknowledge(first, in.readId(), AckPacket.readReason(in, version));
+      case PacketType.PUBREL -> {
+        int id = in.readId();
+        AckPacket.readReason(in, version);
+        publishes.release(id);
+      }
+      case PacketType.SUBSCRIBE -> {
+        connection.session().flushTouched(); // earlier publishes meet the earlier subscriptions
+        subscriptions.subscribe(SubscribePacket.read(in, version));
+      }
+      case PacketType.UNSUBSCRIBE -> {
+        connection.session().flushTouched();
+        subscriptions.unsubscribe(SubscribePacket.readEnd(in, version));
+      }
+      case PacketType.PINGREQ -> {
+        in.finish();
+        client.wire().write(PING_RESPONSE, 0, PING_RESPONSE.length);
+      }
       case PacketType.DISCONNECT -> disconnect(DisconnectPacket.read(in, version));
       case PacketType.CONNECT ->
           throw PacketException.violation("received a second CONNECT packet");
@@ -80,49 +81,48 @@ final class ConnectedClient {
     }
   }
 
-  private void received(PacketReader in) throws PacketException {
-    int id = in.readId();
-    boolean refused = client.version() == 5 && in.left() > 0 && in.readByte() >= 0x80;
-    if (refused) {
-      deliveries.acknowledged(id);
-      return;
-    }
-    long sequence = deliveries.received(id);
-    if (sequence != 0) {
-      lasting.received(id, sequence);
-    }
-  }
-
   private void disconnect(DisconnectPacket said) {
     if (said.sessionExpiry() >= 0 && expiry > 0) {
       expiry = said.sessionExpiry(); // a session that is not kept stays so
     }
-    if (said.reason() != ReasonCode.DISCONNECT_WITH_WILL) {
+    if (said.reason() == ReasonCode.SUCCESS) {
       will = Optional.empty();
-    }
-    if (lasting != null) {
-      lasting.stop(); // before the client sees the end: what comes later is not sent to nobody
     }
     connection.close(CloseReason.CLIENT_CLOSED);
   }
 
-  /** Ends a read: what came of it is sent. */
+  /** Ends a read: sends what came of it to the streams. */
   void endBatch() {
-    deliveries.shares().tell(streams);
-    publishes.endBatch();
-    if (lasting != null) {
-      lasting.settle();
-    }
+    subscriptions.endBatch();
+    streams.flush();
   }
 
-  /** The connection is closed; completes when another one may take up the session. */
+  /** Whether the connection should not read until the streams have answered. */
+  boolean isBehind() {
+    return publishes.isBehind();
+  }
+
+  /** The connection ends; completes when another one may resume the session. */
   CompletionStage<?> leave() {
-    subscriptions.leave();
-    deliveries.end();
-    deliveries.shares().tell(streams);
     streams.flush();
-    publishes.end();
-    will.ifPresent(message -> publishes.leave(message, expiry));
-    return lasting == null ? CompletableFuture.completedStage(null) : lasting.leave(expiry);
+    return CompletableFuture.allOf(
+        subscriptions.end(expiry).toCompletableFuture(),
+        publishes.end().toCompletableFuture(),
+        publishWill().toCompletableFuture());
+  }
+
+  private CompletionStage<?> publishWill() {
+    if (will.isEmpty()) {
+      return CompletableFuture.completedStage(null);
+    }
+    try {
+      Message message = PublishedMessage.of(will.get(), client.sender());
+      return client
+          .account()
+          .wills()
+          .publish(client.id(), message, Math.min(will.get().delay(), expiry), client.rights());
+    } catch (PacketException invalid) {
+      throw new IllegalStateException("the login has checked the will", invalid);
+    }
   }
 }

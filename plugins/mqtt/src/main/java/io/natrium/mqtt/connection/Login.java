@@ -5,36 +5,46 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.mqtt.account.MqttAccount;
 import io.natrium.mqtt.account.MqttAccounts;
 import io.natrium.mqtt.account.Occupant;
+import io.natrium.mqtt.client.MqttClient;
 import io.natrium.mqtt.codec.ConnectPacket;
-import io.natrium.mqtt.codec.ConnectProperties;
 import io.natrium.mqtt.codec.PacketException;
 import io.natrium.mqtt.codec.PacketType;
 import io.natrium.mqtt.codec.PacketWriter;
 import io.natrium.mqtt.codec.Property;
 import io.natrium.mqtt.codec.ReasonCode;
-import io.natrium.mqtt.options.MqttOptions;
+import io.natrium.mqtt.inbound.ClientPublishes;
+import io.natrium.mqtt.inbound.TopicAliases;
+import io.natrium.mqtt.message.MessageOrigin;
+import io.natrium.mqtt.message.PublishedMessage;
+import io.natrium.mqtt.message.Sender;
+import io.natrium.mqtt.session.LastingSession;
+import io.natrium.mqtt.session.SessionConsumer;
+import io.natrium.mqtt.session.SessionRecord;
 import io.natrium.mqtt.session.StoredSession;
+import io.natrium.mqtt.stream.StreamException;
 import io.natrium.spi.auth.AuthOutcome;
 import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.session.CloseReason;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.PeerInfo;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Lets a client in: who it is, whether another connection has its identifier, which session it
- * comes back to. Ends with a CONNACK. Owned by the loop of the connection.
+ * resumes. Ends with a CONNACK. Owned by the loop of the connection.
  */
 final class Login implements Occupant {
-
   private static final Logger LOG = LoggerFactory.getLogger(Login.class);
 
   /** How the JSON object in front of every JWT begins in Base64. */
@@ -43,50 +53,58 @@ final class Login implements Occupant {
   private final MqttConnection connection;
   private final MqttAccounts accounts;
   private final ConnectPacket connect;
+  private final String id;
+  private final String hash;
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
-  private MqttClient client;
+  private volatile long since;
+  private MqttAccount account;
+  private Sender sender;
+  private SessionRecord record;
+  private LastingSession lasting;
   private ConnectedClient connected;
+
+  /** The latest step. The next connection with the identifier waits for its end. */
+  private CompletionStage<?> step = CompletableFuture.completedStage(null);
 
   Login(MqttConnection connection, MqttAccounts accounts, ConnectPacket connect) {
     this.connection = connection;
     this.accounts = accounts;
     this.connect = connect;
+    id = connect.clientId().isEmpty() ? UUID.randomUUID().toString() : connect.clientId();
+    hash = AccountHash.of(id);
   }
 
   void begin() throws PacketException {
-    int refusal = refusal();
-    if (refusal != ReasonCode.SUCCESS) {
-      answer(connection, connect.version(), refusal);
-      connection.close(CloseReason.PROTOCOL_VIOLATION);
-      return;
-    }
-    ClientDescription description =
-        new ClientDescription(0, connect.clientId(), "", "", connect.version());
+    check();
+    ClientDescription description = new ClientDescription(0, id, "", "", connect.version());
     connection.session().authenticate(credentials(), description).thenAccept(this::onOutcome);
   }
 
-  private int refusal() {
+  private void check() throws PacketException {
     if (!connect.properties().authentication().isEmpty()) {
-      return ReasonCode.BAD_AUTHENTICATION_METHOD;
+      throw new PacketException(
+          ReasonCode.BAD_AUTHENTICATION_METHOD, "enhanced authentication is not supported");
     }
     if (connect.version() == 4 && connect.clientId().isEmpty() && !connect.clean()) {
-      LOG.error(
-          "{} - when client ID is empty, clean session flag must be set to 1", connection.name());
-      return ReasonCode.CLIENT_ID_NOT_VALID;
+      throw new PacketException(
+          ReasonCode.CLIENT_ID_NOT_VALID,
+          "when client ID is empty, clean session flag must be set to 1");
     }
     if (connect.version() == 4 && "".equals(connect.user())) {
-      LOG.error("{} - empty user name not allowed", connection.name());
-      return ReasonCode.BAD_USER_OR_PASSWORD;
+      throw new PacketException(ReasonCode.BAD_USER_OR_PASSWORD, "empty user name not allowed");
     }
-    boolean twice = connect.will().filter(will -> will.qos() == 2).isPresent();
-    return twice && accounts.options().rejectQos2()
-        ? ReasonCode.QOS_NOT_SUPPORTED
-        : ReasonCode.SUCCESS;
+    if (connect.will().isPresent()) {
+      Message will = PublishedMessage.of(connect.will().get(), null);
+      if (MessageOrigin.qos(will) == 2 && accounts.options().rejectQos2()) {
+        throw new PacketException(
+            ReasonCode.QOS_NOT_SUPPORTED, "server does not accept QoS2 for Will messages");
+      }
+    }
   }
 
   /** A password may also be a token or a JWT, as with nats-server. */
   private Credentials credentials() {
-    Map<String, String> known = connection.channel().peer().attributes();
+    Map<String, String> known = connection.peer().attributes();
     String user = connect.user() == null ? "" : connect.user();
     String password = connect.password() == null ? "" : new String(connect.password(), UTF_8);
     if (user.isEmpty() && password.isEmpty()) {
@@ -103,126 +121,133 @@ final class Login implements Occupant {
   }
 
   private void onOutcome(AuthOutcome outcome) {
-    if (outcome != AuthOutcome.ADMITTED) {
-      answer(connection, connect.version(), ReasonCode.NOT_AUTHORIZED);
-      return;
+    if (outcome == AuthOutcome.ADMITTED) {
+      connection.later(this::awaitTurn);
+    } else {
+      connection.tell(ReasonCode.NOT_AUTHORIZED, "not authorized"); // the kernel closes
     }
-    MqttAccount account = accounts.of(connection.session().rights().account());
-    String id = connect.clientId().isEmpty() ? UUID.randomUUID().toString() : connect.clientId();
-    boolean lasting = connect.version() == 4 && !connect.clean();
-    long expiry = lasting ? ConnectProperties.FOR_EVER : connect.properties().sessionExpiry();
-    client = MqttClient.of(account, id, connect, expiry);
-    onLoop(
-        account.ready().thenCompose(ready -> account.occupy(id, this)).thenCompose(free -> find()),
-        this::enter);
   }
 
-  /** Finds the former session, or removes it if the client wants none. */
-  private CompletionStage<Optional<StoredSession>> find() {
-    return client
-        .account()
-        .sessions()
-        .load(client.hash())
-        .thenCompose(
-            found -> {
-              if (found.isEmpty()) {
-                return CompletableFuture.completedStage(found);
+  private void awaitTurn() {
+    account = accounts.of(connection.session().rights().account());
+    record = new SessionRecord(account.api(), accounts.options().sessions().domain(), hash);
+    Runnable next = () -> connection.after(account.ready(), this::occupy);
+    Duration penalty = account.identifiers().penalty(id);
+    if (penalty.isZero()) {
+      next.run();
+    } else {
+      connection.loop().schedule(next, penalty.toNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void occupy(String home) {
+    sender = new Sender(hash, home);
+    since = System.currentTimeMillis();
+    await(
+        account
+            .identifiers()
+            .occupy(id, this)
+            .thenCompose(free -> load())
+            .thenCompose(this::takeOver)
+            .thenCompose(this::keepOrDelete),
+        this::open);
+  }
+
+  private <T> void await(CompletionStage<T> next, Consumer<T> then) {
+    step =
+        next.handle(
+            (result, failure) -> {
+              if (StreamException.codeOf(failure) == StreamException.NO_STREAM) {
+                account.checkStreamsAgain();
               }
-              StoredSession former = found.get();
-              String user = connection.session().rights().user();
-              if (!former.clientId().equals(client.id()) || !former.user().equals(user)) {
+              return null;
+            });
+    connection.after(next, then);
+  }
+
+  private CompletionStage<Optional<StoredSession>> load() {
+    return record
+        .load()
+        .thenApply(
+            found -> {
+              if (found.isPresent()
+                  && !(found.get().clientId().equals(id) && found.get().user().equals(user()))) {
                 throw new SecurityException("the client identifier belongs to another user");
               }
-              if (!connect.clean() && !former.isOver(accounts.started())) {
-                return CompletableFuture.completedStage(found);
-              }
-              return LastingSession.delete(client.account(), client.hash())
-                  .thenApply(deleted -> Optional.empty());
+              return found;
             });
   }
 
-  private void enter(Optional<StoredSession> former) {
-    client.account().wills().onReturn(client.id(), former.isEmpty());
-    connected = new ConnectedClient(connection, accounts, client);
-    accept(former.isPresent());
-    onLoop(connected.open(former), opened -> connection.connected(connected, connect.keepAlive()));
+  /** A session that another server has in use changes once more when that server lets go. */
+  private CompletionStage<Optional<StoredSession>> takeOver(Optional<StoredSession> found) {
+    String holder = found.map(StoredSession::server).orElse("");
+    return holder.isEmpty() || holder.equals(accounts.server())
+        ? CompletableFuture.completedStage(found)
+        : account.identifiers().takeFrom(holder, id, this).thenCompose(free -> load());
   }
 
-  /** Goes on on the loop; closes the connection if a step fails. */
-  private <T> void onLoop(CompletionStage<T> step, Consumer<T> next) {
-    step.whenComplete(
-        (value, failure) -> {
-          try {
-            connection
-                .channel()
-                .loop()
-                .execute(
-                    () -> {
-                      if (connected == null && (connection.isEnded() || failure != null)) {
-                        client.account().leave(client.id(), this); // the identifier is free again
-                      }
-                      if (connection.isEnded()) {
-                        return;
-                      }
-                      if (failure == null) {
-                        next.accept(value);
-                      } else if (isOf(failure, SecurityException.class)) {
-                        LOG.error("{} - {}", connection.name(), failure.getMessage());
-                        answer(connection, connect.version(), ReasonCode.NOT_AUTHORIZED);
-                        connection.close(CloseReason.AUTHENTICATION_VIOLATION);
-                      } else {
-                        LOG.error(
-                            "{} - unable to open the MQTT session: {}",
-                            connection.name(),
-                            failure.toString());
-                        connection.close(CloseReason.SERVER_SHUTDOWN);
-                      }
-                    });
-          } catch (RejectedExecutionException ended) {
-            LOG.debug("The loop of {} has ended", connection.name());
-          }
-        });
+  private CompletionStage<Optional<StoredSession>> keepOrDelete(Optional<StoredSession> found) {
+    return found.isPresent() && (connect.clean() || found.get().expiry() == 0)
+        ? record.delete(found.get()).thenApply(deleted -> Optional.empty())
+        : CompletableFuture.completedStage(found);
   }
 
-  private static boolean isOf(Throwable failure, Class<? extends Exception> type) {
-    return type.isInstance(failure) || type.isInstance(failure.getCause());
+  private void open(Optional<StoredSession> former) {
+    if (former.isEmpty() && connect.sessionExpiry() == 0) {
+      enter(false, SessionConsumer.Position.NONE);
+      return;
+    }
+    StoredSession state =
+        former
+            .orElseGet(() -> StoredSession.empty(id, user()))
+            .at(accounts.server(), connect.sessionExpiry());
+    lasting =
+        new LastingSession(
+            record,
+            new SessionConsumer(account.api(), state.key(), accounts.options().sessions()),
+            state);
+    await(lasting.open(), position -> enter(former.isPresent(), position));
   }
 
-  private void accept(boolean present) {
-    PacketWriter packet = new PacketWriter(64).begin();
-    packet.writeByte(present ? 1 : 0).writeByte(0);
+  private void enter(boolean present, SessionConsumer.Position position) {
+    account.identifiers().announce(id, this, !present);
+    connected =
+        new ConnectedClient(
+            connection,
+            new MqttClient(connection, accounts, account, id, sender, connect, lasting));
+    int most = (int) accounts.options().maxKeepAlive().toSeconds();
+    boolean shortened =
+        connect.version() == 5
+            && most > 0
+            && (connect.keepAlive() == 0 || connect.keepAlive() > most);
+    int keepAlive = shortened ? most : connect.keepAlive();
+    PacketWriter connack = new PacketWriter(64).writeByte(present ? 1 : 0).writeByte(0);
     if (connect.version() == 5) {
-      PacketWriter properties = new PacketWriter(64).begin();
-      MqttOptions options = accounts.options();
-      properties.writeByte(Property.RECEIVE_MAXIMUM).writeShort(ClientPublishes.MOST_IN_FLIGHT);
-      if (options.rejectQos2()) {
-        properties.writeByte(Property.MAXIMUM_QOS).writeByte(1);
-      }
-      properties.writeByte(Property.MAXIMUM_PACKET).writeInt(connection.mostPacket());
-      properties.writeByte(Property.TOPIC_ALIAS_MAXIMUM).writeShort(TopicAliases.MOST);
-      if (connect.clientId().isEmpty()) {
-        properties.writeByte(Property.ASSIGNED_CLIENT_ID).writeText(client.id());
-      }
-      int size = properties.position() - properties.offset();
-      packet.writeVariable(size).write(properties.bytes(), properties.offset(), size);
+      connack.writeProperties(properties(keepAlive));
     }
-    send(connection, packet.end(PacketType.CONNACK));
+    connection.send(connack.end(PacketType.CONNACK));
+    connection.connected(connected, keepAlive);
+    connected.open(position);
   }
 
-  /** Sends a CONNACK that refuses. */
-  static void answer(MqttConnection connection, int version, int reason) {
-    PacketWriter packet = new PacketWriter(8).begin().writeByte(0);
-    if (version == 5) {
-      packet.writeByte(reason).writeByte(0);
-    } else {
-      packet.writeByte(ReasonCode.ofConnack3(reason));
+  private PacketWriter properties(int keepAlive) {
+    PacketWriter properties = new PacketWriter(64);
+    properties.writeByte(Property.RECEIVE_MAXIMUM).writeShort(ClientPublishes.MOST_IN_FLIGHT);
+    int largest = connection.session().rights().maxPayload() - PublishedMessage.OWN_HEADERS;
+    properties
+        .writeByte(Property.MAXIMUM_PACKET)
+        .writeInt(Math.max(PublishedMessage.OWN_HEADERS, largest));
+    properties.writeByte(Property.TOPIC_ALIAS_MAXIMUM).writeShort(TopicAliases.MOST);
+    if (accounts.options().rejectQos2()) {
+      properties.writeByte(Property.MAXIMUM_QOS).writeByte(1);
     }
-    send(connection, packet.end(PacketType.CONNACK));
-  }
-
-  private static void send(MqttConnection connection, PacketWriter packet) {
-    connection.session().wire().write(packet.bytes(), packet.offset(), packet.length());
-    connection.session().wire().flush();
+    if (keepAlive != connect.keepAlive()) {
+      properties.writeByte(Property.SERVER_KEEP_ALIVE).writeShort(keepAlive);
+    }
+    if (connect.clientId().isEmpty()) {
+      properties.writeByte(Property.ASSIGNED_CLIENT_ID).writeText(id);
+    }
+    return properties;
   }
 
   @Override
@@ -231,32 +256,47 @@ final class Login implements Occupant {
   }
 
   @Override
-  public CompletionStage<Void> giveWay() {
-    return end(ReasonCode.SESSION_TAKEN_OVER, CloseReason.CLIENT_CLOSED);
+  public long since() {
+    return since;
   }
 
   @Override
-  public CompletionStage<Void> goAway() {
-    return end(ReasonCode.SERVER_SHUTTING_DOWN, CloseReason.SERVER_SHUTDOWN);
-  }
-
-  private CompletionStage<Void> end(int reason, CloseReason close) {
-    try {
-      connection.channel().loop().execute(() -> connection.end(reason, close));
-    } catch (RejectedExecutionException ended) {
-      gone.complete(null);
-    }
+  public CompletionStage<Void> evict(int reason) {
+    connection.later(
+        () -> {
+          if (reason == ReasonCode.SESSION_TAKEN_OVER) {
+            account.identifiers().onTakenOver(id);
+            connection.end(
+                reason,
+                "another connection uses the client identifier",
+                CloseReason.DUPLICATE_CLIENT_ID);
+          } else {
+            connection.end(
+                reason, "connect again, or to another server", CloseReason.SERVER_SHUTDOWN);
+          }
+        });
     return gone;
   }
 
-  /** The connection is closed. */
+  /** The connection ends. */
   void ended() {
-    CompletionStage<?> left =
-        connected == null ? CompletableFuture.completedStage(null) : connected.leave();
+    CompletionStage<?> left = step;
+    if (connected != null) {
+      left = connected.leave();
+    } else if (lasting != null) {
+      left =
+          step.thenCompose(done -> lasting.save(lasting.state().at("", connect.sessionExpiry())));
+    }
     left.whenComplete(
         (done, failure) -> {
-          if (client != null) {
-            client.account().leave(client.id(), this);
+          if (failure != null && !StreamException.isCancelled(failure)) {
+            LOG.warn(
+                "{} - unable to store the end of the connection: {}",
+                connection.name(),
+                StreamException.causeOf(failure).getMessage());
+          }
+          if (account != null) {
+            account.identifiers().leave(id, this);
           }
           gone.complete(null);
         });

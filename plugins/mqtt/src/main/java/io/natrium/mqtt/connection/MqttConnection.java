@@ -1,13 +1,16 @@
 package io.natrium.mqtt.connection;
 
 import io.natrium.mqtt.account.MqttAccounts;
+import io.natrium.mqtt.client.ClientConnection;
 import io.natrium.mqtt.codec.ConnectPacket;
 import io.natrium.mqtt.codec.PacketException;
 import io.natrium.mqtt.codec.PacketFramer;
 import io.natrium.mqtt.codec.PacketReader;
 import io.natrium.mqtt.codec.PacketType;
 import io.natrium.mqtt.codec.PacketWriter;
+import io.natrium.mqtt.codec.Property;
 import io.natrium.mqtt.codec.ReasonCode;
+import io.natrium.mqtt.stream.StreamException;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.session.ClientSession;
@@ -16,40 +19,56 @@ import io.natrium.spi.session.SessionSpec;
 import io.natrium.spi.transport.CloseCause;
 import io.natrium.spi.transport.CloseNotice;
 import io.natrium.spi.transport.Endpoint;
+import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.Outbound;
+import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.StreamChannel;
 import io.natrium.spi.transport.StreamHandler;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The protocol's side of one connection: cuts the stream into packets and hands them to whoever is
- * concerned. Owned by the loop of the channel.
+ * The protocol's side of one connection: cuts the bytes into packets, and decides when the client
+ * is read and how its connection ends. Owned by the loop of the channel.
  */
-public final class MqttConnection implements StreamHandler, PacketFramer.Packets {
-
-  private static final Logger LOG = LoggerFactory.getLogger(MqttConnection.class);
-
+public final class MqttConnection implements StreamHandler, PacketFramer.Packets, ClientConnection {
   /** What a packet may have beside the payload. */
   public static final int MOST_BESIDE_PAYLOAD = 65_544;
 
-  private static final byte[] PING_RESPONSE = {(byte) PacketType.PINGRESP, 0};
+  private static final Logger LOG = LoggerFactory.getLogger(MqttConnection.class);
+
+  /** The first byte of a TLS handshake, with which no MQTT packet begins. */
+  private static final byte HANDSHAKE = 0x16;
+
+  /** What a CONNACK or a DISCONNECT has at most beside its reason string. */
+  private static final int BESIDE_REASON = 10;
 
   private final MqttAccounts accounts;
   private final Endpoint endpoint;
-  private final Optional<TlsOptions> tls;
   private final PacketFramer framer = new PacketFramer(this);
   private final PacketReader reader = new PacketReader();
+
+  /** Empty once the handshake has begun, or the peer may go on without one. */
+  private Optional<TlsOptions> tls;
+
   private StreamChannel channel;
   private ClientSession session;
   private Login login;
   private ConnectedClient client;
   private Registration keepAlive = () -> {};
+  private int version;
+  private long maxPacket = Long.MAX_VALUE;
   private long heardAt;
+  private int holds;
+  private boolean paused;
   private boolean ended;
-  private volatile boolean reading;
   private PacketException fault;
 
   /**
@@ -68,164 +87,275 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
   public void onOpen(StreamChannel opened) {
     channel = MqttChannel.of(opened, endpoint);
     session = accounts.sessions().open(new SessionSpec("mqtt", channel));
-    tls.ifPresent(
-        options ->
-            opened
-                .startTls(options, false, new byte[0])
-                .whenComplete(
-                    (info, failure) -> {
-                      if (failure != null) {
-                        LOG.error("{} - TLS handshake error: {}", name(), failure.getMessage());
-                      }
-                    }));
+    if (tls.isPresent() && !accounts.allowsNonTls()) {
+      startTls(new byte[0]);
+    }
   }
 
-  /** The peer as the log names it. */
-  String name() {
-    return channel.peer().host() + ':' + channel.peer().port();
+  private void startTls(byte[] received) {
+    TlsOptions options = tls.orElseThrow();
+    tls = Optional.empty();
+    channel
+        .startTls(options, false, received)
+        .whenComplete(
+            (info, failure) -> {
+              if (failure != null) {
+                LOG.error("{} - TLS handshake error: {}", name(), failure.getMessage());
+              }
+            });
   }
 
-  StreamChannel channel() {
-    return channel;
+  @Override
+  public String name() {
+    return peer().host() + ':' + peer().port();
   }
 
-  ClientSession session() {
+  PeerInfo peer() {
+    return channel.peer();
+  }
+
+  @Override
+  public IoLoop loop() {
+    return channel.loop();
+  }
+
+  @Override
+  public ClientSession session() {
     return session;
   }
 
-  // ---- in
+  // ---- reading
 
   @Override
   public void onBytes(byte[] buffer, int offset, int length) {
+    if (ended || length == 0) {
+      return;
+    }
+    if (tls.isPresent() && buffer[offset] == HANDSHAKE) {
+      startTls(Arrays.copyOfRange(buffer, offset, offset + length));
+      return;
+    }
+    tls = Optional.empty();
     heardAt = System.nanoTime();
-    reading = true;
     try {
       framer.take(buffer, offset, length);
       session.holdInput(framer.held(), framer.expected());
-      if (framer.held() > mostPacket()) {
-        channel.pauseReads(); // while the login takes its time
-      }
     } catch (PacketException wrong) {
-      fail(wrong);
+      refuse(wrong);
     }
     endBatch();
   }
 
-  /** Sends what came of a read, or of messages that were delivered. */
-  void endBatch() {
+  /** Sends what came of a read or a task, and decides whether to read on. */
+  private void endBatch() {
+    reader.clear();
+    if (ended) {
+      return;
+    }
     if (client != null) {
       client.endBatch();
     }
-    if (!ended) {
-      session.flushTouched();
-      session.wire().flush();
+    session.flushTouched();
+    session.wire().flush();
+    boolean wait = framer.isWaiting() || (client != null && client.isBehind());
+    if (wait != paused) {
+      paused = wait;
+      heardAt = System.nanoTime();
+      session.pauseReads(wait);
     }
-    reading = false;
-  }
-
-  /** Whether what is delivered on the loop now was published by this client. */
-  boolean isReading() {
-    return reading && channel.loop().inLoop();
-  }
-
-  /** Goes on with packets that came while the client was not connected yet. */
-  private void resume() {
-    reading = true;
-    try {
-      framer.resume();
-    } catch (PacketException wrong) {
-      fail(wrong);
-    }
-    channel.resumeReads();
-    endBatch();
-  }
-
-  /** The largest packet that the peer may send. */
-  int mostPacket() {
-    return session.rights().maxPayload() + MOST_BESIDE_PAYLOAD;
   }
 
   @Override
   public int longest(int first) throws PacketException {
+    if (login == null && first != PacketType.CONNECT) {
+      throw PacketException.violation(
+          first == 'G'
+              ? "MQTT clients over websocket must connect to the Websocket port, not the MQTT port"
+              : "the first packet has to be CONNECT");
+    }
     if (!PacketType.hasItsFlags(first)) {
       throw PacketException.malformed("invalid flags in a packet of type " + (first >> 4));
     }
-    if (login == null && first != PacketType.CONNECT) {
-      if (first == 'G') {
-        throw PacketException.violation(
-            "MQTT clients over websocket must connect to the Websocket port, not the MQTT port");
-      }
-      throw PacketException.violation("the first packet has to be CONNECT");
-    }
-    return mostPacket();
+    return session.rights().maxPayload() + MOST_BESIDE_PAYLOAD;
   }
 
   @Override
   public boolean isReady() {
-    return !ended && fault == null && (login == null || client != null);
+    return !ended && holds == 0 && (login == null || client != null);
   }
 
   @Override
   public void packet(int first, byte[] bytes, int offset, int length) throws PacketException {
-    reader.on(bytes, offset, length);
     if (client != null) {
-      if (first == PacketType.PINGREQ) {
-        session.wire().write(PING_RESPONSE, 0, PING_RESPONSE.length);
-      } else {
-        client.take(first, reader);
-      }
+      client.take(first, reader.on(bytes, offset, length));
       return;
     }
-    ConnectPacket connect = ConnectPacket.read(reader);
+    version = ConnectPacket.version(reader.on(bytes, offset, length));
+    ConnectPacket connect = ConnectPacket.read(reader.on(bytes, offset, length));
+    maxPacket = connect.properties().maximumPacket();
     login = new Login(this, accounts, connect);
     login.begin();
   }
 
-  /** The client is connected; packets go to it from now on. */
-  void connected(ConnectedClient connected, int seconds) {
+  /** The client has its CONNACK; packets go to it from now on. */
+  void connected(ConnectedClient connected, int keepAliveSeconds) {
     client = connected;
-    if (seconds > 0) {
-      watch(TimeUnit.SECONDS.toNanos(seconds) * 3 / 2);
+    heardAt = System.nanoTime();
+    if (keepAliveSeconds > 0) {
+      watch(TimeUnit.SECONDS.toNanos(keepAliveSeconds) * 3 / 2);
     }
-    channel.loop().execute(this::resume);
   }
 
   /** Closes the connection when nothing has come for one and a half times the keep alive. */
   private void watch(long patience) {
-    long left = heardAt + patience - System.nanoTime();
+    long left = paused ? patience : heardAt + patience - System.nanoTime();
     if (left <= 0) {
-      end(ReasonCode.KEEP_ALIVE_TIMEOUT, CloseReason.STALE_CONNECTION);
+      end(
+          ReasonCode.KEEP_ALIVE_TIMEOUT,
+          "no packet came within the keep alive",
+          CloseReason.STALE_CONNECTION);
     } else {
-      keepAlive = channel.loop().schedule(() -> watch(patience), left, TimeUnit.NANOSECONDS);
+      keepAlive = loop().schedule(() -> watch(patience), left, TimeUnit.NANOSECONDS);
     }
+  }
+
+  // ---- tasks
+
+  @Override
+  public void later(Runnable task) {
+    try {
+      loop().execute(() -> run(task));
+    } catch (RejectedExecutionException stopped) {
+      LOG.debug("The loop of {} has ended", name(), stopped);
+    }
+  }
+
+  private void run(Runnable task) {
+    if (ended) {
+      return;
+    }
+    try {
+      task.run();
+      if (framer.isWaiting() && isReady()) {
+        framer.resume();
+        session.holdInput(framer.held(), framer.expected());
+      }
+    } catch (PacketException wrong) {
+      refuse(wrong);
+    } catch (RuntimeException failure) {
+      LOG.error("{} - a task of the connection failed", name(), failure);
+      fail(failure.toString());
+    }
+    endBatch();
+  }
+
+  @Override
+  public <T> void after(CompletionStage<T> step, Consumer<? super T> next) {
+    step.whenComplete(
+        (result, failure) ->
+            later(
+                failure == null
+                    ? () -> next.accept(result)
+                    : () -> onFailure(StreamException.causeOf(failure))));
+  }
+
+  @Override
+  public <T> void holdUntil(CompletionStage<T> step, Consumer<? super T> next) {
+    CompletableFuture<T> future = step.toCompletableFuture();
+    if (future.isDone() && !future.isCompletedExceptionally()) {
+      next.accept(future.join());
+      return;
+    }
+    holds++;
+    after(
+        future,
+        result -> {
+          holds--;
+          next.accept(result);
+        });
   }
 
   // ---- the end
 
-  private void fail(PacketException wrong) {
-    if (ended || fault != null) {
-      return;
+  private void onFailure(Throwable cause) {
+    if (cause instanceof SecurityException) {
+      LOG.error("{} - {}", name(), cause.getMessage());
+      tell(ReasonCode.NOT_AUTHORIZED, cause.getMessage());
+      close(CloseReason.AUTHENTICATION_VIOLATION);
+    } else {
+      fail("unable to keep the MQTT session in JetStream: " + cause);
     }
-    fault = wrong;
-    LOG.error("{} - {}", name(), wrong.getMessage());
-    if (login == null && wrong.reason() == ReasonCode.UNSUPPORTED_VERSION) {
-      Login.answer(this, 4, wrong.reason());
-    }
-    end(wrong.reason(), CloseReason.PROTOCOL_VIOLATION);
   }
 
-  /** Tells a client of MQTT 5 why, and closes. */
-  void end(int reason, CloseReason close) {
-    if (client != null && client.version() == 5) {
-      PacketWriter packet = new PacketWriter(8).begin().writeByte(reason);
-      packet.end(PacketType.DISCONNECT);
-      session.wire().write(packet.bytes(), packet.offset(), packet.length());
+  @Override
+  public void fail(String why) {
+    if (!ended) {
+      LOG.error("{} - {}", name(), why);
+      end(
+          ReasonCode.UNSPECIFIED_ERROR,
+          "the store has failed; see the log of the server",
+          CloseReason.SERVER_SHUTDOWN);
+    }
+  }
+
+  private void refuse(PacketException wrong) {
+    if (!ended) {
+      fault = wrong;
+      LOG.error("{} - {}", name(), wrong.getMessage());
+      tell(wrong.reason(), wrong.getMessage());
+      close(
+          wrong.reason() == ReasonCode.PACKET_TOO_LARGE
+              ? CloseReason.MAX_PAYLOAD_EXCEEDED
+              : CloseReason.PROTOCOL_VIOLATION);
+    }
+  }
+
+  /** Ends the connection. A client without CONNACK gets none: some never return after a refusal. */
+  void end(int reason, String text, CloseReason close) {
+    if (client != null && !ended) {
+      tell(reason, text);
     }
     close(close);
   }
 
+  /** Tells the client why its connection ends, in a CONNACK or a DISCONNECT, if its version can. */
+  void tell(int reason, String text) {
+    PacketWriter packet = new PacketWriter(64);
+    if (client == null) {
+      packet.writeByte(0);
+    }
+    if (version == 5) {
+      PacketWriter properties = new PacketWriter(64);
+      if (text.length() + BESIDE_REASON <= maxPacket) {
+        properties.writeByte(Property.REASON_STRING).writeText(text);
+      }
+      packet.writeByte(reason).writeProperties(properties);
+      send(packet.end(client == null ? PacketType.CONNACK : PacketType.DISCONNECT));
+    } else if (client == null && ReasonCode.ofConnack3(reason) > 0) {
+      send(packet.writeByte(ReasonCode.ofConnack3(reason)).end(PacketType.CONNACK));
+    }
+  }
+
+  void send(PacketWriter packet) {
+    session.wire().write(packet.bytes(), packet.offset(), packet.length());
+  }
+
   void close(CloseReason reason) {
-    session.close(reason);
+    if (!ended) {
+      session.close(reason);
+      leave();
+    }
+  }
+
+  private void leave() {
+    if (!ended) {
+      ended = true;
+      keepAlive.close();
+      session.flushTouched(); // the last publishes come before the will
+      if (login != null) {
+        login.ended();
+      }
+    }
   }
 
   @Override
@@ -235,28 +365,22 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
 
   @Override
   public Optional<CloseNotice> closeNotice() {
-    return fault == null
-        ? Optional.empty()
-        : Optional.of(new CloseNotice(CloseNotice.Kind.PROTOCOL_ERROR, fault.getMessage()));
+    return Optional.ofNullable(fault)
+        .map(wrong -> new CloseNotice(CloseNotice.Kind.PROTOCOL_ERROR, wrong.getMessage()));
   }
 
   @Override
   public void onLeaving() {
-    end(ReasonCode.SERVER_SHUTTING_DOWN, CloseReason.SERVER_SHUTDOWN);
+    end(ReasonCode.SERVER_SHUTTING_DOWN, "the listener closes", CloseReason.SERVER_SHUTDOWN);
   }
 
   @Override
   public void onClosed(CloseCause cause) {
-    ended = true;
-    keepAlive.close();
-    framer.clear();
-    if (login != null) {
-      login.ended();
+    try {
+      leave();
+    } finally {
+      framer.clear();
+      session.ended(cause);
     }
-    session.ended(cause);
-  }
-
-  boolean isEnded() {
-    return ended;
   }
 }

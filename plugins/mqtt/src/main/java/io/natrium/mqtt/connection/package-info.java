@@ -1,5 +1,2 @@
-/**
- * One client from CONNECT to its end: who it is, what it publishes, what it is sent. Owned by the
- * loop of the connection, except what is marked for the threads of publishers.
- */
+/** One connection from CONNECT to its end. Owned by the loop of the connection. */
 package io.natrium.mqtt.connection;

@@ -15,11 +15,11 @@ final class Headers {
   static final byte[] BEGIN = bytes("NATS/1.0\r\nNmqtt-Pub:");
   static final byte[] LINE_END = bytes("\r\n");
   static final String CONTENT_TYPE = "Content-Type";
+  static final String ESCAPED_TYPE = "Nmqtt-Content-Type";
   static final String EXPIRY = "Nmqtt-Expiry";
   static final String FORMAT = "Nmqtt-Format";
   static final String CORRELATION = "Nmqtt-Correlation";
   static final String RESPONSE = "Nmqtt-Response";
-  static final String CLIENT = "Nmqtt-Client";
   static final String USER = "Nmqtt-User";
 
   private static final String OWN = "nmqtt-";

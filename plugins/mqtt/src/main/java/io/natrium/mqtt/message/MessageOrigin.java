@@ -1,5 +1,6 @@
 package io.natrium.mqtt.message;
 
+import io.natrium.mqtt.codec.ConnectProperties;
 import io.natrium.mqtt.codec.PublishProperties;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
@@ -8,11 +9,12 @@ import java.util.Arrays;
 /** What the headers of a message say of the publish that it was. Thread: any. */
 public final class MessageOrigin {
 
-  static final String PUBLISH = "Nmqtt-Pub";
+  /** The header with the correlation data, in Base64. */
+  public static final String CORRELATION = Headers.CORRELATION;
 
   private static final int DIGIT = Headers.BEGIN.length;
 
-  /** Length of the headers of a message without properties, with its flags and without them. */
+  /** Length of the shortest headers of a publish. */
   private static final int BARE = DIGIT + 5;
 
   private MessageOrigin() {}
@@ -34,23 +36,47 @@ public final class MessageOrigin {
 
   /** For how many seconds it is of use, {@link PublishProperties#NEVER} for ever. */
   public static long expiry(Message message) {
-    String seconds = HeaderBlock.value(HeaderBlock.of(message), Headers.EXPIRY);
-    return seconds == null ? PublishProperties.NEVER : Long.parseLong(seconds);
+    String seconds =
+        isBare(message) ? null : HeaderBlock.value(HeaderBlock.of(message), Headers.EXPIRY);
+    boolean valid =
+        seconds != null
+            && !seconds.isEmpty()
+            && seconds.length() <= 10
+            && seconds.chars().allMatch(each -> each >= '0' && each <= '9');
+    return valid
+        ? Math.min(Long.parseLong(seconds), ConnectProperties.FOR_EVER)
+        : PublishProperties.NEVER;
   }
 
-  /** Whether it was published by the client of a hash. */
-  public static boolean isFrom(Message message, String client) {
-    return isPublish(message)
-        && client.equals(HeaderBlock.value(HeaderBlock.of(message), Headers.CLIENT));
+  /**
+   * The highest QoS for a message that a consumer brings, 0 if it reaches the client by another
+   * way. A message from a source counts only if a NATS client published it.
+   */
+  public static int storedQos(Message message, Sender client) {
+    if (!isBare(message)
+        && HeaderBlock.value(HeaderBlock.of(message), "Nats-Stream-Source") != null) {
+      return isPublish(message) ? 0 : 2;
+    }
+    return client.isForeign(message) ? 0 : qos(message);
   }
 
-  /** Whether the headers say nothing but how it was published. */
+  /** Whether the headers say nothing but how and by whom it was published. */
   static boolean isBare(Message message) {
-    return isPublish(message)
-        && (message.headerLength() == BARE || message.headerLength() == BARE + 1);
+    int second = secondHeader(message);
+    int rest = message.headerOffset() + message.headerLength() - second - Headers.LINE_END.length;
+    return second < 0
+        ? message.headerLength() == 0
+        : rest == 0 || (rest == Sender.LENGTH && Sender.find(message) >= 0);
   }
 
-  private static boolean isPublish(Message message) {
+  /** Where the line behind {@code Nmqtt-Pub} begins, -1 for a message without that header. */
+  static int secondHeader(Message message) {
+    int behind = message.headerOffset() + DIGIT + 1;
+    return isPublish(message) ? behind + (message.buffer()[behind] == '\r' ? 2 : 3) : -1;
+  }
+
+  /** Whether an MQTT client published the message. */
+  public static boolean isPublish(Message message) {
     int start = message.headerOffset();
     return message.headerLength() >= BARE
         && Arrays.equals(

@@ -6,71 +6,109 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.mqtt.codec.PacketType;
 import io.natrium.mqtt.codec.PacketWriter;
 import io.natrium.mqtt.codec.Property;
+import io.natrium.mqtt.codec.PublishProperties;
 import io.natrium.mqtt.codec.Utf8;
 import io.natrium.mqtt.topic.Topics;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 import java.util.Base64;
 
-/**
- * Writes messages as PUBLISH packets. Guarded by the lock of whoever uses it; nothing is kept from
- * one message to the next but the memory.
- */
+/** Writes messages as PUBLISH packets. Guarded by the lock of whoever uses it. */
 public final class PublishEncoder {
 
   private static final int RETAIN = 1;
-  private static final int DUPLICATE = 8;
   private static final int LONGEST_VALUE = 0xffff;
 
   private final PacketWriter packet = new PacketWriter(512);
   private final PacketWriter properties = new PacketWriter(64);
+  private byte[] subject = new byte[128];
   private byte[] topic = new byte[128];
+  private int subjectLength;
+
+  /** Of the topic that stands for {@link #subject}; 0 if none can. */
+  private int topicLength;
+
+  private boolean certificate;
+  private boolean death;
   private int idAt;
-  private boolean expired;
+
+  /** One bit for each property that the packet has; it may have each only once. */
+  private int written;
 
   /**
-   * How a message is to be sent.
+   * Writes a message to {@link #packet}.
    *
-   * @param version 4 or 5
-   * @param qos of this delivery
-   * @param identifiers of the subscriptions by which it comes, null for none
-   * @param age seconds since it was published
+   * @param prefix how many bytes of its subject come before those that stand for the topic
+   * @param identifiers of the subscriptions by which it comes, up to the first 0
+   * @param stored when a stream stored it, in ms since 1970; 0 for a live message
+   * @return false if the message has expired, or no topic can stand for its subject
    */
-  public record Form(
-      int version, int qos, boolean duplicate, boolean retain, int[] identifiers, long age) {}
-
-  /**
-   * Writes a message.
-   *
-   * @param prefix how many bytes of its subject come before the one that stands for the topic
-   * @return the packet, valid until the next one; null if the message has expired
-   */
-  public PacketWriter write(Message message, int prefix, Form form) {
-    int length = message.subjectLength() - prefix;
-    if (topic.length < length) {
-      topic = new byte[length * 2];
+  public boolean write(
+      Message message,
+      int prefix,
+      int version,
+      int qos,
+      boolean retain,
+      int[] identifiers,
+      long stored) {
+    translate(message, prefix);
+    boolean bare = (version < 5 && stored == 0) || MessageOrigin.isBare(message);
+    long expiry = bare ? PublishProperties.NEVER : MessageOrigin.expiry(message);
+    long age =
+        expiry == PublishProperties.NEVER || stored == 0
+            ? 0
+            : Math.max(0, System.currentTimeMillis() - stored) / 1000;
+    if (topicLength == 0 || (age > 0 && age >= expiry)) {
+      return false;
     }
-    int topicLength =
-        Topics.toTopic(message.buffer(), message.subjectOffset() + prefix, length, topic, 0);
     packet.begin().writeData(topic, 0, topicLength);
     idAt = packet.position();
-    if (form.qos() > 0) {
+    if (qos > 0) {
       packet.writeShort(0);
     }
-    if (form.version() == 5) {
-      expired = false;
-      properties.begin();
-      describe(message, prefix == 0, form);
-      if (expired) {
-        return null;
+    if (version == 5) {
+      beginProperties(identifiers, expiry - age);
+      if (!bare) {
+        lines(message);
       }
-      int start = properties.offset();
-      int size = properties.position() - start;
-      packet.writeVariable(size).write(properties.bytes(), start, size);
+      if (stored == 0 && message.replyLength() > 0) {
+        responseTopic(
+            Topics.topicOf(message.buffer(), message.replyOffset(), message.replyLength()));
+      }
+      packet.writeProperties(properties);
     }
-    packet.write(message.buffer(), message.payloadOffset(), message.payloadLength());
-    int flags = form.qos() << 1 | (form.retain() ? RETAIN : 0) | (form.duplicate() ? DUPLICATE : 0);
-    return packet.end(PacketType.PUBLISH | flags);
+    if (death && message.payloadLength() > 0) {
+      byte[] stamped = Sparkplug.withTimestamp(message.payload(), System.currentTimeMillis());
+      packet.write(stamped, 0, stamped.length);
+    } else {
+      packet.write(message.buffer(), message.payloadOffset(), message.payloadLength());
+    }
+    packet.end(PacketType.PUBLISH | qos << 1 | (retain || certificate ? RETAIN : 0));
+    return true;
+  }
+
+  /** Finds the topic, unless the last message had the same subject. */
+  private void translate(Message message, int prefix) {
+    int start = message.subjectOffset() + prefix;
+    int length = message.subjectLength() - prefix;
+    if (Arrays.equals(subject, 0, subjectLength, message.buffer(), start, start + length)) {
+      return;
+    }
+    if (subject.length < length) {
+      subject = new byte[length * 2];
+      topic = new byte[length * 2];
+    }
+    System.arraycopy(message.buffer(), start, subject, 0, length);
+    subjectLength = length;
+    int end = Topics.toTopic(subject, 0, length, topic, 0);
+    topicLength = end <= LONGEST_VALUE && Topics.isName(topic, 0, end) ? end : 0;
+    certificate = Sparkplug.isCertificate(message, prefix);
+    death = Sparkplug.isDeath(message, prefix);
+  }
+
+  /** The last packet, valid until the next one. */
+  public PacketWriter packet() {
+    return packet;
   }
 
   /** Where in the array of the last packet its identifier is to be. */
@@ -78,47 +116,54 @@ public final class PublishEncoder {
     return idAt;
   }
 
-  /** The reply subject is that of the publisher only while the message is in no stream. */
-  private void describe(Message message, boolean live, Form form) {
-    if (form.identifiers() != null) {
-      for (int identifier : form.identifiers()) {
-        properties.writeByte(Property.SUBSCRIPTION_ID).writeVariable(identifier);
-      }
+  private void beginProperties(int[] identifiers, long expiry) {
+    properties.begin();
+    written = 0;
+    for (int i = 0; identifiers[i] != 0; i++) {
+      properties.writeByte(Property.SUBSCRIPTION_ID).writeVariable(identifiers[i]);
     }
-    boolean answered = false;
-    if (message.headerLength() > 0 && !MessageOrigin.isBare(message)) {
-      answered = lines(message, form);
-    }
-    if (!answered && live && message.replyLength() > 0) {
-      byte[] response =
-          Topics.topicOf(message.buffer(), message.replyOffset(), message.replyLength());
-      data(Property.RESPONSE_TOPIC, response);
+    if (expiry != PublishProperties.NEVER) {
+      properties.writeByte(Property.MESSAGE_EXPIRY).writeInt(expiry);
     }
   }
 
-  /** Writes what the headers say; gives whether they have a response topic. */
-  private boolean lines(Message message, Form form) {
+  private boolean isFirst(int property) {
+    boolean first = (written & 1 << property) == 0;
+    written |= 1 << property;
+    return first;
+  }
+
+  private void responseTopic(byte[] name) {
+    if (Topics.isName(name, 0, name.length)) {
+      data(Property.RESPONSE_TOPIC, name);
+    }
+  }
+
+  /** Writes what the headers say. */
+  private void lines(Message message) {
     String block =
         new String(message.buffer(), message.headerOffset(), message.headerLength(), ISO_8859_1);
-    boolean answered = false;
     int at = block.indexOf("\r\n") + 2;
     for (int end = block.indexOf("\r\n", at); at > 1 && end > at; end = block.indexOf("\r\n", at)) {
       int colon = block.indexOf(':', at);
       if (colon > at && colon < end) {
         String name = block.substring(at, colon);
-        answered |= name.equalsIgnoreCase(Headers.RESPONSE);
-        line(name, block.substring(colon + 1, end), form);
+        line(name, block.substring(colon + 1, end));
       }
       at = end + 2;
     }
-    return answered;
   }
 
-  private void line(String name, String value, Form form) {
+  private void line(String name, String value) {
     switch (name) {
       case Headers.CONTENT_TYPE -> text(Property.CONTENT_TYPE, value.strip());
-      case Headers.FORMAT -> properties.writeByte(Property.PAYLOAD_FORMAT).writeByte(1);
-      case Headers.RESPONSE -> data(Property.RESPONSE_TOPIC, Headers.unescape(value));
+      case Headers.ESCAPED_TYPE -> data(Property.CONTENT_TYPE, Headers.unescape(value));
+      case Headers.FORMAT -> {
+        if (isFirst(Property.PAYLOAD_FORMAT)) {
+          properties.writeByte(Property.PAYLOAD_FORMAT).writeByte(1);
+        }
+      }
+      case Headers.RESPONSE -> responseTopic(Headers.unescape(value.strip()));
       case Headers.CORRELATION -> {
         try {
           data(Property.CORRELATION_DATA, Base64.getDecoder().decode(value.strip()));
@@ -126,7 +171,6 @@ public final class PublishEncoder {
           pair(name.getBytes(ISO_8859_1), value.getBytes(ISO_8859_1));
         }
       }
-      case Headers.EXPIRY -> expiry(value.strip(), form.age());
       case Headers.USER -> {
         int equals = value.indexOf('=');
         if (equals >= 0) {
@@ -148,22 +192,15 @@ public final class PublishEncoder {
     return value.startsWith(" ") ? value.substring(1) : value;
   }
 
-  private void expiry(String value, long age) {
-    if (value.isEmpty() || value.length() > 10 || !value.chars().allMatch(Character::isDigit)) {
-      return;
-    }
-    long left = Long.parseLong(value) - age;
-    expired = left <= 0 && age > 0;
-    properties.writeByte(Property.MESSAGE_EXPIRY).writeInt(Math.max(0, left));
-  }
-
   private void text(int property, String latin) {
     data(property, latin.getBytes(ISO_8859_1));
   }
 
   private void data(int property, byte[] value) {
     boolean binary = property == Property.CORRELATION_DATA;
-    if (value.length <= LONGEST_VALUE && (binary || Utf8.isText(value, 0, value.length))) {
+    if (value.length <= LONGEST_VALUE
+        && (binary || Utf8.isText(value, 0, value.length))
+        && isFirst(property)) {
       properties.writeByte(property).writeData(value, 0, value.length);
     }
   }
@@ -182,10 +219,5 @@ public final class PublishEncoder {
     return Utf8.isText(bytes, 0, bytes.length)
         ? bytes
         : new String(bytes, UTF_8).replace('\0', ' ').getBytes(UTF_8);
-  }
-
-  /** A copy of a packet that is kept. */
-  public static byte[] copy(PacketWriter packet) {
-    return Arrays.copyOfRange(packet.bytes(), packet.offset(), packet.offset() + packet.length());
   }
 }

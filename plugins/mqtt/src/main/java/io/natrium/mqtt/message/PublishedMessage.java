@@ -2,8 +2,11 @@ package io.natrium.mqtt.message;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.natrium.mqtt.codec.ConnectPacket;
+import io.natrium.mqtt.codec.PacketException;
 import io.natrium.mqtt.codec.PacketReader;
 import io.natrium.mqtt.codec.PublishProperties;
+import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.mqtt.topic.Topics;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
@@ -19,48 +22,65 @@ public final class PublishedMessage {
   /** What the subject begins with in the stream of messages. */
   public static final String STORED = "$MQTT.msgs.";
 
+  /** The most bytes of headers that a message without properties has. */
+  public static final int OWN_HEADERS = 64;
+
   private static final byte[] PREFIX = Headers.bytes(STORED);
   private static final int SMALL = 64 * 1024;
-  private static final int LINES = 64;
 
   private final Message live = new Message();
   private final Message stored = new Message();
   private final StringBuilder lines = new StringBuilder();
-  private byte[] bytes = new byte[1024];
+  private byte[] bytes = {};
+  private byte[] storedBytes = {};
+
+  /** The message of a will. It has no reply subject, since no permission is checked for that. */
+  public static Message of(ConnectPacket.Will will, Sender sender) throws PacketException {
+    PublishProperties properties = new PublishProperties().clear();
+    if (will.properties().length > 0) {
+      properties.readWill(new PacketReader().on(will.properties(), 0, will.properties().length));
+    }
+    int flags = will.qos() << 1 | (will.retain() ? 1 : 0);
+    PacketReader payload = new PacketReader().on(will.payload(), 0, will.payload().length);
+    PublishedMessage message = new PublishedMessage();
+    message.compose(flags, will.topic(), 0, will.topic().length, properties, sender, payload);
+    return message.live.reply(0, 0).copy();
+  }
 
   /**
    * Composes a message.
    *
    * @param first first byte of the packet
-   * @param client hash of the client that publishes, empty where nobody asks for it
+   * @param sender who publishes, null where nobody asks for it
    * @param payload what is left of the packet
-   * @return false if no subject can stand for the topic
+   * @throws PacketException if no subject can stand for the topic
    */
-  public boolean compose(
+  public void compose(
       int first,
       byte[] topic,
       int topicOffset,
       int topicLength,
       PublishProperties properties,
-      String client,
-      PacketReader payload) {
+      Sender sender,
+      PacketReader payload)
+      throws PacketException {
     int payloadLength = payload.left();
     lines.setLength(0);
-    if (!client.isEmpty()) {
-      line(Headers.CLIENT).append(client).append("\r\n");
-    }
     if (!properties.isEmpty()) {
       describe(properties);
     }
     int reply = Topics.mostSubject(Math.max(0, properties.response().length()));
     int subject = Topics.mostSubject(topicLength);
-    room(PREFIX.length + subject + LINES + lines.length() + payloadLength + reply);
-    int start = PREFIX.length;
-    int at = Topics.toSubject(topic, topicOffset, topicLength, bytes, start);
-    if (at <= start) {
-      return false;
+    bytes = withRoom(bytes, subject + OWN_HEADERS + lines.length() + payloadLength + reply);
+    int at = Topics.toSubject(topic, topicOffset, topicLength, bytes, 0);
+    if (at == 0) {
+      throw PacketException.violation("topic cannot be empty");
     }
-    int subjectLength = at - start;
+    if (at < 0) {
+      throw new PacketException(
+          ReasonCode.TOPIC_NAME_INVALID,
+          "the topic of a publish has wildcards or blanks, or is too long");
+    }
     int headers = at;
     at = put(Headers.BEGIN, at);
     bytes[at++] = (byte) ('0' + (first >> 1 & 3));
@@ -68,26 +88,29 @@ public final class PublishedMessage {
       bytes[at++] = (byte) ('0' + (first & 7)); // the flags, of which one says that it is retained
     }
     at = put(Headers.LINE_END, at);
+    if (sender != null) {
+      at = put(sender.line(), at);
+    }
     for (int i = 0; i < lines.length(); i++) {
       bytes[at++] = (byte) lines.charAt(i);
     }
     at = put(Headers.LINE_END, at);
     System.arraycopy(payload.bytes(), payload.position(), bytes, at, payloadLength);
-    live.wrap(bytes).subject(start, subjectLength);
+    live.wrap(bytes).subject(0, headers);
     live.headers(headers, at - headers).payload(at, payloadLength);
-    stored.wrap(bytes).subject(0, start + subjectLength);
-    stored.headers(headers, at - headers).payload(at, payloadLength);
     if (properties.response().isThere()) {
       reply(properties, at + payloadLength);
     }
-    return true;
   }
 
   /** A response topic is the reply subject, if it can be one. */
-  private void reply(PublishProperties properties, int at) {
+  private void reply(PublishProperties properties, int at) throws PacketException {
     PublishProperties.Place topic = properties.response();
+    if (!Topics.isName(properties.bytes(), topic.offset(), topic.length())) {
+      throw PacketException.violation("a response topic is empty or has wildcards");
+    }
     int end = Topics.toSubject(properties.bytes(), topic.offset(), topic.length(), bytes, at);
-    if (end > at) {
+    if (end > at && !Topics.isReserved(properties.bytes(), topic.offset(), topic.length())) {
       live.reply(at, end - at);
     }
   }
@@ -103,7 +126,12 @@ public final class PublishedMessage {
     PublishProperties.Place type = properties.contentType();
     if (type.isThere()) {
       String text = new String(from, type.offset(), type.length(), ISO_8859_1);
-      line(Headers.CONTENT_TYPE).append(text.replaceAll("[\r\n]", " ")).append("\r\n");
+      if (text.equals(text.strip()) && text.indexOf('\r') < 0 && text.indexOf('\n') < 0) {
+        line(Headers.CONTENT_TYPE).append(text);
+      } else {
+        Headers.escape(from, type.offset(), type.length(), line(Headers.ESCAPED_TYPE));
+      }
+      lines.append("\r\n");
     }
     PublishProperties.Place response = properties.response();
     if (response.isThere()) {
@@ -143,10 +171,10 @@ public final class PublishedMessage {
     return lines.append(name).append(':');
   }
 
-  private void room(int most) {
-    if (most > bytes.length || bytes.length > SMALL) {
-      bytes = new byte[Math.max(most, 1024)];
-    }
+  /** A large array stays only while large messages follow each other. */
+  private static byte[] withRoom(byte[] array, int most) {
+    boolean fits = most <= array.length && array.length <= Math.max(SMALL, 2L * most);
+    return fits ? array : new byte[most];
   }
 
   private int put(byte[] what, int at) {
@@ -159,9 +187,18 @@ public final class PublishedMessage {
     return live;
   }
 
-  /** The message for the stream; its subject begins with {@link #STORED}. */
-  public Message stored() {
-    System.arraycopy(PREFIX, 0, bytes, 0, PREFIX.length);
-    return stored;
+  /** A message as the stream takes it; its subject begins with {@link #STORED}. */
+  public Message stored(Message routed) {
+    int headers = PREFIX.length + routed.subjectLength();
+    int payload = headers + routed.headerLength();
+    storedBytes = withRoom(storedBytes, payload + routed.payloadLength());
+    byte[] from = routed.buffer();
+    System.arraycopy(PREFIX, 0, storedBytes, 0, PREFIX.length);
+    System.arraycopy(
+        from, routed.subjectOffset(), storedBytes, PREFIX.length, routed.subjectLength());
+    System.arraycopy(from, routed.headerOffset(), storedBytes, headers, routed.headerLength());
+    System.arraycopy(from, routed.payloadOffset(), storedBytes, payload, routed.payloadLength());
+    stored.wrap(storedBytes).subject(0, headers).headers(headers, routed.headerLength());
+    return stored.payload(payload, routed.payloadLength());
   }
 }

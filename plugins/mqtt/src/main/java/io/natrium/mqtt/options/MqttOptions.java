@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param sessions how sessions and their messages are kept
  * @param rejectQos2 whether publishes with QoS 2 are refused
  * @param downgradeQos2 whether subscriptions with QoS 2 become ones with QoS 1
+ * @param maxKeepAlive the longest keep alive of a client of MQTT 5, zero for any
  */
 public record MqttOptions(
     String host,
@@ -24,7 +25,8 @@ public record MqttOptions(
     EndpointAccess access,
     Sessions sessions,
     boolean rejectQos2,
-    boolean downgradeQos2) {
+    boolean downgradeQos2,
+    Duration maxKeepAlive) {
 
   static final String DEFAULT_HOST = "0.0.0.0";
 
@@ -36,7 +38,8 @@ public record MqttOptions(
           new EndpointAccess("", "", "", "", Optional.empty()),
           Sessions.DEFAULT,
           false,
-          false);
+          false,
+          Duration.ZERO);
 
   /** Checks that nothing is missing. */
   public MqttOptions {

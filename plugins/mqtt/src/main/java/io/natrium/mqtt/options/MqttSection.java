@@ -13,7 +13,6 @@ import io.natrium.spi.transport.EndpointAccessReader;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BinaryOperator;
 
 /**
  * Reads {@code mqtt}. Thread: whoever reads the configuration; plans run on the plugin's control
@@ -24,6 +23,7 @@ public final class MqttSection implements ConfigSection<MqttOptions> {
   private static final String KEY = "mqtt";
   private static final int MAX_PORT = 65_535;
   private static final int MOST_PENDING = 65_535;
+  private static final int LONGEST_KEEP_ALIVE = 65_535;
   private static final EndpointAccessReader ACCESS = new EndpointAccessReader(KEY);
 
   /** Keys of other blocks with which the streams may be at another server. */
@@ -78,9 +78,19 @@ public final class MqttSection implements ConfigSection<MqttOptions> {
             ACCESS.read(block),
             sessions(block),
             block.bool("reject_qos2_publish").orElse(false),
-            block.bool("downgrade_qos2_subscribe").orElse(false));
+            block.bool("downgrade_qos2_subscribe").orElse(false),
+            maxKeepAlive(block));
     block.finish();
     return options;
+  }
+
+  private static Duration maxKeepAlive(ConfigFields block) {
+    Optional<Duration> most = block.durationOrSeconds("max_keep_alive");
+    if (most.filter(it -> it.toSeconds() < 1 || it.toSeconds() > LONGEST_KEEP_ALIVE).isPresent()) {
+      block.error(
+          "max_keep_alive", "max_keep_alive must be from 1s to " + LONGEST_KEEP_ALIVE + 's');
+    }
+    return most.orElse(Duration.ZERO);
   }
 
   private static MqttOptions.Sessions sessions(ConfigFields block) {
@@ -147,20 +157,14 @@ public final class MqttSection implements ConfigSection<MqttOptions> {
 
   /** Refuses what cannot change while the server runs. */
   public static ReloadPlan whileListening(MqttOptions from, MqttOptions to) {
-    BinaryOperator<MqttOptions> place =
-        (changed, original) ->
-            new MqttOptions(
-                original.host(),
-                original.port(),
-                changed.tls(),
-                original.access(),
-                changed.sessions(),
-                changed.rejectQos2(),
-                changed.downgradeQos2());
-    return place.apply(to, from).equals(to) && from.tls().isPresent() == to.tls().isPresent()
+    return from.host().equals(to.host())
+            && from.port() == to.port()
+            && from.access().equals(to.access())
+            && from.sessions().domain().equals(to.sessions().domain())
+            && from.tls().isPresent() == to.tls().isPresent()
         ? ReloadPlan.unchanged()
         : ReloadPlan.reject(
-            "config reload not supported for MQTT: host, port, authorization and whether there is"
+            "config reload not supported for MQTT: host, port, js_domain, authorization and whether there is"
                 + " TLS change with a reload of the plugin");
   }
 }

@@ -1,207 +1,247 @@
 package io.natrium.mqtt.retained;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.natrium.mqtt.session.TopicSubscription;
+import io.natrium.mqtt.message.Sparkplug;
 import io.natrium.mqtt.stream.MqttStreams;
+import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
-import io.natrium.spi.session.Subscription;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BiConsumer;
+import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Knows which topics of an account have a retained message, by following their stream, and
- * remembers the messages that were asked for lately. Thread: any.
+ * The retained messages of an account (MQTT-06): an index of all topics, which follows their
+ * stream, and a cache of messages. Thread: any; only the plugin's thread changes the index.
  */
 public final class RetainedMessages {
+  /** What the subject of a retained message begins with. */
+  public static final String PREFIX = "$MQTT.rmsgs.";
 
-  /** What the subject begins with in the stream. */
-  static final String PREFIX = "$MQTT.rmsgs.";
+  private static final Logger LOG = LoggerFactory.getLogger(RetainedMessages.class);
+  private static final long CACHE_BYTES = 32 << 20;
+  private static final int BYTES_PER_ENTRY = 200;
+  private static final long SWEEP_MILLIS = 60_000;
 
-  private static final long MOST_REMEMBERED = 32 << 20;
-  private static final char AFTER_ALL = '\uffff';
+  /**
+   * A retained message.
+   *
+   * @param time when it was published, in ms since 1970
+   */
+  public record Retained(Message message, long time) {
+    /** The QoS with which it was published. */
+    public int qos() {
+      return RetainedRecord.qos(message);
+    }
+  }
 
   private final InternalClient client;
   private final StreamApi api;
-  private final NavigableMap<String, RetainedEntry> bySubject = new ConcurrentSkipListMap<>();
-  private final Cache<String, Message> messages =
+  private final String server;
+  private final Executor thread;
+  private final Cache<RetainedEntry, Message> cache =
       Caffeine.newBuilder()
-          .maximumWeight(MOST_REMEMBERED)
-          .weigher((String subject, Message message) -> 100 + message.buffer().length)
+          .maximumWeight(CACHE_BYTES)
+          .weigher(
+              (RetainedEntry entry, Message message) -> BYTES_PER_ENTRY + message.buffer().length)
           .executor(Runnable::run)
           .build();
-  private final CompletableFuture<Void> known = new CompletableFuture<>();
-  private volatile Subscription subscription;
 
-  /** Makes them; {@link #open} begins to follow the stream. */
-  public RetainedMessages(InternalClient client, StreamApi api) {
+  /** Publishes of this server that the index does not show yet, by subject. */
+  private final NavigableMap<String, Retained> ahead = new ConcurrentSkipListMap<>();
+
+  /** What takes each of them out of {@link #ahead}, by its sequence in the stream. */
+  private final NavigableMap<Long, Runnable> removals = new TreeMap<>();
+
+  private volatile NavigableMap<String, RetainedEntry> index = new ConcurrentSkipListMap<>();
+  private RetainedFeed feed;
+  private CompletionStage<Void> loaded;
+  private long position;
+  private long sweptAt;
+
+  /**
+   * Makes them; {@link #open} reads the stream.
+   *
+   * @param server hash of the name of this server
+   */
+  public RetainedMessages(InternalClient client, StreamApi api, String server, Executor thread) {
     this.client = client;
     this.api = api;
+    this.server = server;
+    this.thread = thread;
   }
 
-  /**
-   * Follows the stream. Called again only if it has failed.
-   *
-   * @param place a subject of its own for this server
-   * @return completes when messages are on their way
-   */
-  public CompletionStage<Void> open(String place) {
-    if (subscription == null) {
-      subscription = client.subscribe(place, null, this::follow);
+  /** Builds the index, unless it follows the stream already. Thread: the plugin's. */
+  public CompletionStage<Void> open() {
+    if (feed != null && !feed.isBroken()) {
+      return loaded;
     }
-    return api.request(
-            "CONSUMER.CREATE." + MqttStreams.RETAINED,
-            out -> {
-              out.name("stream_name").value(MqttStreams.RETAINED).name("config").beginObject();
-              out.name("deliver_subject").value(place).name("ack_policy").value("none");
-              out.name("deliver_policy").value("last_per_subject").name("mem_storage").value(true);
-              out.name("filter_subject").value(PREFIX + '>');
-              out.endObject();
-            })
-        .thenAccept(
-            created -> {
-              if (created.number("num_pending") == 0
-                  && created.object("delivered").number("consumer_seq") == 0) {
-                known.complete(null);
-              }
-            });
+    close();
+    NavigableMap<String, RetainedEntry> fresh = new ConcurrentSkipListMap<>();
+    List<Long> storedBefore = List.copyOf(removals.keySet());
+    position = 0;
+    feed = new RetainedFeed(client, (message, place) -> follow(fresh, message, place));
+    loaded =
+        feed.open(api, thread)
+            .thenRun(
+                () -> {
+                  index = fresh;
+                  storedBefore.stream()
+                      .map(removals::remove)
+                      .filter(Objects::nonNull)
+                      .forEach(Runnable::run);
+                  catchUp();
+                });
+    return loaded;
   }
 
-  /** Takes a message of the stream. */
-  private void follow(Message message) {
+  /** Stops following the stream until the next {@link #open}. Thread: the plugin's. */
+  public void close() {
+    RetainedFeed former = feed;
+    feed = null;
+    if (former != null) {
+      former.close();
+    }
+  }
+
+  /** Replaces a broken feed, and forgets expired messages. Thread: the plugin's. */
+  public void onTime() {
+    if (feed != null && feed.isBroken()) {
+      open()
+          .exceptionally(
+              failure -> {
+                LOG.debug("Unable to read the retained messages, will try again", failure);
+                return null;
+              });
+    }
+    long now = System.currentTimeMillis();
+    if (now - sweptAt > SWEEP_MILLIS) {
+      sweptAt = now;
+      index.values().removeIf(entry -> entry.expires() <= now);
+    }
+  }
+
+  private void follow(Map<String, RetainedEntry> into, Message message, StoredPlace place) {
     String subject = message.subject().substring(PREFIX.length());
-    Message copy = message.copy();
-    bySubject.compute(
-        subject,
-        (key, entry) -> {
-          RetainedEntry next =
-              (entry == null ? RetainedEntry.UNKNOWN : entry).confirmed(copy, sentAt(message));
-          if (next.isSettled()) {
-            messages.put(subject, copy);
-          }
-          return next.isGone() && next.isSettled() ? null : next;
-        });
-    if (message.reply() == null || message.reply().endsWith(".0")) {
-      known.complete(null);
+    RetainedEntry former;
+    if (message.payloadLength() == 0) {
+      former = into.remove(subject);
+    } else {
+      RetainedEntry entry = RetainedRecord.entry(message, place, server);
+      cache.put(entry, message.copy());
+      former = into.put(subject, entry);
+    }
+    if (former != null) {
+      cache.invalidate(former);
+    }
+    position = place.sequence();
+    if (into == index) {
+      catchUp();
     }
   }
 
-  private static long sentAt(Message message) {
-    String reply = message.reply();
-    if (reply == null) {
-      return System.currentTimeMillis();
+  private void catchUp() {
+    while (!removals.isEmpty() && removals.firstKey() <= position) {
+      removals.pollFirstEntry().getValue().run();
     }
-    String[] tokens = reply.split("\\.");
-    return Long.parseLong(tokens[tokens.length - 2]) / 1_000_000;
   }
 
   /**
-   * Makes the message that is to be published to the stream for a publish, and shows it to
-   * subscribers from now on. A publish without payload takes the one of its topic away.
+   * Retains a publish. One without payload removes the message of its topic. Subscribers of this
+   * server see the change at once.
    *
-   * @param live the publish, as its subscribers get it
-   * @param user who publishes it
+   * @param live the publish as its subscribers get it; borrowed for the call
+   * @return completes when the stream has it
    */
-  public Message put(Message live, int qos, String user, long expiry) {
+  public CompletionStage<?> put(Message live, int qos, String user) {
     String subject = live.subject();
-    Message retained = RetainedRecord.of(live, qos, user, expiry);
-    bySubject.compute(
-        subject,
-        (key, entry) ->
-            (entry == null ? RetainedEntry.UNKNOWN : entry)
-                .ahead(retained, System.currentTimeMillis()));
-    return retained;
+    Message record = RetainedRecord.of(live, qos, user, server);
+    Retained retained = new Retained(record, System.currentTimeMillis());
+    ahead.put(subject, retained);
+    return api.store(record.subject(), record.headers(), record.payload())
+        .whenCompleteAsync(
+            (sequence, failure) -> {
+              Runnable removal = () -> ahead.remove(subject, retained);
+              if (failure != null || removals.putIfAbsent(sequence, removal) != null) {
+                removal.run();
+              }
+              catchUp();
+            },
+            thread);
+  }
+
+  /** The first subject from one on that may have a retained message, null if there is none. */
+  public String ceiling(String subject) {
+    String own = ahead.ceilingKey(subject);
+    String stored = index.ceilingKey(subject);
+    return own == null || (stored != null && stored.compareTo(own) < 0) ? stored : own;
+  }
+
+  /** The retained message of a subject. The future is complete unless the stream must be read. */
+  public CompletableFuture<Optional<Retained>> get(String subject) {
+    Retained own = ahead.get(subject);
+    RetainedEntry entry = index.get(subject);
+    if (own != null || entry == null) {
+      return CompletableFuture.completedFuture(
+          Optional.ofNullable(own).filter(it -> it.message().payloadLength() > 0));
+    }
+    Message cached = cache.getIfPresent(entry);
+    if (cached != null) {
+      return CompletableFuture.completedFuture(Optional.of(new Retained(cached, entry.time())));
+    }
+    return api.last(MqttStreams.RETAINED, PREFIX + subject)
+        .thenApply(
+            found ->
+                found.filter(it -> it.message().payloadLength() > 0).map(it -> remember(entry, it)))
+        .toCompletableFuture();
+  }
+
+  private Retained remember(RetainedEntry entry, StreamApi.Stored read) {
+    if (read.sequence() != entry.sequence()) {
+      return new Retained(read.message(), System.currentTimeMillis());
+    }
+    cache.put(entry, read.message());
+    return new Retained(read.message(), entry.time());
   }
 
   /**
-   * Finds the messages for a subscription, and hands each on when it is there.
+   * Removes messages that were published at this server (RLD-14).
    *
-   * @param found takes a message and when it was published, in ms since 1970
+   * @param revoked takes the user and the subject of a message
    */
-  public void find(TopicSubscription subscription, BiConsumer<Message, Long> found) {
-    known.thenRun(() -> matching(subscription).forEach(subject -> get(subject, found)));
+  public void removeIf(BiPredicate<String, String> revoked) {
+    index.forEach(
+        (subject, entry) -> {
+          if (entry.user() != null
+              && !ahead.containsKey(subject)
+              && revoked.test(entry.user(), Sparkplug.published(subject))) {
+            put(Message.of(subject, null, null, new byte[0]), 0, "")
+                .exceptionally(
+                    failure -> {
+                      LOG.error(
+                          "Unable to remove the retained message of \"{}\": {}",
+                          subject,
+                          failure.getMessage());
+                      return null;
+                    });
+          }
+        });
   }
 
-  private List<String> matching(TopicSubscription subscription) {
-    String pattern = new String(subscription.subject(), UTF_8);
-    int end = 0;
-    while (end < pattern.length() && pattern.charAt(end) != '*' && pattern.charAt(end) != '>') {
-      end++;
-    }
-    List<String> subjects = new ArrayList<>();
-    if (end == pattern.length()) {
-      add(subjects, pattern, bySubject.get(pattern));
-      return subjects;
-    }
-    if (subscription.parent() != null) {
-      String parent = new String(subscription.parent(), UTF_8);
-      if (end > parent.length()) {
-        add(subjects, parent, bySubject.get(parent));
-      }
-    }
-    String prefix = pattern.substring(0, end);
-    bySubject
-        .subMap(prefix, true, prefix + AFTER_ALL, true)
-        .forEach(
-            (subject, entry) -> {
-              byte[] bytes = subject.getBytes(UTF_8);
-              if (subscription.matches(bytes, 0, bytes.length)) {
-                add(subjects, subject, entry);
-              }
-            });
-    return subjects;
-  }
-
-  private static void add(Collection<String> subjects, String subject, RetainedEntry entry) {
-    if (entry != null && !entry.isGone()) {
-      subjects.add(subject);
-    }
-  }
-
-  private void get(String subject, BiConsumer<Message, Long> found) {
-    RetainedEntry entry = bySubject.get(subject);
-    if (entry == null || entry.isGone()) {
-      return;
-    }
-    Message message = entry.latest() != null ? entry.latest() : messages.getIfPresent(subject);
-    if (message != null) {
-      found.accept(message, entry.time());
-      return;
-    }
-    api.last(MqttStreams.RETAINED, PREFIX + subject)
-        .thenAccept(
-            stored ->
-                stored.ifPresentOrElse(
-                    loaded -> {
-                      Message own = renamed(loaded, subject);
-                      messages.put(subject, own);
-                      found.accept(own, entry.time());
-                    },
-                    () -> bySubject.remove(subject, entry))); // it has expired
-  }
-
-  private static Message renamed(Message loaded, String subject) {
-    return Message.of(PREFIX + subject, null, loaded.headers(), loaded.payload());
-  }
-
-  /** The QoS with which a retained message was published. */
-  public static int qosOf(Message retained) {
-    return RetainedRecord.qos(retained);
-  }
-
-  /** The length of what stands before the subject that means the topic. */
-  public static int prefixLength() {
-    return PREFIX.getBytes(US_ASCII).length;
+  /** How many topics have a retained message. */
+  public int size() {
+    return index.size();
   }
 }

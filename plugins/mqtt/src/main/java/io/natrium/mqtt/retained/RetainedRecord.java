@@ -4,36 +4,47 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.mqtt.codec.PublishProperties;
+import io.natrium.mqtt.message.MessageOrigin;
+import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.mqtt.topic.Topics;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
+import java.util.StringJoiner;
 
 /** Retained messages as nats-server stores them, with the properties of MQTT 5 behind. */
 final class RetainedRecord {
-
   private static final String LINE_END = "\r\n";
+  private static final String FLAGS = "Nmqtt-RFlags";
+  private static final String SERVER = "Nmqtt-ROrigin";
+  private static final String USER = "Nmqtt-RSource";
+
+  /** A record stays at least so long, so that every server sees it replace the former one. */
+  private static final long SHORTEST_SECONDS = 60;
 
   private RetainedRecord() {}
 
-  static Message of(Message live, int qos, String user, long expiry) {
+  static Message of(Message live, int qos, String user, String server) {
     boolean gone = live.payloadLength() == 0;
-    String block = HeaderBlock.of(live);
-    int version = block.indexOf(LINE_END);
-    int origin = block.indexOf(LINE_END, version + 2);
+    long expiry = gone ? 0 : MessageOrigin.expiry(live);
     byte[] topic = Topics.topicOf(live.buffer(), live.subjectOffset(), live.subjectLength());
-    StringBuilder headers = new StringBuilder("NATS/1.0\r\nNmqtt-RTopic:");
-    headers.append(new String(topic, ISO_8859_1)).append(LINE_END).append("Nmqtt-RFlags:");
-    headers.append(gone ? "-" : "").append(1 + 2 * qos).append(LINE_END);
+    StringJoiner headers = new StringJoiner(LINE_END, "NATS/1.0" + LINE_END, LINE_END + LINE_END);
+    headers.add("Nmqtt-RTopic:" + new String(topic, ISO_8859_1));
+    headers.add(FLAGS + (gone ? ":-" : ":") + (1 + 2 * qos));
+    headers.add(SERVER + ':' + server);
     if (!user.isEmpty()) {
-      headers.append("Nmqtt-RSource:");
-      headers.append(new String(user.getBytes(UTF_8), ISO_8859_1).replaceAll("[\r\n]", " "));
-      headers.append(LINE_END);
+      headers.add(
+          USER
+              + ':'
+              + new String(user.getBytes(UTF_8), ISO_8859_1).replace('\r', ' ').replace('\n', ' '));
     }
-    if (gone || expiry != PublishProperties.NEVER) {
-      headers.append("Nats-TTL:").append(gone ? 1 : Math.max(1, expiry)).append('s');
-      headers.append(LINE_END);
+    if (expiry != PublishProperties.NEVER) {
+      headers.add("Nats-TTL:" + Math.max(SHORTEST_SECONDS, expiry) + 's');
     }
-    headers.append(block, origin + 2, block.length());
+    HeaderBlock.of(live)
+        .lines()
+        .skip(1)
+        .filter(line -> !line.isEmpty() && !line.startsWith("Nmqtt-Pub:"))
+        .forEach(headers::add);
     return Message.of(
         RetainedMessages.PREFIX + live.subject(),
         null,
@@ -41,9 +52,21 @@ final class RetainedRecord {
         live.payload());
   }
 
+  static RetainedEntry entry(Message retained, StoredPlace place, String server) {
+    String headers = HeaderBlock.of(retained);
+    long expiry = MessageOrigin.expiry(retained);
+    return new RetainedEntry(
+        place.sequence(),
+        place.time(),
+        expiry == PublishProperties.NEVER ? Long.MAX_VALUE : place.time() + expiry * 1000,
+        server.equals(HeaderBlock.value(headers, SERVER))
+            ? HeaderBlock.value(headers, USER)
+            : null);
+  }
+
   /** The QoS with which a retained message was published. */
   static int qos(Message retained) {
-    String flags = HeaderBlock.value(HeaderBlock.of(retained), "Nmqtt-RFlags");
+    String flags = HeaderBlock.value(HeaderBlock.of(retained), FLAGS);
     int digit = flags == null || flags.isEmpty() ? 0 : Character.digit(flags.charAt(0), 16);
     return digit < 0 ? 0 : digit >> 1 & 3;
   }

@@ -5,14 +5,14 @@ import java.util.Arrays;
 /** What the subscriptions of a client say together of one message. Reused by its owner. */
 public final class Matched {
 
-  private TopicSubscription first;
+  private TopicSubscription strongest;
   private int qos;
   private boolean keepsRetain;
   private int[] identifiers = new int[4];
   private int count;
 
   void clear() {
-    first = null;
+    strongest = null;
     qos = 0;
     keepsRetain = false;
     count = 0;
@@ -25,22 +25,22 @@ public final class Matched {
   }
 
   void add(TopicSubscription subscription) {
-    if (first == null) {
-      first = subscription;
+    if (strongest == null || subscription.qos() > qos) {
+      strongest = subscription;
     }
     qos = Math.max(qos, subscription.qos());
     keepsRetain |= subscription.keepsRetain();
     if (subscription.identifier() > 0) {
-      if (count == identifiers.length) {
-        identifiers = Arrays.copyOf(identifiers, count * 2);
+      if (count + 1 == identifiers.length) {
+        identifiers = Arrays.copyOf(identifiers, count * 2 + 2);
       }
       identifiers[count++] = subscription.identifier();
     }
   }
 
-  /** The subscription that delivers the message for all, null if none has it. */
-  public TopicSubscription first() {
-    return first;
+  /** The first subscription with the highest QoS, null if none matches. */
+  public TopicSubscription strongest() {
+    return strongest;
   }
 
   /** The highest QoS. */
@@ -53,8 +53,9 @@ public final class Matched {
     return keepsRetain;
   }
 
-  /** The subscription identifiers, null for none. */
+  /** The subscription identifiers, up to the first 0. */
   public int[] identifiers() {
-    return count == 0 ? null : Arrays.copyOf(identifiers, count);
+    identifiers[count] = 0;
+    return identifiers;
   }
 }

@@ -4,78 +4,89 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Makes filters that cover those of a session and do not overlap, as a consumer has to have them.
  * What they cover beyond is sorted out when a message comes. Many filters become a few wider ones:
  * a consumer that follows a thousand subjects one by one would be slow to change.
  */
-final class MergedFilters {
+public final class MergedFilters {
 
   /** The most filters of one consumer. */
   static final int MOST = 64;
 
+  /** Further tokens of a filter become one {@code >}. */
+  private static final int MOST_TOKENS = 16;
+
   private MergedFilters() {}
 
-  static List<String> of(Iterable<TopicSubscription> subscriptions) {
-    Set<String> literals = new LinkedHashSet<>();
-    List<String> wildcards = new ArrayList<>();
+  /** The filters for subscriptions, in a time that is linear in their number. */
+  public static List<String> of(Iterable<TopicSubscription> subscriptions) {
+    Set<String> filters = new LinkedHashSet<>();
     for (TopicSubscription each : subscriptions) {
-      String subject = new String(each.subject(), UTF_8);
-      if (each.hasWildcard()) {
-        addWildcard(wildcards, subject);
-      } else {
-        literals.add(subject);
-      }
+      filters.add(shortened(each.subject()));
       if (each.parent() != null) {
-        String parent = new String(each.parent(), UTF_8);
-        if (Subjects.hasWildcard(each.parent(), 0, each.parent().length)) {
-          addWildcard(wildcards, parent);
-        } else {
-          literals.add(parent);
-        }
+        filters.add(shortened(each.parent()));
       }
     }
-    List<String> merged = new ArrayList<>(wildcards);
-    for (String literal : literals) {
-      if (wildcards.stream().noneMatch(wide -> Subjects.covers(wide, literal))) {
-        merged.add(literal);
-      }
+    while (filters.size() > MOST) {
+      filters = widened(filters);
     }
-    return merged.size() > MOST ? widened(merged) : merged;
+    List<String> merged = new ArrayList<>();
+    filters.forEach(filter -> add(merged, filter));
+    return merged;
   }
 
-  /** Puts a wildcard in the place of the token in which most filters differ, until few are left. */
-  private static List<String> widened(List<String> filters) {
-    List<String> left = filters;
-    while (left.size() > MOST) {
-      Map<String, Integer> counts = new LinkedHashMap<>();
-      for (String filter : left) {
-        String[] tokens = filter.split("\\.");
-        for (int i = tokens.length - 1; i >= 0; i--) {
-          counts.merge(withWildcard(tokens, i), 1, Integer::sum);
-        }
-      }
-      String widest = Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey();
-      if (counts.get(widest) == 1) {
-        return List.of(">");
-      }
-      List<String> others = new ArrayList<>();
-      left.stream().filter(filter -> !Subjects.covers(widest, filter)).forEach(others::add);
-      addWildcard(others, widest);
-      left = others;
+  private static String shortened(byte[] subject) {
+    String[] tokens = new String(subject, UTF_8).split("\\.", MOST_TOKENS + 1);
+    if (tokens.length > MOST_TOKENS) {
+      tokens[MOST_TOKENS] = ">";
     }
-    return left;
+    return String.join(".", tokens);
+  }
+
+  /** Puts a wildcard in the position at which the filters have the most different tokens. */
+  private static Set<String> widened(Set<String> filters) {
+    List<String[]> split = filters.stream().map(filter -> filter.split("\\.")).toList();
+    int widest =
+        IntStream.range(0, MOST_TOKENS)
+            .boxed()
+            .max(Comparator.comparingLong(at -> literalsAt(split, at)))
+            .orElseThrow();
+    Map<String, List<String>> groups =
+        filters.stream()
+            .collect(
+                Collectors.groupingBy(
+                    filter -> withWildcard(filter.split("\\."), widest),
+                    LinkedHashMap::new,
+                    Collectors.toList()));
+    Set<String> wider = new LinkedHashSet<>();
+    // A small group stays as it is where there is room.
+    groups.forEach(
+        (wide, group) ->
+            wider.addAll(group.size() <= MOST / groups.size() ? group : List.of(wide)));
+    return wider;
+  }
+
+  private static long literalsAt(List<String[]> filters, int at) {
+    return filters.stream()
+        .filter(tokens -> at < tokens.length)
+        .map(tokens -> tokens[at])
+        .filter(token -> !token.equals("*") && !token.equals(">"))
+        .distinct()
+        .count();
   }
 
   private static String withWildcard(String[] tokens, int at) {
-    if (tokens[at].equals(">")) {
+    if (at >= tokens.length || tokens[at].equals(">")) {
       return String.join(".", tokens);
     }
     String[] wider = tokens.clone();
@@ -83,15 +94,15 @@ final class MergedFilters {
     return String.join(".", wider);
   }
 
-  private static void addWildcard(List<String> wildcards, String added) {
+  private static void add(List<String> merged, String added) {
     String wide = added;
-    for (int i = 0; i < wildcards.size(); i++) {
-      if (Subjects.overlap(wildcards.get(i), wide)) {
-        wide = union(wildcards.remove(i), wide);
+    for (int i = 0; i < merged.size(); i++) {
+      if (Subjects.overlap(merged.get(i), wide)) {
+        wide = union(merged.remove(i), wide);
         i = -1; // what is wider may overlap with those before
       }
     }
-    wildcards.add(wide);
+    merged.add(wide);
   }
 
   /** A pattern that covers two that overlap. */

@@ -1,44 +1,57 @@
 package io.natrium.mqtt.session;
 
-import io.natrium.mqtt.codec.ConnectProperties;
 import io.natrium.mqtt.message.PublishedMessage;
 import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.mqtt.stream.StreamException;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * The consumer that keeps messages with QoS 1 and 2 for one session, with the filters of all its
- * subscriptions. Changes that come while one is under way are made together afterwards. Thread:
- * any.
+ * subscriptions. Thread: any; one change at a time.
  */
 public final class SessionConsumer {
+  /** The consumer outlives its session by this much, since it also idles for a slow client. */
+  private static final Duration MARGIN = Duration.ofMinutes(1);
 
   private final StreamApi api;
   private final String name;
   private final MqttOptions.Sessions options;
-  private final int window;
-  private final long expiry;
-  private volatile List<String> inForce = List.of();
+
+  /** Null while there is no consumer. */
+  private volatile Settings inForce;
+
+  /** What may change; times are in ns. */
+  private record Settings(
+      List<String> filters,
+      long inactiveThreshold,
+      long ackWait,
+      long maxAckPending,
+      boolean memory) {}
 
   /**
-   * Makes the consumer of a session.
+   * Where a consumer stands.
    *
-   * @param name hash of the client identifier
-   * @param window how many messages may be unacknowledged
-   * @param expiry seconds for which the session outlives its connection
+   * @param sequence stream sequence of its last delivery
+   * @param number consumer sequence of its last delivery
+   * @param unacknowledged whether it waits for acknowledgements
    */
-  public SessionConsumer(
-      StreamApi api, String name, MqttOptions.Sessions options, int window, long expiry) {
+  public record Position(boolean exists, long sequence, long number, boolean unacknowledged) {
+    public static final Position NONE = new Position(false, 0, 0, false);
+  }
+
+  /** Makes the consumer of the session with this key. */
+  public SessionConsumer(StreamApi api, String key, MqttOptions.Sessions options) {
     this.api = api;
-    this.name = name;
+    this.name = key;
     this.options = options;
-    this.window = window;
-    this.expiry = expiry;
   }
 
   /** The subject on which it delivers. */
@@ -46,74 +59,97 @@ public final class SessionConsumer {
     return "$MQTT.sub." + name;
   }
 
-  /**
-   * Has the consumer follow the subscriptions with QoS 1 and 2. One change follows another: the
-   * caller waits for the end of each.
-   */
-  public CompletionStage<?> follow(Iterable<TopicSubscription> subscriptions) {
-    List<TopicSubscription> lasting = new ArrayList<>();
-    for (TopicSubscription each : subscriptions) {
-      if (each.qos() > 0 && !each.isShared()) {
-        lasting.add(each);
-      }
-    }
-    List<String> wanted = MergedFilters.of(lasting);
-    if (wanted.equals(inForce)) {
+  /** Creates, updates or deletes the consumer, as the session needs it. */
+  CompletionStage<?> follow(StoredSession session) {
+    Settings wanted = settings(session);
+    if (Objects.equals(wanted, inForce)) {
       return CompletableFuture.completedStage(null);
     }
-    CompletionStage<?> change = wanted.isEmpty() ? delete() : create(wanted);
+    CompletionStage<?> change =
+        wanted == null
+            ? delete(api, name)
+            : api.request(operation("CREATE", name), out -> describe(out, wanted));
     return change.thenRun(() -> inForce = wanted);
   }
 
-  private CompletionStage<?> create(List<String> filters) {
-    return api.request(
-        "CONSUMER.CREATE." + MqttStreams.MESSAGES + '.' + name, out -> describe(out, filters));
+  private Settings settings(StoredSession session) {
+    List<String> filters =
+        MergedFilters.of(
+            session.subscriptions().stream()
+                .filter(each -> each.qos() > 0 && !each.isShared())
+                .toList());
+    if (filters.isEmpty()) {
+      return null;
+    }
+    Duration threshold = options.inactiveThreshold();
+    if (threshold.isZero() && session.expires()) {
+      threshold = MARGIN.plusSeconds(session.expiry());
+    }
+    return new Settings(
+        filters.stream().map(filter -> PublishedMessage.STORED + filter).toList(),
+        threshold.toNanos(),
+        options.ackWait().toNanos(),
+        options.maxAckPending(),
+        inForce == null ? options.memory() : inForce.memory());
   }
 
-  private void describe(JsonOut out, List<String> filters) {
+  private void describe(JsonOut out, Settings settings) {
     out.name("stream_name").value(MqttStreams.MESSAGES).name("config").beginObject();
     out.name("durable_name").value(name).name("deliver_subject").value(deliverSubject());
     out.name("deliver_policy").value("new").name("ack_policy").value("all");
-    out.name("ack_wait").value(options.ackWait().toNanos()).name("max_deliver").value(-1);
-    out.name("max_ack_pending").value(window);
-    out.name("filter_subjects")
-        .values(filters.stream().map(filter -> PublishedMessage.STORED + filter).toList());
-    long threshold = options.inactiveThreshold().toNanos();
-    if (threshold == 0 && expiry < ConnectProperties.FOR_EVER) {
-      threshold = Math.max(1, expiry) * 1_000_000_000L;
-    }
-    out.optional("inactive_threshold", threshold);
-    out.optional("mem_storage", options.memory());
-    out.endObject();
+    out.name("ack_wait").value(settings.ackWait()).name("max_deliver").value(-1);
+    out.name("max_ack_pending").value(settings.maxAckPending());
+    out.name("filter_subjects").values(settings.filters());
+    out.optional("inactive_threshold", settings.inactiveThreshold());
+    out.optional("mem_storage", settings.memory()).endObject();
+  }
+
+  /** Looks for the consumer of a session that is resumed. */
+  CompletionStage<Position> find() {
+    return StreamApi.unless(StreamException.NO_CONSUMER, api.request(operation("INFO", name)))
+        .thenApply(info -> info.map(this::adopt).orElse(Position.NONE));
+  }
+
+  private Position adopt(JsonObject info) {
+    JsonObject config = info.object("config");
+    inForce =
+        new Settings(
+            config.texts("filter_subjects"),
+            config.number("inactive_threshold"),
+            config.number("ack_wait"),
+            config.number("max_ack_pending"),
+            config.flag("mem_storage"));
+    JsonObject delivered = info.object("delivered");
+    return new Position(
+        true,
+        delivered.number("stream_seq"),
+        delivered.number("consumer_seq"),
+        info.number("num_ack_pending") > 0);
+  }
+
+  /** Has the consumer look for its subscriber now, which it does with each request. */
+  public CompletionStage<?> wake() {
+    return ask("INFO");
   }
 
   /**
-   * Prepares the consumer for a connection that comes back to it: what was sent and not
-   * acknowledged will be sent again, in order.
-   *
-   * @return the sequence of the last message that was sent before; 0 if there is no consumer
+   * Has the consumer deliver again what is not acknowledged, in order, from consumer sequence 1.
    */
-  public CompletionStage<Long> rewind() {
-    String path = MqttStreams.MESSAGES + '.' + name;
-    return api.request("CONSUMER.INFO." + path)
-        .thenCompose(
-            info -> {
-              inForce = strip(info.object("config").texts("filter_subjects"));
-              long sent = info.object("delivered").number("stream_seq");
-              return info.number("num_ack_pending") == 0
-                  ? CompletableFuture.completedStage(sent)
-                  : api.request("CONSUMER.RESET." + path).thenApply(reset -> sent);
-            });
+  public CompletionStage<?> rewind() {
+    return ask("RESET");
   }
 
-  private static List<String> strip(List<String> filters) {
-    return filters.stream()
-        .map(filter -> filter.substring(PublishedMessage.STORED.length()))
-        .toList();
+  private CompletionStage<?> ask(String verb) {
+    return inForce == null
+        ? CompletableFuture.completedStage(null)
+        : api.request(operation(verb, name));
   }
 
-  /** Deletes the consumer with everything that it keeps. */
-  public CompletionStage<?> delete() {
-    return api.request("CONSUMER.DELETE." + MqttStreams.MESSAGES + '.' + name);
+  static CompletionStage<?> delete(StreamApi api, String key) {
+    return StreamApi.unless(StreamException.NO_CONSUMER, api.request(operation("DELETE", key)));
+  }
+
+  private static String operation(String verb, String name) {
+    return "CONSUMER." + verb + '.' + MqttStreams.MESSAGES + '.' + name;
   }
 }

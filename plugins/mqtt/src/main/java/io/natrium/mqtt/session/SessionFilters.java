@@ -3,9 +3,7 @@ package io.natrium.mqtt.session;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The subscriptions of one session outside groups. Changed by the loop of the connection, read by
@@ -15,39 +13,24 @@ public final class SessionFilters {
 
   private static final TopicSubscription[] NONE = {};
 
-  private final Map<String, TopicSubscription> byFilter = new LinkedHashMap<>();
+  private volatile boolean noLocal;
   private volatile Table table = new Table(NONE, NONE);
 
   /** What readers see: filters with wildcards, and the others by the hash of their subject. */
   private record Table(TopicSubscription[] wildcards, TopicSubscription[] literals) {}
 
-  /** Adds subscriptions, in place of those with the same filter. */
-  public void add(Collection<TopicSubscription> subscriptions) {
-    subscriptions.forEach(each -> byFilter.put(each.filter(), each));
-    publish();
+  /** Whether a subscription leaves out the client's own messages. */
+  public boolean hasNoLocal() {
+    return noLocal;
   }
 
-  /** Takes subscriptions out. */
-  public void remove(Collection<String> filters) {
-    filters.forEach(byFilter::remove);
-    publish();
-  }
-
-  /** The subscription of a filter, or null. */
-  public TopicSubscription get(String filter) {
-    return byFilter.get(filter);
-  }
-
-  /** All subscriptions in the order in which they were made. Thread: the loop. */
-  public Collection<TopicSubscription> all() {
-    return byFilter.values();
-  }
-
-  private void publish() {
+  /** Replaces the subscriptions. */
+  public void set(Collection<TopicSubscription> all) {
+    noLocal = all.stream().anyMatch(TopicSubscription::isNoLocal);
     List<TopicSubscription> wildcards = new ArrayList<>();
-    int room = Integer.highestOneBit(Math.max(1, byFilter.size())) * 4;
+    int room = Integer.highestOneBit(Math.max(1, all.size())) * 4;
     TopicSubscription[] literals = new TopicSubscription[room];
-    for (TopicSubscription each : byFilter.values()) {
+    for (TopicSubscription each : all) {
       if (each.isShared()) {
         continue;
       }

@@ -6,67 +6,100 @@ import io.natrium.mqtt.codec.ConnectProperties;
 import io.natrium.mqtt.codec.PacketException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.subject.AccountHash;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A session as it is kept. Immutable.
+ * A session as its stream keeps it. Immutable.
  *
- * @param clientId whose it is
- * @param user name of the user it belongs to, empty if the user has none; others may not take it up
+ * @param user name of the user it belongs to, empty if the user has none; others may not resume it
+ * @param key names its consumer and its incoming messages; a later session of the client has
+ *     another
  * @param expiry seconds for which it is kept after the connection
- * @param connected whether its client was connected when it was stored
+ * @param server hash of the name of the server to which its client is connected, empty for none
  * @param subscriptions in the order in which they were made
  */
 public record StoredSession(
     String clientId,
     String user,
+    String key,
     long expiry,
-    boolean connected,
-    Collection<TopicSubscription> subscriptions) {
+    String server,
+    Progress progress,
+    List<TopicSubscription> subscriptions) {
 
-  /** Reads one. */
-  public static StoredSession read(byte[] json) {
+  /**
+   * How far the client is in the stream of messages.
+   *
+   * @param settled it has acknowledged all messages up to this sequence
+   * @param received it has sent PUBREC for all messages with QoS 2 up to this sequence
+   */
+  public record Progress(long settled, long received) {
+    public static final Progress NONE = new Progress(0, 0);
+  }
+
+  /** A new session. */
+  public static StoredSession empty(String clientId, String user) {
+    String key =
+        AccountHash.of(clientId)
+            + '_'
+            + Long.toString(ThreadLocalRandom.current().nextLong() >>> 24, 36);
+    return new StoredSession(clientId, user, key, 0, "", Progress.NONE, List.of());
+  }
+
+  /** Reads one; throws a JsonException or a PacketException if the record is damaged. */
+  static StoredSession read(byte[] json) throws PacketException {
     JsonObject fields = JsonObject.read(new String(json, UTF_8));
+    if (fields.text("key").isEmpty()) {
+      throw PacketException.malformed("Natrium has not written it");
+    }
     List<TopicSubscription> subscriptions = new ArrayList<>();
     for (JsonObject each : fields.objects("subscriptions")) {
-      try {
-        subscriptions.add(
-            TopicSubscription.of(
-                each.text("filter").getBytes(UTF_8),
-                (int) each.number("options"),
-                (int) each.number("identifier"),
-                each.number("since")));
-      } catch (PacketException e) {
-        throw new IllegalStateException("a stored subscription is invalid: " + e.getMessage(), e);
-      }
+      subscriptions.add(
+          TopicSubscription.of(
+              each.text("filter").getBytes(UTF_8),
+              (int) each.number("options"),
+              (int) each.number("identifier"),
+              each.number("since")));
     }
     return new StoredSession(
         fields.text("id"),
         fields.text("user"),
+        fields.text("key"),
         fields.number("expiry"),
-        fields.flag("connected"),
+        fields.text("server"),
+        new Progress(fields.number("settled"), fields.number("received")),
         subscriptions);
   }
 
-  /**
-   * Whether it has ended although it is still stored: its client was connected when the server
-   * broke down, and has stayed away for too long since the server is back.
-   *
-   * @param since when the server began to run, in ms since 1970
-   */
-  public boolean isOver(long since) {
-    return connected
-        && expiry < ConnectProperties.FOR_EVER
-        && System.currentTimeMillis() - since > expiry * 1000;
+  /** The same with its client at a server, or at none. */
+  public StoredSession at(String newServer, long newExpiry) {
+    return new StoredSession(clientId, user, key, newExpiry, newServer, progress, subscriptions);
   }
 
-  /** Writes it. */
-  public byte[] write() {
+  /** The same with other progress. */
+  public StoredSession with(Progress changed) {
+    return new StoredSession(clientId, user, key, expiry, server, changed, subscriptions);
+  }
+
+  /** The same with other subscriptions. */
+  public StoredSession with(Collection<TopicSubscription> changed) {
+    return new StoredSession(clientId, user, key, expiry, server, progress, List.copyOf(changed));
+  }
+
+  /** Whether it ends some time after its connection. */
+  public boolean expires() {
+    return expiry < ConnectProperties.FOR_EVER;
+  }
+
+  byte[] write() {
     JsonOut out = new JsonOut().beginObject();
-    out.name("id").value(clientId).optional("user", user);
-    out.name("expiry").value(expiry).optional("connected", connected);
+    out.name("id").value(clientId).optional("user", user).name("key").value(key);
+    out.name("expiry").value(expiry).optional("server", server);
+    out.optional("settled", progress.settled()).optional("received", progress.received());
     out.name("subscriptions").beginArray();
     for (TopicSubscription each : subscriptions) {
       out.beginObject().name("filter").value(each.filter()).name("options").value(each.options());

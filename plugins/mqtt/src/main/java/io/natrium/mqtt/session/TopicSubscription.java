@@ -7,6 +7,8 @@ import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.mqtt.topic.Topics;
 import io.natrium.spi.subject.Subjects;
 import java.util.Arrays;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * One subscription of a client. Immutable.
@@ -29,6 +31,7 @@ public record TopicSubscription(
     long since) {
 
   private static final String SHARE = "$share/";
+  private static final Pattern GROUP = Pattern.compile("[^+#\\s]{1,255}");
   private static final int NO_LOCAL = 4;
   private static final int RETAIN_AS_PUBLISHED = 8;
 
@@ -48,7 +51,7 @@ public record TopicSubscription(
     if (text.startsWith(SHARE)) {
       int slash = text.indexOf('/', SHARE.length());
       group = slash < 0 ? "" : text.substring(SHARE.length(), slash);
-      if (group.isEmpty() || group.matches(".*[+#\\s].*") || slash == text.length() - 1) {
+      if (!GROUP.matcher(group).matches() || slash == text.length() - 1) {
         throw invalid("a shared subscription is $share/GROUP/FILTER");
       }
       if ((options & NO_LOCAL) != 0) {
@@ -119,11 +122,29 @@ public record TopicSubscription(
     return Subjects.hasWildcard(subject, 0, subject.length);
   }
 
+  /** What all its subjects begin with: the tokens before the first wildcard. */
+  public String literalPrefix() {
+    return Arrays.stream(new String(subject, UTF_8).split("\\."))
+        .takeWhile(token -> !token.equals("*") && !token.equals(">"))
+        .collect(Collectors.joining("."));
+  }
+
+  /** Whether it shares a subject with a pattern. */
+  public boolean overlaps(byte[] pattern) {
+    return !hides(pattern[0])
+        && (Subjects.overlap(subject, pattern)
+            || (parent != null && Subjects.overlap(parent, pattern)));
+  }
+
+  /** A wildcard at the beginning does not match a dollar sign (section 4.7.2). */
+  private boolean hides(byte first) {
+    return first == '$' && (subject[0] == '*' || subject[0] == '>');
+  }
+
   /** Whether a message of a subject belongs to it. */
   public boolean matches(byte[] bytes, int offset, int length) {
-    boolean open = subject[0] == '*' || subject[0] == '>';
-    if (open && length > 0 && bytes[offset] == '$') {
-      return false; // section 4.7.2
+    if (length == 0 || hides(bytes[offset])) {
+      return false;
     }
     return Subjects.matches(subject, bytes, offset, length)
         || (parent != null && Subjects.matches(parent, bytes, offset, length));

@@ -1,32 +1,134 @@
 package io.natrium.mqtt.stream;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.spi.session.HeaderBlock;
+import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessagePublisher;
+import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.PublishResult;
+import io.natrium.spi.transport.IoLoop;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Publishes to streams for the connections of one loop and one account. Owned by the loop. */
+/**
+ * Publishes to streams for the connections of one loop and one account. Each reply subject has the
+ * number of its publish, because a cluster can lose a publish or its acknowledgement. Owned by the
+ * loop; acknowledgements come on any thread.
+ */
 public final class LoopPublisher {
+  private static final Logger LOG = LoggerFactory.getLogger(LoopPublisher.class);
+  private static final byte[] ERROR = "{\"error\"".getBytes(US_ASCII);
 
-  private final MessagePublisher publisher;
-  private boolean used;
+  /** A number is written as so many letters, four bits in each. */
+  private static final int LETTERS = 8;
 
-  /** Makes one of a client's publisher. */
-  public LoopPublisher(MessagePublisher publisher) {
-    this.publisher = publisher;
+  /** Is told what became of a publish. Thread: the loop. */
+  public interface Listener {
+    /** The stream has the message that was published with this ticket. */
+    void stored(int ticket);
+
+    /** The stream refused a message, or did not answer in time. */
+    void notStored(String why);
   }
 
+  private final MessagePublisher publisher;
+  private final IoLoop loop;
+  private final Supplier<Duration> timeout;
+  private final byte[] reply;
+
+  /** The open publishes, from number {@link #oldest} to before {@link #next}, in a ring. */
+  private Listener[] listeners = new Listener[64];
+
+  private int[] tickets = new int[64];
+  private int oldest;
+  private int next;
+  private boolean watching;
+  private boolean used;
+
   /**
-   * Publishes a message whose acknowledgement goes to a subject; false if no stream has it.
+   * Subscribes to the acknowledgements.
    *
-   * @param reply null if nobody waits for the acknowledgement
+   * @param inbox a subject that nobody else uses
    */
-  public boolean publish(Message message, byte[] reply) {
+  public LoopPublisher(
+      InternalClient client, String inbox, IoLoop loop, Supplier<Duration> timeout) {
+    this.publisher = client.publisher();
+    this.loop = loop;
+    this.timeout = timeout;
+    this.reply = (inbox + '.' + "a".repeat(LETTERS)).getBytes(US_ASCII);
+    client.subscribe(inbox + ".*", null, new Acknowledgements());
+  }
+
+  /** Publishes a message to its stream, and tells the listener the result. */
+  public void store(Message message, Listener listener, int ticket) {
+    for (int i = 0; i < LETTERS; i++) {
+      reply[reply.length - 1 - i] = (byte) ('a' + (next >>> 4 * i & 15));
+    }
     used = true;
-    PublishResult result =
-        reply == null
-            ? publisher.publish(message)
-            : publisher.publish(null, message, reply, 0, reply.length);
-    return result == PublishResult.DELIVERED;
+    if (publisher.publish(null, message, reply, 0, reply.length) != PublishResult.DELIVERED) {
+      listener.notStored("no stream takes the message");
+      return;
+    }
+    if (next - oldest == listeners.length) {
+      grow();
+    }
+    int slot = next++ & listeners.length - 1;
+    listeners[slot] = listener;
+    tickets[slot] = ticket;
+    watch();
+  }
+
+  private void grow() {
+    Listener[] moreListeners = new Listener[listeners.length * 2];
+    int[] moreTickets = new int[moreListeners.length];
+    for (int number = oldest; number != next; number++) {
+      moreListeners[number & moreListeners.length - 1] = listeners[number & listeners.length - 1];
+      moreTickets[number & moreTickets.length - 1] = tickets[number & tickets.length - 1];
+    }
+    listeners = moreListeners;
+    tickets = moreTickets;
+  }
+
+  private void watch() {
+    if (!watching && oldest != next) {
+      watching = true;
+      int end = next;
+      loop.schedule(() -> expire(end), timeout.get().toNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void expire(int end) {
+    while (oldest - end < 0) {
+      settle(oldest, "the stream did not answer in time");
+    }
+    watching = false;
+    watch();
+  }
+
+  /** Ends a publish, unless it has ended; the refusal is null if the stream has the message. */
+  private void settle(int number, String refusal) {
+    int slot = number & listeners.length - 1;
+    Listener listener = listeners[slot];
+    if (number - oldest < 0 || number - next >= 0 || listener == null) {
+      return;
+    }
+    listeners[slot] = null;
+    while (oldest != next && listeners[oldest & listeners.length - 1] == null) {
+      oldest++;
+    }
+    if (refusal == null) {
+      listener.stored(tickets[slot]);
+    } else {
+      listener.notStored(refusal);
+    }
   }
 
   /** Publishes a short message to a subject. */
@@ -35,21 +137,85 @@ public final class LoopPublisher {
     publisher.publish(Message.of(subject, null, null, body));
   }
 
-  /**
-   * Sends what was published. Called at the end of each read.
-   *
-   * @return false if a stream is behind; {@link #awaitRoom} then says when to go on
-   */
-  public boolean flush() {
-    if (!used) {
-      return true;
+  /** Sends what was published. Called at the end of each read. */
+  public void flush() {
+    if (used) {
+      used = false;
+      publisher.flush();
     }
-    used = false;
-    return publisher.flush();
   }
 
-  /** Asks for a call when the stream has caught up; false if it has already. */
-  public boolean awaitRoom(Runnable resume) {
-    return publisher.awaitRoom(resume);
+  /** Collects the numbers of stored publishes, and hands them to the loop once for many. */
+  private final class Acknowledgements implements MessageSink {
+    private final Runnable hand = this::hand;
+    private int[] numbers = new int[64];
+    private int[] spare = new int[64];
+    private int count;
+    private boolean handing;
+
+    @Override
+    public void onMessage(Message message) {
+      int number = numberOf(message);
+      int at = message.payloadOffset();
+      if (message.payloadLength() < ERROR.length
+          || Arrays.equals(message.buffer(), at, at + ERROR.length, ERROR, 0, ERROR.length)) {
+        String refusal = HeaderBlock.of(message).strip() + new String(message.payload(), UTF_8);
+        onLoop(() -> settle(number, refusal));
+      } else {
+        add(number);
+      }
+    }
+
+    private int numberOf(Message message) {
+      int end = message.subjectOffset() + message.subjectLength();
+      int number = 0;
+      for (int i = end - LETTERS; i < end; i++) {
+        number = number << 4 | (message.buffer()[i] - 'a');
+      }
+      return number;
+    }
+
+    private synchronized void add(int number) {
+      if (count == numbers.length) {
+        numbers = Arrays.copyOf(numbers, count * 2);
+      }
+      numbers[count++] = number;
+    }
+
+    @Override
+    public boolean onBatchEnd() {
+      synchronized (this) {
+        if (handing || count == 0) {
+          return true;
+        }
+        handing = true;
+      }
+      onLoop(hand);
+      return true;
+    }
+
+    private void onLoop(Runnable task) {
+      try {
+        loop.execute(task);
+      } catch (RejectedExecutionException ended) {
+        LOG.debug("A loop has ended with its connections", ended);
+      }
+    }
+
+    private void hand() {
+      int[] taken;
+      int size;
+      synchronized (this) {
+        taken = numbers;
+        size = count;
+        numbers = spare;
+        spare = taken;
+        count = 0;
+        handing = false;
+      }
+      for (int i = 0; i < size; i++) {
+        settle(taken[i], null);
+      }
+    }
   }
 }

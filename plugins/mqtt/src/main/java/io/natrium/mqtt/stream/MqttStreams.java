@@ -1,15 +1,17 @@
 package io.natrium.mqtt.stream;
 
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The streams of an account in which MQTT keeps what has to last. Thread: any. */
+/** Creates the streams in which MQTT keeps the state of an account (MQTT-12). Thread: any. */
 public final class MqttStreams {
-
   /** Messages with QoS 1 and 2, for as long as a session wants them. */
   public static final String MESSAGES = "$MQTT_msgs";
 
@@ -22,55 +24,98 @@ public final class MqttStreams {
   /** Messages with QoS 2 that their publishers have not released yet. */
   public static final String INCOMING = "$MQTT_qos2in";
 
-  private static final int NAME_IN_USE = 10058;
+  private static final Logger LOG = LoggerFactory.getLogger(MqttStreams.class);
+  private static final int DEFAULT_REPLICAS = 3;
+  private static final String ALLOW_TTL = "allow_msg_ttl";
+
+  /** Error codes: too few peers, too few resources, no cluster, no limits for so many replicas. */
+  private static final Set<Integer> TOO_MANY_REPLICAS = Set.of(10005, 10023, 10074, 10120);
 
   private final StreamApi api;
   private final int replicas;
 
-  /** Makes the streams' keeper. */
+  /**
+   * Makes it.
+   *
+   * @param replicas of new streams; 0 for three, or as many as JetStream can place
+   */
   public MqttStreams(StreamApi api, int replicas) {
     this.api = api;
-    this.replicas = Math.max(1, replicas);
+    this.replicas = replicas;
   }
 
-  /** Creates those that are not there; others stay as they are. */
-  public CompletionStage<Void> open(String domain) {
+  /** Creates the streams that are missing, and gives the information about {@link #MESSAGES}. */
+  public CompletionStage<JsonObject> open(String domain) {
     String sessions = domain.isEmpty() ? "$MQTT.sess.>" : "$MQTT.sess." + domain + ".>";
-    Consumer<JsonOut> expiring = out -> out.name("allow_msg_ttl").value(true);
     Consumer<JsonOut> latest =
-        expiring.andThen(
-            out -> out.name("max_msgs_per_subject").value(1).name("allow_direct").value(true));
+        out -> out.name(ALLOW_TTL).value(true).name("max_msgs_per_subject").value(1);
+    Consumer<JsonOut> first =
+        latest.andThen(
+            out -> out.name("discard").value("new").name("discard_new_per_subject").value(true));
     return CompletableFuture.allOf(
-        create(SESSIONS, sessions, latest),
-        create(MESSAGES, "$MQTT.msgs.>", out -> out.name("retention").value("interest")),
-        create(RETAINED, "$MQTT.rmsgs.>", latest),
-        create(
-            INCOMING,
-            "$MQTT.qos2.in.>",
-            out -> {
-              out.name("max_msgs_per_subject").value(1).name("allow_direct").value(true);
-              out.name("discard").value("new").name("discard_new_per_subject").value(true);
-            }));
+            openWithTtl(SESSIONS, sessions, latest),
+            openWithTtl(RETAINED, "$MQTT.rmsgs.>", latest),
+            openWithTtl(INCOMING, "$MQTT.qos2.in.>", first))
+        .thenCombine(openMessages(), (others, messages) -> messages);
   }
 
-  private CompletableFuture<Object> create(String name, String subject, Consumer<JsonOut> more) {
-    return api.request(
-            "STREAM.CREATE." + name,
-            out -> {
-              out.name("name").value(name).name("subjects").values(List.of(subject));
-              out.name("storage").value("file").name("num_replicas").value(replicas);
-              more.accept(out);
-            })
-        .<Object>thenApply(created -> created)
-        .exceptionally(MqttStreams::unlessThere)
+  /** Each session has a consumer, so only a limit of the account bounds their number. */
+  private CompletionStage<JsonObject> openMessages() {
+    String subject = "$MQTT.msgs.>";
+    Consumer<JsonOut> interest = out -> out.name("retention").value("interest");
+    return open(
+            MESSAGES,
+            subject,
+            interest.andThen(out -> out.name("max_consumers").value(Integer.MAX_VALUE)))
+        .exceptionallyCompose(
+            failure ->
+                StreamException.codeOf(failure) == StreamException.TOO_MANY_CONSUMERS
+                    ? open(MESSAGES, subject, interest)
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  /** nats-server creates these streams without a time to live for messages. */
+  private CompletableFuture<JsonObject> openWithTtl(
+      String name, String subject, Consumer<JsonOut> more) {
+    return open(name, subject, more)
+        .thenCompose(
+            info ->
+                info.object("config").flag(ALLOW_TTL)
+                    ? CompletableFuture.completedStage(info)
+                    : api.update(info.object("config"), ALLOW_TTL, true))
         .toCompletableFuture();
   }
 
-  private static Object unlessThere(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof StreamException refused && refused.code() == NAME_IN_USE) {
-      return refused;
-    }
-    throw new CompletionException(cause);
+  private CompletionStage<JsonObject> open(String name, String subject, Consumer<JsonOut> more) {
+    Consumer<JsonOut> config =
+        more.andThen(out -> out.name("name").value(name).name("subjects").values(List.of(subject)));
+    return api.request("STREAM.INFO." + name)
+        .exceptionallyCompose(
+            failure ->
+                StreamException.codeOf(failure) == StreamException.NO_STREAM
+                    ? create(name, config, replicas > 0 ? replicas : DEFAULT_REPLICAS)
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  private CompletionStage<JsonObject> create(String name, Consumer<JsonOut> config, int count) {
+    return api.request(
+            "STREAM.CREATE." + name,
+            config.andThen(
+                out -> out.name("storage").value("file").name("num_replicas").value(count)))
+        .thenApply(
+            info -> {
+              LOG.info("Created MQTT stream {} with replicas {}", name, count);
+              return info;
+            })
+        .exceptionallyCompose(
+            failure -> {
+              int code = StreamException.codeOf(failure);
+              if (code == StreamException.STREAM_EXISTS) {
+                return api.request("STREAM.INFO." + name);
+              }
+              return replicas <= 0 && count > 1 && TOO_MANY_REPLICAS.contains(code)
+                  ? create(name, config, count - 1)
+                  : CompletableFuture.failedStage(failure);
+            });
   }
 }

@@ -4,77 +4,138 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.session.HeaderBlock;
-import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Requests to the JetStream of one account. Thread: any; answers come on threads of a pool. */
+/**
+ * Requests to the JetStream of one account. A refused request fails with a {@link StreamException}.
+ * Thread: any; stages complete on the plugin's thread.
+ */
 public final class StreamApi {
-
   private static final byte[] NOTHING = {};
-  private static final String NOT_FOUND = "NATS/1.0 404";
 
-  private final InternalClient client;
+  private final Requests requests;
   private final String prefix;
   private final Supplier<Duration> timeout;
+
+  /** A message of a stream and its sequence there. */
+  public record Stored(long sequence, Message message) {}
 
   /**
    * Makes the way to a JetStream.
    *
    * @param domain its domain, empty for the server's own
    */
-  public StreamApi(InternalClient client, String domain, Supplier<Duration> timeout) {
-    this.client = client;
+  public StreamApi(Requests requests, String domain, Supplier<Duration> timeout) {
+    this.requests = requests;
     this.prefix = domain.isEmpty() ? "$JS.API." : "$JS." + domain + ".API.";
     this.timeout = timeout;
   }
 
-  /** Asks for an operation; fails with a {@link StreamException} if it is refused. */
+  /** Asks for an operation. */
   public CompletionStage<JsonObject> request(String operation, Consumer<JsonOut> fields) {
     JsonOut body = new JsonOut().beginObject();
     fields.accept(body);
-    return ask(operation, prefix + operation, body.endObject().bytes());
+    return ask(prefix + operation, null, body.endObject().bytes());
   }
 
   /** Asks for an operation that takes no fields. */
   public CompletionStage<JsonObject> request(String operation) {
-    return ask(operation, prefix + operation, NOTHING);
+    return ask(prefix + operation, null, NOTHING);
   }
 
-  /** Stores a message; the answer has its sequence in {@code seq}. */
-  public CompletionStage<JsonObject> store(String subject, byte[] headers, byte[] body) {
-    return client
-        .request(Message.of(subject, null, headers, body), timeout.get())
-        .thenApply(answer -> checked("store", answer));
+  /** Stores a message and gives its sequence. */
+  public CompletionStage<Long> store(String subject, byte[] headers, byte[] body) {
+    return ask(subject, headers, body).thenApply(answer -> answer.number("seq"));
   }
 
-  private CompletionStage<JsonObject> ask(String operation, String subject, byte[] body) {
-    return client
-        .request(subject, body, timeout.get())
-        .thenApply(answer -> checked(operation, answer));
+  private CompletionStage<JsonObject> ask(String subject, byte[] headers, byte[] body) {
+    return requests
+        .send(subject, headers, body, timeout.get())
+        .thenApply(answer -> checked(subject, answer));
   }
 
-  private static JsonObject checked(String operation, Message answer) {
+  private static JsonObject checked(String subject, Message answer) {
     JsonObject fields = JsonObject.read(new String(answer.payload(), UTF_8));
     if (fields.has("error")) {
-      throw new StreamException(operation, fields.object("error"));
+      throw new StreamException(subject, fields.object("error"));
     }
     return fields;
   }
 
-  /** The last message of a subject, empty if the stream has none. */
-  public CompletionStage<Optional<Message>> last(String stream, String subject) {
-    return client
-        .request(prefix + "DIRECT.GET." + stream + '.' + subject, NOTHING, timeout.get())
-        .thenApply(
-            answer ->
-                HeaderBlock.of(answer).startsWith(NOT_FOUND)
-                    ? Optional.empty()
-                    : Optional.of(answer));
+  /** Reads the last message of a subject from the leader; a direct get could give an older one. */
+  public CompletionStage<Optional<Stored>> last(String stream, String subject) {
+    return unless(
+        StreamException.NO_MESSAGE,
+        request("STREAM.MSG.GET." + stream, out -> out.name("last_by_subj").value(subject))
+            .thenApply(answer -> stored(subject, answer.object("message"))));
+  }
+
+  private static Stored stored(String subject, JsonObject fields) {
+    Base64.Decoder base64 = Base64.getDecoder();
+    byte[] headers = fields.has("hdrs") ? base64.decode(fields.text("hdrs")) : null;
+    return new Stored(
+        fields.number("seq"),
+        Message.of(subject, null, headers, base64.decode(fields.text("data"))));
+  }
+
+  /** Deletes a message; fails if it is gone already. */
+  public CompletionStage<JsonObject> delete(String stream, long sequence) {
+    return request(
+        "STREAM.MSG.DELETE." + stream,
+        out -> out.name("seq").value(sequence).name("no_erase").value(true));
+  }
+
+  /** Sets one field of the configuration of a stream, and keeps the others. */
+  CompletionStage<JsonObject> update(JsonObject config, String field, Object value) {
+    Map<String, Object> changed = new LinkedHashMap<>(config.members());
+    changed.put(field, value);
+    return request("STREAM.UPDATE." + config.text("name"), out -> writeMembers(out, changed));
+  }
+
+  private static void writeMembers(JsonOut out, Map<?, ?> members) {
+    members.forEach(
+        (name, value) -> {
+          if (value != null) {
+            write(out.name((String) name), value);
+          }
+        });
+  }
+
+  private static void write(JsonOut out, Object value) {
+    if (value instanceof Map<?, ?> members) {
+      writeMembers(out.beginObject(), members);
+      out.endObject();
+    } else if (value instanceof List<?> values) {
+      out.beginArray();
+      values.forEach(each -> write(out, each));
+      out.endArray();
+    } else if (value instanceof Number number) {
+      out.value(number.longValue());
+    } else if (value instanceof Boolean flag) {
+      out.value(flag.booleanValue());
+    } else {
+      out.value(value.toString());
+    }
+  }
+
+  /** Turns the refusal with one error code into an empty result. */
+  public static <T> CompletionStage<Optional<T>> unless(int code, CompletionStage<T> request) {
+    return request
+        .thenApply(Optional::of)
+        .exceptionallyCompose(
+            failure ->
+                StreamException.codeOf(failure) == code
+                    ? CompletableFuture.completedStage(Optional.empty())
+                    : CompletableFuture.failedStage(failure));
   }
 }

@@ -1,21 +1,43 @@
 package io.natrium.mqtt.stream;
 
 import io.natrium.spi.json.JsonObject;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
 
-/** JetStream refused a request. */
+/** JetStream refused a request. The error codes are those of nats-server. */
 public final class StreamException extends RuntimeException {
+  public static final int NO_CONSUMER = 10014;
+  public static final int TOO_MANY_CONSUMERS = 10026;
+  public static final int NO_MESSAGE = 10037;
+  public static final int STREAM_EXISTS = 10058;
+  public static final int NO_STREAM = 10059;
+  public static final int CONSUMER_EXISTS = 10148;
 
   private static final long serialVersionUID = 1L;
 
   private final int code;
 
-  StreamException(String operation, JsonObject error) {
-    super(operation + ": " + error.text("description") + " (" + error.number("err_code") + ')');
+  StreamException(String subject, JsonObject error) {
+    super(
+        subject + ": " + error.text("description") + " (" + error.number("err_code") + ')',
+        null,
+        false,
+        false);
     code = (int) error.number("err_code");
   }
 
-  /** The number of the error, as in nats-server's list. */
-  public int code() {
-    return code;
+  /** The error code with which a stage failed, 0 if it failed for another reason. */
+  public static int codeOf(Throwable failure) {
+    return causeOf(failure) instanceof StreamException refused ? refused.code : 0;
+  }
+
+  /** What a stage failed with, without the wrapper that dependent stages add. */
+  public static Throwable causeOf(Throwable failure) {
+    return failure instanceof CompletionException ? failure.getCause() : failure;
+  }
+
+  /** Whether a request was sent, and the plugin stopped before the answer came. */
+  public static boolean isCancelled(Throwable failure) {
+    return causeOf(failure) instanceof CancellationException;
   }
 }

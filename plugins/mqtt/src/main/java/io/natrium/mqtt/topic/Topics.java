@@ -2,6 +2,7 @@ package io.natrium.mqtt.topic;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.mqtt.codec.Utf8;
 import java.util.Arrays;
 
 /**
@@ -13,6 +14,9 @@ public final class Topics {
 
   private static final byte[] RESERVED = "$MQTT/".getBytes(UTF_8);
   private static final int DELETE = 0x7f;
+
+  /** Bytes of the longest subject; other servers and NATS clients bound their control lines. */
+  private static final int LONGEST_SUBJECT = 4096;
 
   private Topics() {}
 
@@ -81,7 +85,7 @@ public final class Topics {
     if (at > start && into[at - 1] == '.') {
       into[at++] = '/';
     }
-    return at;
+    return at - start > LONGEST_SUBJECT ? -1 : at;
   }
 
   private static boolean isLevel(byte[] topic, int first, int last, int at) {
@@ -118,6 +122,18 @@ public final class Topics {
   public static byte[] topicOf(byte[] subject, int offset, int length) {
     byte[] topic = new byte[length];
     return Arrays.copyOf(topic, toTopic(subject, offset, length, topic, 0));
+  }
+
+  /** Whether a topic may stand in a PUBLISH: a text that is not empty and has no wildcard. */
+  public static boolean isName(byte[] topic, int offset, int length) {
+    boolean ascii = true;
+    for (int i = offset; i < offset + length; i++) {
+      if (topic[i] == '+' || topic[i] == '#') {
+        return false;
+      }
+      ascii &= topic[i] > 0;
+    }
+    return length > 0 && (ascii || Utf8.isText(topic, offset, length));
   }
 
   /** Whether a filter has its wildcards where they may be (section 4.7.1). */

@@ -1,42 +1,47 @@
 package io.natrium.mqtt.account;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.natrium.mqtt.codec.ConnectPacket;
-import io.natrium.mqtt.retained.RetainedMessages;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PeerRights;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class WillsTest {
 
-  private static final int WILLS = 300;
+  private static final int WILLS = 2400;
 
   /** Clients choose the delay, and may come and go under any number of names. */
   @Test
-  void shouldKeepFewMebibytesOfWillsThatWait() {
+  void shouldBoundTheBytesOfWillsThatWait() {
     AtomicInteger published = new AtomicInteger();
     InternalClient client =
         answering(
             InternalClient.class,
-            () -> {
+            method -> {
               published.incrementAndGet();
               return null;
             });
-    PeerRights rights = answering(PeerRights.class, () -> true);
+    PeerRights rights =
+        answering(
+            PeerRights.class,
+            method ->
+                switch (method) {
+                  case "mayPublish" -> true;
+                  case "maxPayload" -> 1 << 20;
+                  default -> "gone";
+                });
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     try {
-      Wills wills = new Wills(client, new RetainedMessages(client, null), timer);
+      Wills wills = new Wills(client, null, null, timer);
       byte[] payload = new byte[65_535];
-      ConnectPacket.Will will =
-          new ConnectPacket.Will("gone".getBytes(UTF_8), payload, 0, false, 3600, new byte[0]);
+      Message will = Message.of("gone", null, null, payload);
       wills.publish("first", will, 3600, rights);
       assertEquals(0, published.get());
       for (int i = 0; i < WILLS; i++) {
@@ -52,11 +57,11 @@ class WillsTest {
     }
   }
 
-  private static <T> T answering(Class<T> type, Supplier<Object> answer) {
+  private static <T> T answering(Class<T> type, Function<String, Object> answer) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (proxy, method, arguments) -> answer.get()));
+            (proxy, method, arguments) -> answer.apply(method.getName())));
   }
 }

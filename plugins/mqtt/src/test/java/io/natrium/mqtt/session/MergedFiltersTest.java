@@ -24,7 +24,7 @@ class MergedFiltersTest {
 
   @Test
   void shouldLeaveFiltersAloneThatDoNotOverlap() throws PacketException {
-    assertEquals(List.of("c.*", "a.b"), MergedFilters.of(subscriptions("a/b", "c/+")));
+    assertEquals(List.of("a.b", "c.*"), MergedFilters.of(subscriptions("a/b", "c/+")));
     assertEquals(List.of("a.>", "a"), MergedFilters.of(subscriptions("a/#", "a/b")));
   }
 
@@ -41,7 +41,7 @@ class MergedFiltersTest {
     for (int i = 0; i < unlike.length; i++) {
       unlike[i] = i + "/" + i;
     }
-    assertEquals(List.of(">"), MergedFilters.of(subscriptions(unlike)));
+    assertEquals(List.of("*.*"), MergedFilters.of(subscriptions(unlike)));
   }
 
   @Test

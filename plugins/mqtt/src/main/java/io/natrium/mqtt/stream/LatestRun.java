@@ -1,4 +1,4 @@
-package io.natrium.mqtt.session;
+package io.natrium.mqtt.stream;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 public final class LatestRun {
 
   private final Supplier<CompletionStage<?>> task;
-  private CompletableFuture<Void> running;
+  private boolean running;
   private CompletableFuture<Void> next;
 
   /** Makes it; the task reads what is wanted when it begins. */
@@ -19,31 +19,34 @@ public final class LatestRun {
   }
 
   /** Completes with a run that began after the call. */
-  public synchronized CompletionStage<Void> ask() {
-    if (running != null) {
-      if (next == null) {
-        next = new CompletableFuture<>();
-      }
-      return next;
-    }
+  public CompletionStage<Void> ask() {
     CompletableFuture<Void> done = new CompletableFuture<>();
+    synchronized (this) {
+      if (running) {
+        next = next == null ? done : next;
+        return next;
+      }
+      running = true;
+    }
     begin(done);
     return done;
   }
 
   private void begin(CompletableFuture<Void> done) {
-    running = done;
-    task.get().whenComplete((result, failure) -> end(done, failure));
+    CompletableFuture.completedStage(task)
+        .thenCompose(it -> it.get().thenRun(() -> {}))
+        .whenComplete((result, failure) -> end(done, failure));
   }
 
   private void end(CompletableFuture<Void> done, Throwable failure) {
+    CompletableFuture<Void> following;
     synchronized (this) {
-      running = null;
-      if (next != null) {
-        CompletableFuture<Void> following = next;
-        next = null;
-        begin(following);
-      }
+      following = next;
+      next = null;
+      running = following != null;
+    }
+    if (following != null) {
+      begin(following);
     }
     if (failure == null) {
       done.complete(null);

@@ -1,14 +1,14 @@
-package io.natrium.mqtt.connection;
+package io.natrium.mqtt.inbound;
 
 import io.natrium.mqtt.codec.PacketException;
 import io.natrium.mqtt.codec.ReasonCode;
 import java.util.Arrays;
 
 /** The topics that a client has given numbers to (section 3.3.2.3.4). Owned by the loop. */
-final class TopicAliases {
+public final class TopicAliases {
 
   /** The greatest number. */
-  static final int MOST = 64;
+  public static final int MOST = 64;
 
   private byte[][] topics = {};
 

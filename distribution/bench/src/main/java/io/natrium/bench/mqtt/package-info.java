@@ -1,0 +1,2 @@
+/** Load for MQTT brokers. One thread drives all devices, and checks every message. */
+package io.natrium.bench.mqtt;

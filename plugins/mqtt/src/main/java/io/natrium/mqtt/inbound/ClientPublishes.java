@@ -1,0 +1,290 @@
+package io.natrium.mqtt.inbound;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.mqtt.account.LoopMemory;
+import io.natrium.mqtt.client.MqttClient;
+import io.natrium.mqtt.codec.PacketException;
+import io.natrium.mqtt.codec.PacketReader;
+import io.natrium.mqtt.codec.PacketType;
+import io.natrium.mqtt.codec.PublishProperties;
+import io.natrium.mqtt.codec.ReasonCode;
+import io.natrium.mqtt.message.MessageOrigin;
+import io.natrium.mqtt.message.PublishedMessage;
+import io.natrium.mqtt.message.Sender;
+import io.natrium.mqtt.message.Sparkplug;
+import io.natrium.mqtt.outbound.ClientSubscriptions;
+import io.natrium.mqtt.stream.LoopPublisher;
+import io.natrium.mqtt.topic.Topics;
+import io.natrium.spi.session.ClientSession;
+import io.natrium.spi.session.HeaderBlock;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.PublishResult;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Takes the publishes of a client (MQTT-02). Subscribers get them at once, and streams keep them
+ * for sessions and as retained messages. The client gets its answer when the streams have them.
+ * Owned by the loop.
+ */
+public final class ClientPublishes implements LoopPublisher.Listener {
+  /** Publishes with QoS 1 and 2 that a client may have in flight. */
+  public static final int MOST_IN_FLIGHT = 1024;
+
+  private static final int DUPLICATE = 8;
+
+  private final MqttClient client;
+  private final ClientSession session;
+  private final ClientSubscriptions subscriptions;
+  private final LoopMemory memory;
+  private final LoopPublisher streams;
+  private final PublishAnswers answers;
+  private final TopicAliases aliases = new TopicAliases();
+  private final BitSet unreleased = new BitSet(0);
+
+  /** What follows the verdict on each publish that interceptors hold. */
+  private final ArrayDeque<Consumer<PublishResult>> held = new ArrayDeque<>(0);
+
+  private final Runnable flushed = () -> flushing = false;
+  private IncomingMessages incoming;
+  private int unreleasedCount;
+  private boolean flushing;
+
+  /** Makes them for a client that has just connected. */
+  public ClientPublishes(MqttClient client, ClientSubscriptions subscriptions) {
+    this.client = client;
+    this.subscriptions = subscriptions;
+    session = client.connection().session();
+    memory = client.accounts().memory(client.connection().loop());
+    streams = client.streams();
+    answers = new PublishAnswers(client.wire());
+    session.onJudged(
+        result -> {
+          held.remove().accept(result);
+          flushLater();
+        });
+  }
+
+  /** Takes a PUBLISH with this first byte. */
+  public void publish(int first, PacketReader in) throws PacketException {
+    int qos = qosOf(first);
+    int topic = in.readText();
+    int topicLength = in.textLength();
+    int id = qos > 0 ? in.readId() : 0;
+    PublishProperties properties = memory.properties().clear();
+    if (client.version() == 5) {
+      properties.read(in);
+    }
+    byte[] name = in.bytes();
+    if (properties.alias() != 0 && topicLength > 0) {
+      aliases.put(properties.alias(), name, topic, topicLength);
+    } else if (properties.alias() != 0) {
+      name = aliases.get(properties.alias());
+      topic = 0;
+      topicLength = name.length;
+    }
+    PublishedMessage message = memory.message();
+    Sender sender = qos > 0 || subscriptions.hasNoLocal() ? client.sender() : null;
+    message.compose(first, name, topic, topicLength, properties, sender, in);
+    Message live = message.live();
+    if (sizeOf(live) > client.rights().maxPayload()) {
+      throw new PacketException(ReasonCode.PACKET_TOO_LARGE, "maximum payload exceeded");
+    }
+    if (qos == 2 && !markUnreleased(id)) {
+      answers.done(answers.add(PacketType.PUBREC, id, 0));
+    } else if (Topics.isReserved(name, topic, topicLength)) {
+      finish(ticket(qos, id, live), id, live, PublishResult.DENIED);
+    } else {
+      Message request = properties.correlation().isThere() ? subscriptions.correlate(live) : live;
+      if (qos == 2 && client.isLasting() && mayPublish(live)) {
+        incoming().store(id, request);
+      } else {
+        route(request, qos, id, (first & 1) == 1);
+      }
+    }
+  }
+
+  private int qosOf(int first) throws PacketException {
+    int qos = first >> 1 & 3;
+    if (qos == 3) {
+      throw PacketException.malformed("publish QoS=3 is invalid");
+    }
+    if (qos == 0 && (first & DUPLICATE) != 0) {
+      throw PacketException.malformed("a publish with QoS 0 cannot be a duplicate");
+    }
+    if (qos == 2 && client.accounts().options().rejectQos2()) {
+      throw new PacketException(ReasonCode.QOS_NOT_SUPPORTED, "QoS=2 is disabled for PUBLISH");
+    }
+    return qos;
+  }
+
+  private static int sizeOf(Message message) {
+    return message.headerLength() + message.payloadLength();
+  }
+
+  /** Notes the identifier of a publish with QoS 2; false if the publish is a duplicate. */
+  private boolean markUnreleased(int id) throws PacketException {
+    if (unreleased.get(id)) {
+      return false;
+    }
+    if (++unreleasedCount > MOST_IN_FLIGHT && client.version() == 5) {
+      throw new PacketException(
+          ReasonCode.RECEIVE_MAXIMUM_EXCEEDED, "more publishes than agreed are in flight");
+    }
+    unreleased.set(id);
+    return true;
+  }
+
+  private boolean clearUnreleased(int id) {
+    boolean known = unreleased.get(id);
+    if (known) {
+      unreleased.clear(id);
+      unreleasedCount--;
+    }
+    return known;
+  }
+
+  private boolean mayPublish(Message live) {
+    byte[] subject = client.rights().mapped(live.subject()).getBytes(UTF_8);
+    return client.rights().mayPublish(subject, 0, subject.length);
+  }
+
+  private int ticket(int qos, int id, Message live) {
+    int type = qos == 1 ? PacketType.PUBACK : PacketType.PUBREC;
+    return answers.add(qos == 0 ? PublishAnswers.SILENT : type, id, sizeOf(live));
+  }
+
+  private void route(Message live, int qos, int id, boolean retain) {
+    PublishResult result = session.publish(live);
+    if (result == PublishResult.HELD) {
+      int ticket = ticket(qos, id, live);
+      Message copy = live.copy();
+      held.add(verdict -> finish(ticket, id, copy, verdict));
+    } else if (qos > 0 || retain || Sparkplug.isBirth(live)) {
+      finish(ticket(qos, id, live), id, live, result);
+    }
+  }
+
+  /** Stores a publish as its subscribers got it: after mappings and interceptors. */
+  private void finish(int ticket, int id, Message published, PublishResult result) {
+    if (isRouted(result)) {
+      Message routed = session.routed();
+      if (MessageOrigin.qos(published) > 0) {
+        answers.addStep(ticket);
+        streams.store(memory.message().stored(routed), this, ticket);
+      }
+      CompletionStage<?> retained = retain(published, routed);
+      if (retained != null) {
+        answers.addStep(ticket);
+        client.connection().after(retained, stored -> answers.done(ticket));
+      }
+    } else if (client.version() == 5) {
+      answers.reason(ticket, ReasonCode.NOT_AUTHORIZED);
+      clearUnreleased(id);
+    }
+    answers.done(ticket);
+  }
+
+  private static boolean isRouted(PublishResult result) {
+    return result == PublishResult.DELIVERED || result == PublishResult.NO_INTEREST;
+  }
+
+  /** Retains a publish, or the certificate of a birth; null if there is nothing to retain. */
+  private CompletionStage<?> retain(Message published, Message routed) {
+    boolean asked = MessageOrigin.isRetained(published);
+    if (!asked && !Sparkplug.isBirth(routed)) {
+      return null;
+    }
+    Message kept = asked ? routed : Sparkplug.certificate(routed);
+    CompletionStage<?> stored =
+        client.account().retained().put(kept, MessageOrigin.qos(published), client.rights().user());
+    if (!asked) {
+      client.account().client().publish(kept);
+    }
+    return stored;
+  }
+
+  /** Takes a PUBREL. */
+  public void release(int id) {
+    boolean known = clearUnreleased(id);
+    int ticket = answers.add(PacketType.PUBCOMP, id, 0);
+    if (client.isLasting()) {
+      client.connection().after(incoming().release(id), found -> complete(ticket, found || known));
+    } else {
+      complete(ticket, known);
+    }
+  }
+
+  private void complete(int ticket, boolean known) {
+    if (!known && client.version() == 5) {
+      answers.reason(ticket, ReasonCode.PACKET_ID_NOT_FOUND);
+    }
+    answers.done(ticket);
+  }
+
+  private IncomingMessages incoming() {
+    if (incoming == null) {
+      incoming = new IncomingMessages(client, answers, this::routeReleased);
+    }
+    return incoming;
+  }
+
+  private void routeReleased(Message live, String messageId, Consumer<CompletionStage<?>> next) {
+    Consumer<PublishResult> judged =
+        result ->
+            next.accept(
+                isRouted(result)
+                    ? storeOnce(live, messageId)
+                    : CompletableFuture.completedStage(null));
+    PublishResult result = session.publish(live);
+    if (result == PublishResult.HELD) {
+      held.add(judged);
+    } else {
+      judged.accept(result);
+    }
+  }
+
+  private CompletionStage<?> storeOnce(Message published, String messageId) {
+    Message routed = session.routed();
+    byte[] headers = HeaderBlock.with(HeaderBlock.of(routed), "Nats-Msg-Id", messageId);
+    CompletionStage<Long> stored =
+        client
+            .account()
+            .api()
+            .store(PublishedMessage.STORED + routed.subject(), headers, routed.payload());
+    CompletionStage<?> retained = retain(published, routed);
+    return retained == null ? stored : retained.thenCompose(done -> stored);
+  }
+
+  @Override
+  public void stored(int ticket) {
+    answers.done(ticket);
+    flushLater();
+  }
+
+  private void flushLater() {
+    if (!flushing) {
+      flushing = true;
+      client.connection().later(flushed);
+    }
+  }
+
+  @Override
+  public void notStored(String why) {
+    client.connection().fail("a publish was not stored: " + why);
+  }
+
+  /** Whether the connection should not read until the streams have answered. */
+  public boolean isBehind() {
+    return answers.isFull();
+  }
+
+  /** The connection is closed; completes when no message is half released. */
+  public CompletionStage<?> end() {
+    return incoming == null ? CompletableFuture.completedStage(null) : incoming.finishing();
+  }
+}

@@ -1,0 +1,88 @@
+package io.natrium.mqtt.inbound;
+
+import io.natrium.mqtt.codec.AckPacket;
+import io.natrium.mqtt.codec.ReasonCode;
+import io.natrium.spi.session.WireSink;
+
+/**
+ * The answers that a client waits for, in the order of its publishes. Each has a ticket, and is
+ * sent when all its steps are done. Owned by the loop.
+ */
+final class PublishAnswers {
+  /** The type of an answer that only keeps its place: the client is told nothing. */
+  static final int SILENT = 0;
+
+  private static final long MOST_BYTES = 4 << 20;
+  private static final Answer[] NONE = {};
+
+  private final WireSink wire;
+  private final byte[] packet = new byte[AckPacket.LONGEST];
+  private Answer[] ring = NONE;
+  private int oldest;
+  private int next;
+  private long bytes;
+
+  private static final class Answer {
+    private int type;
+    private int id;
+    private int reason;
+    private int steps;
+    private int bytes;
+  }
+
+  PublishAnswers(WireSink wire) {
+    this.wire = wire;
+  }
+
+  /** Whether so much waits for the streams that the client has to wait too (MQTT-26). */
+  boolean isFull() {
+    return next - oldest > ClientPublishes.MOST_IN_FLIGHT || bytes > MOST_BYTES;
+  }
+
+  /** Adds an answer with one step for a message of a size, and gives its ticket. */
+  int add(int type, int id, int size) {
+    if (next - oldest == ring.length) {
+      grow();
+    }
+    Answer answer = of(next);
+    answer.type = type;
+    answer.id = id;
+    answer.reason = ReasonCode.SUCCESS;
+    answer.steps = 1;
+    answer.bytes = size;
+    bytes += size;
+    return next++;
+  }
+
+  private void grow() {
+    Answer[] more = new Answer[Math.max(2, ring.length * 2)];
+    for (int i = 0; i < more.length; i++) {
+      more[oldest + i & more.length - 1] = i < ring.length ? of(oldest + i) : new Answer();
+    }
+    ring = more;
+  }
+
+  private Answer of(int ticket) {
+    return ring[ticket & ring.length - 1];
+  }
+
+  void addStep(int ticket) {
+    of(ticket).steps++;
+  }
+
+  void reason(int ticket, int reason) {
+    of(ticket).reason = reason;
+  }
+
+  /** Ends a step, and appends the answers that are due. */
+  void done(int ticket) {
+    of(ticket).steps--;
+    while (oldest != next && of(oldest).steps == 0) {
+      Answer answer = of(oldest++);
+      bytes -= answer.bytes;
+      if (answer.type != SILENT) {
+        wire.write(packet, 0, AckPacket.write(packet, answer.type, answer.id, answer.reason));
+      }
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** What a client publishes: from its packets to subscribers and streams, and its answers. */
+package io.natrium.mqtt.inbound;

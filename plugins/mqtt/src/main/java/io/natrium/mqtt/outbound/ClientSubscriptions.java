@@ -1,0 +1,299 @@
+package io.natrium.mqtt.outbound;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.mqtt.client.MqttClient;
+import io.natrium.mqtt.codec.PacketException;
+import io.natrium.mqtt.codec.PacketType;
+import io.natrium.mqtt.codec.PacketWriter;
+import io.natrium.mqtt.codec.ReasonCode;
+import io.natrium.mqtt.codec.SubscribePacket;
+import io.natrium.mqtt.session.LastingSession;
+import io.natrium.mqtt.session.SessionConsumer;
+import io.natrium.mqtt.session.SessionFilters;
+import io.natrium.mqtt.session.TopicSubscription;
+import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.mqtt.stream.StreamException;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.wire.Quoted;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a client is subscribed to, and its answers to the messages. Owned by the loop. */
+public final class ClientSubscriptions {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientSubscriptions.class);
+
+  private final MqttClient client;
+  private final Deliveries deliveries;
+  private final SessionFilters filters = new SessionFilters();
+  private final Map<String, LiveSubscription> byFilter = new LinkedHashMap<>();
+
+  // Each of these is null for a client that does not need it.
+  private final SessionFeed feed;
+  private RetainedReplay retained;
+  private SharedMessages shares;
+  private CorrelatedReplies replies;
+
+  private boolean sawPubrec;
+
+  /** Makes them, without a subscription. */
+  public ClientSubscriptions(MqttClient client) {
+    this.client = client;
+    deliveries = new Deliveries(client);
+    feed = client.isLasting() ? new SessionFeed(client, deliveries, filters) : null;
+  }
+
+  /** Resumes the subscriptions of a stored session, except those that are not allowed any more. */
+  public CompletionStage<?> restore(SessionConsumer.Position position) {
+    List<LiveSubscription> opened =
+        client.lasting().state().subscriptions().stream()
+            .map(this::open)
+            .filter(Objects::nonNull)
+            .toList();
+    return activate(opened).thenCombine(feed.open(position), (active, fed) -> null);
+  }
+
+  /** Takes a SUBSCRIBE. The SUBACK follows when the consumers keep messages for the client. */
+  public void subscribe(SubscribePacket packet) throws PacketException {
+    byte[] reasons = new byte[packet.requests().size()];
+    Map<Integer, LiveSubscription> granted = new LinkedHashMap<>();
+    List<TopicSubscription> replayed = new ArrayList<>();
+    for (int i = 0; i < reasons.length; i++) {
+      TopicSubscription wanted = read(packet.requests().get(i), packet.subscription());
+      LiveSubscription opened = wanted == null ? null : open(wanted);
+      if (opened == null) {
+        reasons[i] =
+            refusal(wanted == null ? ReasonCode.TOPIC_FILTER_INVALID : ReasonCode.NOT_AUTHORIZED);
+        continue;
+      }
+      granted.put(i, opened);
+      reasons[i] = (byte) wanted.qos();
+      if (wanted.wantsRetained(!byFilter.containsKey(wanted.filter()))) {
+        replayed.add(wanted);
+      }
+    }
+    CompletionStage<Boolean> stored =
+        activate(granted.values()).thenCombine(save(), (active, saved) -> true);
+    client
+        .connection()
+        .holdUntil(
+            StreamApi.unless(StreamException.TOO_MANY_CONSUMERS, stored),
+            result -> {
+              if (result.isEmpty()) {
+                refuseConsumers(granted, reasons);
+              }
+              answer(PacketType.SUBACK, packet.id(), reasons);
+              replayed.forEach(this::replay);
+            });
+  }
+
+  /** The subscription that a request asks for, null if its filter is invalid. */
+  private TopicSubscription read(SubscribePacket.Request request, int identifier)
+      throws PacketException {
+    int options =
+        request.options()
+            | (client.connect().properties().bridge() ? TopicSubscription.OF_BRIDGE : 0);
+    TopicSubscription wanted;
+    try {
+      wanted =
+          TopicSubscription.of(request.filter(), options, identifier, System.currentTimeMillis());
+    } catch (PacketException invalid) {
+      if (invalid.reason() != ReasonCode.TOPIC_FILTER_INVALID) {
+        throw invalid;
+      }
+      return null;
+    }
+    LiveSubscription former = byFilter.get(wanted.filter());
+    if (former != null && former.hasConsumer()) {
+      wanted = wanted.since(former.subscription().since());
+    }
+    boolean lowered = wanted.isShared() || client.accounts().options().downgradeQos2();
+    return wanted.qos() == 2 && lowered ? wanted.withQos(1) : wanted;
+  }
+
+  private byte refusal(int reason) {
+    return (byte) (client.version() == 5 ? reason : ReasonCode.UNSPECIFIED_ERROR);
+  }
+
+  /** Subscribes in the router, which delivers nothing yet; null if the client may not. */
+  private LiveSubscription open(TopicSubscription wanted) {
+    LiveSubscription former = byFilter.get(wanted.filter());
+    LiveSubscription opened =
+        former != null ? former : new LiveSubscription(client, deliveries, filters, wanted);
+    try {
+      opened.open(wanted);
+      return opened;
+    } catch (SecurityException denied) {
+      opened.close();
+      LOG.error(
+          "{} - Subscription Violation - {}",
+          client.connection().name(),
+          Quoted.of(wanted.filter()));
+      return null;
+    }
+  }
+
+  /** Has subscriptions deliver; completes when their groups and sources are there. */
+  private CompletionStage<?> activate(Collection<LiveSubscription> opened) {
+    for (LiveSubscription each : opened) {
+      LiveSubscription former = byFilter.put(each.subscription().filter(), each);
+      if (former != null && former != each) {
+        former.close(); // the packet has the filter twice
+      }
+    }
+    filters.set(all());
+    List<CompletableFuture<?>> steps = new ArrayList<>();
+    for (LiveSubscription each : opened) {
+      if (each.hasConsumer() && byFilter.get(each.subscription().filter()) == each) {
+        steps.add(each.sourceStreams().toCompletableFuture());
+        if (each.subscription().isShared()) {
+          shares = shares == null ? new SharedMessages(client, deliveries) : shares;
+          steps.add(each.join(shares).toCompletableFuture());
+        }
+      }
+    }
+    return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new));
+  }
+
+  private List<TopicSubscription> all() {
+    return byFilter.values().stream().map(LiveSubscription::subscription).toList();
+  }
+
+  private CompletionStage<?> save() {
+    LastingSession session = client.lasting();
+    return session == null
+        ? CompletableFuture.completedStage(null)
+        : session.save(session.state().with(all()));
+  }
+
+  private void refuseConsumers(Map<Integer, LiveSubscription> granted, byte[] reasons) {
+    LOG.error(
+        "{} - unable to subscribe: maximum consumers limit reached", client.connection().name());
+    granted.forEach(
+        (index, each) -> {
+          if (each.hasConsumer()) {
+            remove(each.subscription().filter());
+            reasons[index] = refusal(ReasonCode.QUOTA_EXCEEDED);
+          }
+        });
+    filters.set(all());
+    client.connection().holdUntil(save(), saved -> {});
+  }
+
+  private void replay(TopicSubscription subscription) {
+    if (byFilter.containsKey(subscription.filter())) {
+      retained = retained == null ? new RetainedReplay(client, deliveries) : retained;
+      retained.add(subscription);
+    }
+  }
+
+  /** Takes an UNSUBSCRIBE. */
+  public void unsubscribe(SubscribePacket packet) {
+    byte[] reasons = new byte[packet.requests().size()];
+    for (int i = 0; i < reasons.length; i++) {
+      if (!remove(new String(packet.requests().get(i).filter(), UTF_8))) {
+        reasons[i] = ReasonCode.NO_SUBSCRIPTION_EXISTED;
+      }
+    }
+    filters.set(all());
+    byte[] told = client.version() == 5 ? reasons : new byte[0];
+    client.connection().holdUntil(save(), saved -> answer(PacketType.UNSUBACK, packet.id(), told));
+  }
+
+  private boolean remove(String filter) {
+    LiveSubscription removed = byFilter.remove(filter);
+    if (removed != null) {
+      removed.close();
+    }
+    if (retained != null) {
+      retained.remove(filter);
+    }
+    return removed != null;
+  }
+
+  private void answer(int type, int id, byte[] reasons) {
+    PacketWriter packet = new PacketWriter(8 + reasons.length).writeShort(id);
+    if (client.version() == 5) {
+      packet.writeByte(0);
+    }
+    packet.write(reasons, 0, reasons.length).end(type);
+    client.wire().write(packet.bytes(), packet.offset(), packet.length());
+  }
+
+  /** Whether a subscription leaves out the client's own messages. */
+  public boolean hasNoLocal() {
+    return filters.hasNoLocal();
+  }
+
+  /** Gives a publish with correlation data a reply subject that brings the data back. */
+  public Message correlate(Message request) {
+    if (request.replyLength() == 0) {
+      return request;
+    }
+    replies = replies == null ? new CorrelatedReplies(client, deliveries, filters) : replies;
+    return replies.correlate(request);
+  }
+
+  /** Takes a PUBACK, a PUBREC or a PUBCOMP. */
+  public void acknowledge(int type, int id, int reason) {
+    if (type == PacketType.PUBREC) {
+      sawPubrec = true;
+      if (reason < ReasonCode.UNSPECIFIED_ERROR) {
+        deliveries.received(id);
+      } else {
+        deliveries.settle(id, InFlight.Awaits.PUBREC);
+      }
+      return;
+    }
+    String share =
+        deliveries.settle(
+            id, type == PacketType.PUBACK ? InFlight.Awaits.PUBACK : InFlight.Awaits.PUBCOMP);
+    if (share != null) {
+      shares.settle(share);
+    }
+  }
+
+  /** Acts once on all acknowledgements of a read. */
+  public void endBatch() {
+    if (feed != null) {
+      feed.acknowledge();
+      if (sawPubrec) {
+        sawPubrec = false;
+        feed.storeReceived();
+      }
+    }
+    deliveries.offerRoom();
+  }
+
+  /**
+   * The connection ends.
+   *
+   * @param expiry seconds for which the session is kept
+   * @return completes when the session is stored or deleted
+   */
+  public CompletionStage<?> end(long expiry) {
+    byFilter.values().forEach(LiveSubscription::leaveGroup);
+    deliveries.end();
+    if (shares != null) {
+      shares.end();
+    }
+    if (replies != null) {
+      replies.end();
+    }
+    if (feed == null) {
+      return CompletableFuture.completedStage(null);
+    }
+    feed.stop();
+    feed.acknowledge();
+    client.streams().flush();
+    return client.lasting().save(feed.withProgress(deliveries.receivedUpTo()).at("", expiry));
+  }
+}

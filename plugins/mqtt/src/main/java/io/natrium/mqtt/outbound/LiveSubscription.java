@@ -1,0 +1,193 @@
+package io.natrium.mqtt.outbound;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.mqtt.account.Encoders;
+import io.natrium.mqtt.account.SharedGroups;
+import io.natrium.mqtt.client.MqttClient;
+import io.natrium.mqtt.message.MessageOrigin;
+import io.natrium.mqtt.session.Matched;
+import io.natrium.mqtt.session.SessionFilters;
+import io.natrium.mqtt.session.TopicSubscription;
+import io.natrium.mqtt.stream.ApplicationStreams;
+import io.natrium.spi.session.ClientSession;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.MessageSink;
+import io.natrium.spi.session.Subscription;
+import io.natrium.spi.subject.Subjects;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One subscription in the router. It sends messages as they are published, except those that a
+ * consumer brings. Owned by the loop; messages come on the threads of publishers.
+ */
+final class LiveSubscription implements MessageSink {
+  private static final Overlap NO_STREAMS = new Overlap(0, List.of());
+
+  private final MqttClient client;
+  private final Deliveries deliveries;
+  private final SessionFilters filters;
+  private volatile TopicSubscription subscription;
+  private Subscription ofSubject;
+  private Subscription ofParent;
+  private Subscription ofGroup;
+  private volatile Overlap overlap = NO_STREAMS;
+
+  /** The subjects of streams that overlap the filter, at one version of the streams. */
+  private record Overlap(int version, List<ApplicationStreams.StreamSubject> subjects) {}
+
+  LiveSubscription(
+      MqttClient client,
+      Deliveries deliveries,
+      SessionFilters filters,
+      TopicSubscription subscription) {
+    this.client = client;
+    this.deliveries = deliveries;
+    this.filters = filters;
+    this.subscription = subscription;
+  }
+
+  TopicSubscription subscription() {
+    return subscription;
+  }
+
+  /**
+   * Subscribes, or takes new options without a gap in the messages.
+   *
+   * @throws SecurityException if the client may not subscribe
+   */
+  void open(TopicSubscription wanted) {
+    subscription = wanted;
+    if (ofSubject != null && ofSubject.isActive()) {
+      return;
+    }
+    close();
+    ClientSession session = client.connection().session();
+    byte[] group = subscription.isShared() ? subscription.group().getBytes(UTF_8) : null;
+    byte[] parent = subscription.parent();
+    ofSubject = session.subscribe(subscription.subject(), group, this);
+    // The permission for "a.>" is enough for "a/#", which then leaves out "a".
+    if (parent != null && client.rights().mayReceive(parent, 0, parent.length)) {
+      ofParent = session.subscribe(parent, group, this);
+    }
+  }
+
+  /** Takes part in the group; completes when its consumer is there. */
+  CompletionStage<?> join(SharedMessages shares) {
+    leaveGroup();
+    ofGroup =
+        client
+            .account()
+            .client()
+            .subscribe(
+                SharedGroups.deliverSubject(subscription),
+                subscription.group(),
+                new SharedMember(client, deliveries, shares, subscription));
+    return client.account().groups().prepare(subscription, client.connect().sessionExpiry());
+  }
+
+  /** Whether a consumer keeps messages for it. */
+  boolean hasConsumer() {
+    return subscription.isShared() || (client.isLasting() && subscription.qos() > 0);
+  }
+
+  /** Has the consumer get what NATS clients publish to streams. */
+  CompletionStage<?> sourceStreams() {
+    ApplicationStreams streams = client.account().applicationStreams();
+    return streams.source(streams.select(subscription::overlaps), subscription.since());
+  }
+
+  void close() {
+    ClientSession session = client.connection().session();
+    if (ofSubject != null) {
+      session.unsubscribe(ofSubject, 0);
+    }
+    if (ofParent != null) {
+      session.unsubscribe(ofParent, 0);
+    }
+    leaveGroup();
+  }
+
+  void leaveGroup() {
+    if (ofGroup != null) {
+      client.account().client().unsubscribe(ofGroup);
+    }
+  }
+
+  @Override
+  public void onMessage(Message message) {
+    Encoders.Encoder encoder = client.accounts().encoders().mine();
+    synchronized (encoder) {
+      Matched matched = encoder.matched();
+      if (!delivers(message, matched)) {
+        return;
+      }
+      int qos = matched.qos();
+      if (qos > 0 || subscription.isShared()) {
+        int published = publishedQos(message);
+        if (published > 0 && hasConsumer() && !client.sender().isForeign(message)) {
+          return;
+        }
+        qos = Math.min(qos, published);
+      }
+      if (encoder.write(message, 0, client.version(), qos, 0)) {
+        deliveries.send(encoder.packets());
+      }
+    }
+  }
+
+  /** Of the subscriptions that match a message, one delivers it for all. */
+  private boolean delivers(Message message, Matched matched) {
+    byte[] bytes = message.buffer();
+    if (subscription.isShared()) {
+      matched.only(subscription);
+      return subscription.matches(bytes, message.subjectOffset(), message.subjectLength());
+    }
+    boolean own = filters.hasNoLocal() && client.sender().published(message);
+    filters.match(
+        bytes, message.subjectOffset(), message.subjectLength(), own, Long.MAX_VALUE, matched);
+    return subscription.equals(matched.strongest());
+  }
+
+  private int publishedQos(Message message) {
+    if (MessageOrigin.isPublish(message)) {
+      return MessageOrigin.qos(message);
+    }
+    List<ApplicationStreams.StreamSubject> stored = storedSubjects();
+    for (int i = 0; i < stored.size(); i++) {
+      if (Subjects.matches(
+          stored.get(i).subject(),
+          message.buffer(),
+          message.subjectOffset(),
+          message.subjectLength())) {
+        return 2;
+      }
+    }
+    return 0;
+  }
+
+  private List<ApplicationStreams.StreamSubject> storedSubjects() {
+    ApplicationStreams streams = client.account().applicationStreams();
+    Overlap known = overlap;
+    if (known.version() != streams.version()) {
+      known = new Overlap(streams.version(), streams.select(subscription::overlaps));
+      overlap = known;
+      if (hasConsumer() && !known.subjects().isEmpty()) {
+        client.connection().later(this::sourceStreams);
+      }
+    }
+    return known.subjects();
+  }
+
+  @Override
+  public boolean onBatchEnd() {
+    client.wire().flush();
+    return subscription.qos() == 0 || hasConsumer() || !deliveries.isFull();
+  }
+
+  @Override
+  public boolean awaitRoom(Runnable resume) {
+    return deliveries.awaitRoom(resume);
+  }
+}

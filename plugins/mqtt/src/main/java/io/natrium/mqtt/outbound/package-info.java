@@ -1,0 +1,2 @@
+/** What a client receives: its subscriptions, and live, stored, shared and retained messages. */
+package io.natrium.mqtt.outbound;

@@ -1,0 +1,90 @@
+package io.natrium.mqtt.session;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.natrium.mqtt.codec.PacketException;
+import io.natrium.mqtt.stream.MqttStreams;
+import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.spi.json.JsonException;
+import io.natrium.spi.session.Message;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The message in which a stream keeps the session of one client identifier (MQTT-04). Each write
+ * expects the sequence that was read or written last, so a server that has lost the session to
+ * another cannot change it. Thread: any; one call at a time.
+ */
+public final class SessionRecord {
+  private static final Logger LOG = LoggerFactory.getLogger(SessionRecord.class);
+
+  private final StreamApi api;
+  private final String subject;
+  private volatile long sequence;
+
+  /**
+   * Makes it.
+   *
+   * @param domain of the JetStream, empty for none
+   * @param client hash of the client identifier
+   */
+  public SessionRecord(StreamApi api, String domain, String client) {
+    this.api = api;
+    this.subject = "$MQTT.sess." + (domain.isEmpty() ? "" : domain + '.') + client;
+  }
+
+  /** Reads the session. A record that cannot be read counts as none. */
+  public CompletionStage<Optional<StoredSession>> load() {
+    return api.last(MqttStreams.SESSIONS, subject)
+        .thenApply(
+            found -> {
+              sequence = found.map(StreamApi.Stored::sequence).orElse(0L);
+              return found.flatMap(stored -> read(stored.message()));
+            });
+  }
+
+  private Optional<StoredSession> read(Message message) {
+    try {
+      return Optional.of(StoredSession.read(message.payload()));
+    } catch (PacketException | JsonException unreadable) {
+      LOG.warn(
+          "The MQTT session on \"{}\" cannot be resumed: {}", subject, unreadable.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Writes the session. Without a connection it expires in the stream. */
+  CompletionStage<Void> save(StoredSession session) {
+    String ttl =
+        session.server().isEmpty() && session.expires()
+            ? "Nats-TTL: " + session.expiry() + "s\r\n"
+            : "";
+    String headers =
+        "NATS/1.0\r\nNats-Expected-Last-Subject-Sequence: " + sequence + "\r\n" + ttl + "\r\n";
+    return api.store(subject, headers.getBytes(US_ASCII), session.write())
+        .thenAccept(stored -> sequence = stored);
+  }
+
+  /** Deletes the session with the messages that wait for it and those that it has not released. */
+  public CompletionStage<?> delete(StoredSession session) {
+    return api.delete(MqttStreams.SESSIONS, sequence)
+        .thenCompose(
+            deleted -> {
+              sequence = 0;
+              return CompletableFuture.allOf(
+                  SessionConsumer.delete(api, session.key()).toCompletableFuture(),
+                  api.request(
+                          "STREAM.PURGE." + MqttStreams.INCOMING,
+                          out -> out.name("filter").value(incoming(session) + '*'))
+                      .toCompletableFuture());
+            });
+  }
+
+  /** What stands before the packet identifier in the subjects of unreleased messages. */
+  public static String incoming(StoredSession session) {
+    return "$MQTT.qos2.in." + session.key() + '.';
+  }
+}

@@ -1,0 +1,190 @@
+package io.natrium.mqtt.stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.spi.json.JsonObject;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows the subjects that the other streams of an account store. A NATS message on such a subject
+ * has the QoS of each subscription. Sessions get it from {@link MqttStreams#MESSAGES}, which takes
+ * the stream as a source once a session needs it. Thread: any.
+ */
+public final class ApplicationStreams {
+  private static final Logger LOG = LoggerFactory.getLogger(ApplicationStreams.class);
+  private static final List<Map<String, String>> TRANSFORM =
+      List.of(Map.of("src", ">", "dest", "$MQTT.msgs.>"));
+
+  private final StreamApi api;
+  private final Map<String, List<byte[]>> subjects = new ConcurrentHashMap<>();
+
+  /** The streams that sessions of this server need, and from when on, in ms since 1970. */
+  private final Map<String, Long> needed = new ConcurrentHashMap<>();
+
+  private final Set<String> gone = ConcurrentHashMap.newKeySet();
+  private final LatestRun updating = new LatestRun(this::updateSources);
+  private final AtomicInteger version = new AtomicInteger();
+  private volatile Set<String> sources = Set.of();
+  private volatile boolean failed;
+
+  /** One subject of a stream. */
+  public record StreamSubject(String stream, byte[] subject) {}
+
+  /** Makes it, without a stream. */
+  public ApplicationStreams(StreamApi api) {
+    this.api = api;
+  }
+
+  /** Reads the configurations of all streams. */
+  public CompletionStage<Void> load() {
+    return load(0);
+  }
+
+  private CompletionStage<Void> load(int offset) {
+    return api.request("STREAM.LIST", out -> out.name("offset").value(offset))
+        .thenCompose(
+            page -> {
+              List<JsonObject> streams = page.objects("streams");
+              streams.forEach(info -> learn(info.object("config")));
+              int next = offset + streams.size();
+              return streams.isEmpty() || next >= page.number("total")
+                  ? CompletableFuture.completedStage(null)
+                  : load(next);
+            });
+  }
+
+  /** A stream was created, updated or deleted. */
+  public void onChanged(String stream) {
+    StreamApi.unless(StreamException.NO_STREAM, api.request("STREAM.INFO." + stream))
+        .thenAccept(
+            info -> info.ifPresentOrElse(it -> learn(it.object("config")), () -> forget(stream)))
+        .whenComplete(this::noteFailure);
+  }
+
+  /** Repeats what has failed since the last call. */
+  public void retry() {
+    if (failed) {
+      failed = false;
+      load().whenComplete(this::noteFailure);
+    }
+  }
+
+  private void noteFailure(Object result, Throwable failure) {
+    if (failure != null) {
+      failed = true;
+      LOG.warn("Unable to follow the streams for MQTT subscribers: {}", failure.getMessage());
+    }
+  }
+
+  private void learn(JsonObject config) {
+    String name = config.text("name");
+    if (name.equals(MqttStreams.MESSAGES)) {
+      sources = sourcesOf(config).keySet();
+      if (!sources.containsAll(needed.keySet()) || !gone.isEmpty()) {
+        updating.ask(); // the update of another server may have replaced ours
+      }
+    } else if (canBeSource(config)) {
+      gone.remove(name);
+      subjects.put(
+          name, config.texts("subjects").stream().map(each -> each.getBytes(UTF_8)).toList());
+      version.incrementAndGet();
+    } else {
+      forget(name);
+    }
+  }
+
+  /** A source would take messages from workers, and a transform changes their topics. */
+  private static boolean canBeSource(JsonObject config) {
+    return !config.text("name").startsWith("$MQTT_")
+        && config.text("retention").equals("limits")
+        && !config.has("subject_transform")
+        && !config.flag("sealed");
+  }
+
+  private void forget(String stream) {
+    if (subjects.remove(stream) != null) {
+      version.incrementAndGet();
+      if (needed.remove(stream) != null || sources.contains(stream)) {
+        gone.add(stream);
+        updating.ask();
+      }
+    }
+  }
+
+  /** A number that changes whenever {@link #select} may give another result; 0 without streams. */
+  public int version() {
+    return version.get();
+  }
+
+  /** The subjects of streams that pass a test. */
+  public List<StreamSubject> select(Predicate<byte[]> test) {
+    List<StreamSubject> found = new ArrayList<>(0);
+    subjects.forEach(
+        (stream, own) ->
+            own.stream().filter(test).forEach(each -> found.add(new StreamSubject(stream, each))));
+    return List.copyOf(found);
+  }
+
+  /**
+   * Makes streams sources, unless they are.
+   *
+   * @param since the time of the first message that a new source copies, in ms since 1970
+   */
+  public CompletionStage<Void> source(List<StreamSubject> wanted, long since) {
+    boolean missing = false;
+    for (StreamSubject each : wanted) {
+      needed.merge(each.stream(), since, Math::min);
+      missing |= !sources.contains(each.stream());
+    }
+    return missing ? updating.ask() : CompletableFuture.completedStage(null);
+  }
+
+  private CompletionStage<?> updateSources() {
+    Set<String> removed = Set.copyOf(gone);
+    return api.request("STREAM.INFO." + MqttStreams.MESSAGES)
+        .thenCompose(
+            info -> {
+              JsonObject config = info.object("config");
+              Map<String, Object> all = sourcesOf(config);
+              all.keySet().removeAll(removed);
+              needed.forEach((name, since) -> all.putIfAbsent(name, describe(name, since)));
+              return all.equals(sourcesOf(config))
+                  ? CompletableFuture.completedStage(info)
+                  : api.update(config, "sources", List.copyOf(all.values()));
+            })
+        .thenAccept(
+            info -> {
+              sources = sourcesOf(info.object("config")).keySet();
+              gone.removeAll(removed);
+            })
+        .whenComplete(this::noteFailure);
+  }
+
+  private static Map<String, Object> describe(String source, long since) {
+    return Map.of(
+        "name",
+        source,
+        "opt_start_time",
+        Instant.ofEpochMilli(since).toString(),
+        "subject_transforms",
+        TRANSFORM);
+  }
+
+  private static Map<String, Object> sourcesOf(JsonObject config) {
+    Map<String, Object> byName = new TreeMap<>();
+    config.objects("sources").forEach(each -> byName.put(each.text("name"), each.members()));
+    return byName;
+  }
+}

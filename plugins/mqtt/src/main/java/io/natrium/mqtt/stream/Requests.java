@@ -1,0 +1,93 @@
+package io.natrium.mqtt.stream;
+
+import io.natrium.spi.session.HeaderBlock;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.NoRespondersException;
+import io.natrium.spi.session.PublishResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Sends requests and takes their answers on a subject below {@code $MQTT}. An ordinary inbox would
+ * show sessions and retained messages to a subscriber of {@code #}. Thread: any; stages complete on
+ * the plugin's thread.
+ */
+public final class Requests {
+  private static final String NO_RESPONDERS = "NATS/1.0 503";
+
+  private final InternalClient client;
+  private final String inbox;
+  private final Executor thread;
+  private final Map<String, Open> open = new ConcurrentHashMap<>();
+  private final AtomicLong numbers = new AtomicLong();
+
+  private record Open(String subject, long deadline, CompletableFuture<Message> answer) {}
+
+  /**
+   * Subscribes to the answers.
+   *
+   * @param inbox a subject that no other server uses
+   */
+  public Requests(InternalClient client, String inbox, Executor thread) {
+    this.client = client;
+    this.inbox = inbox + '.';
+    this.thread = thread;
+    listen();
+  }
+
+  /**
+   * Subscribes to the answers, and cancels the requests whose answers may be lost. The kernel ends
+   * the subscriptions of a plugin before it drains the plugin.
+   */
+  public void listen() {
+    List<Open> unheard = List.copyOf(open.values());
+    client.subscribe(inbox + '*', null, thread, this::answered);
+    unheard.forEach(request -> request.answer().cancel(false));
+  }
+
+  /** Sends a request. The stage fails if nobody is subscribed, or nobody answers in time. */
+  public CompletionStage<Message> send(
+      String subject, byte[] headers, byte[] body, Duration timeout) {
+    String reply = inbox + numbers.incrementAndGet();
+    CompletableFuture<Message> answer = new CompletableFuture<>();
+    open.put(reply, new Open(subject, System.nanoTime() + timeout.toNanos(), answer));
+    if (client.publish(Message.of(subject, reply, headers, body)) != PublishResult.DELIVERED) {
+      open.remove(reply);
+      answer.completeExceptionally(new NoRespondersException(subject));
+    }
+    return answer;
+  }
+
+  private void answered(Message message) {
+    Open request = open.remove(message.subject());
+    if (request == null) {
+      return;
+    }
+    if (HeaderBlock.of(message).startsWith(NO_RESPONDERS)) {
+      request.answer().completeExceptionally(new NoRespondersException(request.subject()));
+    } else {
+      request.answer().complete(message.copy());
+    }
+  }
+
+  /** Fails the requests whose time is over. */
+  public void expire() {
+    long now = System.nanoTime();
+    open.forEach(
+        (reply, request) -> {
+          if (now - request.deadline() > 0 && open.remove(reply, request)) {
+            request
+                .answer()
+                .completeExceptionally(new TimeoutException("no answer on " + request.subject()));
+          }
+        });
+  }
+}
