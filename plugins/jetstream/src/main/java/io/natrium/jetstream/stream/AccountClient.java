@@ -182,6 +182,11 @@ final class AccountClient implements InternalClient {
     }
 
     @Override
+    public boolean hasSpecificInterest(byte[] subject) {
+      return isOpen() && present.hasSpecificInterest(subject);
+    }
+
+    @Override
     public boolean flush() {
       return present == null || present.flush();
     }

@@ -198,7 +198,6 @@ final class Deliveries {
   synchronized void received(int id) {
     InFlight.Flight flight = flights.find(id);
     if (flight == null || flight.awaits == InFlight.Awaits.PUBACK) {
-      // A client may repeat a PUBREC before the consumer has delivered the message again.
       release(id, client.version() == 5 ? ReasonCode.PACKET_ID_NOT_FOUND : ReasonCode.SUCCESS);
     } else if (flight.sequence == 0 || flight.awaits == InFlight.Awaits.PUBCOMP) {
       release(flight);

@@ -42,6 +42,7 @@ final class SessionFeed implements MessageSink {
   private String ackPrefix;
   private long expected = REWOUND;
   private long last;
+  private long sentBefore;
   private long reported;
   private boolean rewinding;
   private boolean dropped;
@@ -58,6 +59,7 @@ final class SessionFeed implements MessageSink {
     deliveries.resume(position.sequence(), session.state().progress().received());
     synchronized (this) {
       rewinding = position.unacknowledged();
+      sentBefore = position.sequence();
       expected = rewinding ? REWOUND : position.number() + 1;
     }
     if (position.unacknowledged()) {
@@ -161,9 +163,12 @@ final class SessionFeed implements MessageSink {
     Matched matched = encoder.matched();
     filters.match(bytes, start, length, client.sender().published(message), place.time(), matched);
     int qos = Math.min(matched.qos(), MessageOrigin.storedQos(message, client.sender()));
+    // A message with QoS 2 does not expire once the client may hold its packet identifier.
+    boolean begun = qos == 2 && place.sequence() <= sentBefore;
+    long time = begun ? System.currentTimeMillis() : place.time();
     return qos > 0
         && client.rights().mayReceive(bytes, start, length)
-        && encoder.write(message, PREFIX, client.version(), qos, place.time())
+        && encoder.write(message, PREFIX, client.version(), qos, time)
         && deliveries.fits(encoder.packets());
   }
 

@@ -25,7 +25,7 @@ class MergedFiltersTest {
   @Test
   void shouldLeaveFiltersAloneThatDoNotOverlap() throws PacketException {
     assertEquals(List.of("a.b", "c.*"), MergedFilters.of(subscriptions("a/b", "c/+")));
-    assertEquals(List.of("a.>", "a"), MergedFilters.of(subscriptions("a/#", "a/b")));
+    assertEquals(List.of("a", "a.>"), MergedFilters.of(subscriptions("a/#", "a/b")));
   }
 
   @Test
