@@ -58,6 +58,7 @@ import io.natrium.spi.plugin.ServerReady;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.transport.PeerInfo;
+import io.natrium.spi.transport.TlsPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -168,6 +169,7 @@ public final class Conductor {
         FeatureFlags.class,
         flag -> current.options().features().featureFlags().getOrDefault(flag, false));
     plugins.offer(ServerKeys.class, keys);
+    plugins.offer(TlsPolicy.class, () -> current.options().listener().allowNonTls());
     plugins.offer(ServerProfile.class, new Profile(current, configuration));
     plugins.offer(ServerControl.class, this::end);
     plugins.offer(SystemEvents.class, system::tell);

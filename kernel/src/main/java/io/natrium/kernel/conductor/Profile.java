@@ -112,9 +112,4 @@ record Profile(CurrentOptions current, Configuration configuration) implements S
     int each = reconnecting ? timing.reconnectErrorReports() : timing.connectErrorReports();
     return attempt == 1 || attempt % Math.max(1, each) == 0;
   }
-
-  @Override
-  public boolean allowsNonTls() {
-    return current.options().listener().allowNonTls();
-  }
 }

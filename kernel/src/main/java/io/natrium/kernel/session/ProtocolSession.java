@@ -19,6 +19,7 @@ import io.natrium.spi.session.ClientSession;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
+import io.natrium.spi.session.PeerInput;
 import io.natrium.spi.session.PeerRights;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.session.SessionSpec;
@@ -34,7 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** A network client whose protocol a plugin speaks. Owned by the loop of its channel. */
-final class ProtocolSession implements ClientSession, PublishPipeline.Peer {
+final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline.Peer {
 
   private final SessionEnvironment environment;
   private final String protocol;
@@ -136,7 +137,12 @@ final class ProtocolSession implements ClientSession, PublishPipeline.Peer {
   }
 
   @Override
-  public void holdInput(int held, int whole) {
+  public PeerInput input() {
+    return this;
+  }
+
+  @Override
+  public void hold(int held, int whole) {
     session.input().carries(held);
     if (held > 0 && whole > InputBudget.SMALL) {
       session.input().reserve(whole, true);
@@ -178,7 +184,7 @@ final class ProtocolSession implements ClientSession, PublishPipeline.Peer {
   }
 
   @Override
-  public void pauseReads(boolean pause) {
+  public void pause(boolean pause) {
     if (pause) {
       session.pause();
     } else {

@@ -10,7 +10,7 @@ import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
-import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.transport.TlsPolicy;
 import io.natrium.spi.transport.TransportProvider;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,7 +37,7 @@ public final class MqttPlugin implements ServerPlugin {
   @Override
   public void declare(Declaration declaration) {
     options = declaration.section(new MqttSection(this::plan));
-    declaration.uses(UserDirectory.class, false).uses(ServerProfile.class, false).drainsFirst();
+    declaration.uses(UserDirectory.class, false).uses(TlsPolicy.class, false).drainsFirst();
   }
 
   @Override
@@ -73,6 +73,7 @@ public final class MqttPlugin implements ServerPlugin {
           ? ReloadPlan.reject("config reload not supported for MQTT: reload the plugin")
           : ReloadPlan.apply(() -> {});
     }
+    accounts.forgetRemoved(); // before this reload can bring them back
     ReloadPlan plan = MqttSection.whileListening(from, to);
     return plan instanceof ReloadPlan.Reject ? plan : open.plan(to);
   }

@@ -33,9 +33,6 @@ public interface ServerProfile {
   /** How it encrypts connections of clients ({@code tls}); empty for not at all. */
   Optional<TlsOptions> tls();
 
-  /** {@code allow_non_tls}: whether clients of a listener with TLS may do without it. */
-  boolean allowsNonTls();
-
   /** The cluster it is part of, empty for none. */
   String cluster();
 

@@ -39,15 +39,6 @@ public interface ClientSession {
   PublishResult publish(Message message);
 
   /**
-   * The message of the last publish or verdict as subscribers got it, after mappings and
-   * interceptors. Valid until the next publish or flush, and only if the message was not refused.
-   */
-  Message routed();
-
-  /** Stops or resumes reading from the peer, beside the pauses of the kernel. Calls alternate. */
-  void pauseReads(boolean pause);
-
-  /**
    * Says who is told what became of each message that was held, in the order of their publishes.
    * Nobody is told any more once the connection has ended.
    */
@@ -65,15 +56,8 @@ public interface ClientSession {
   /** Ends a subscription, at once with 0 or after {@code max} deliveries since it began. */
   void unsubscribe(Subscription subscription, long max);
 
-  /**
-   * Says what the protocol keeps of a frame whose end has not come, after each read that leaves or
-   * ends one. Memory for unfinished frames has a budget, which all peers share: where it is used
-   * up, reads of a peer with a large frame pause, and peers that make no progress are closed.
-   *
-   * @param held bytes that are kept, 0 for none
-   * @param whole length that the frame will have, 0 if that is not known
-   */
-  void holdInput(int held, int whole);
+  /** What comes from the peer: its unfinished frames, its reads, its last message. */
+  PeerInput input();
 
   /** Where the protocol appends bytes for the peer. */
   WireSink wire();

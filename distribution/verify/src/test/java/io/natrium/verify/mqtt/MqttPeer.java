@@ -1,7 +1,9 @@
 package io.natrium.verify.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.natrium.verify.client.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -183,6 +185,23 @@ final class MqttPeer implements AutoCloseable {
       }
       will = body.text(topic).text(payload).done();
       return this;
+    }
+
+    /** Connects again, as clients do, while the server closes without a CONNACK. */
+    MqttPeer openWhenServed(String clientId) {
+      MqttPeer[] last = new MqttPeer[1];
+      Await.until(
+          "the server answers",
+          () ->
+              assertDoesNotThrow(
+                  () -> {
+                    if (last[0] != null) {
+                      last[0].close();
+                    }
+                    last[0] = open(clientId);
+                    return last[0].connack() != null;
+                  }));
+      return last[0];
     }
 
     MqttPeer open(String clientId) throws IOException {

@@ -171,4 +171,19 @@ class OperationsTest {
       }
     }
   }
+
+  @Test
+  void shouldServeAnAccountThatComesBack(@TempDir Path store) throws Exception {
+    String accounts = "accounts { %s { jetstream: on, users: [{user: a, password: a}] } }";
+    try (MqttServer server = MqttServer.start(store, "", accounts.formatted("A"))) {
+      server.connect(4).as("a", "a").keep(1).open("device").leave();
+      server.reload("", accounts.formatted("B"));
+      server.reload("", accounts.formatted("A"));
+      try (MqttPeer peer = server.connect(4).as("a", "a").keep(1).openWhenServed("device")) {
+        peer.subscribe("a", 1);
+        peer.publish("a", "x", 1, false);
+        assertEquals("a x 1", peer.receive().text());
+      }
+    }
+  }
 }

@@ -2,6 +2,7 @@ package io.natrium.verify.process;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A process of the packaged program. Its standard error is followed by a thread of its own. */
-final class ServerUnderTest implements AutoCloseable {
+public final class ServerUnderTest implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 60;
 
   private final Process process;
@@ -28,7 +29,8 @@ final class ServerUnderTest implements AutoCloseable {
   }
 
   /** With options for its JVM, separated by blanks. */
-  ServerUnderTest(Path directory, String options, List<String> arguments) throws IOException {
+  public ServerUnderTest(Path directory, String options, List<String> arguments)
+      throws IOException {
     List<String> command = new ArrayList<>();
     command.add(script().toString());
     command.addAll(arguments);
@@ -45,7 +47,7 @@ final class ServerUnderTest implements AutoCloseable {
   }
 
   /** Whether this build made the distribution. */
-  static boolean isPackaged() {
+  public static boolean isPackaged() {
     return Files.isExecutable(Path.of("../full/target")) && script() != null;
   }
 
@@ -67,7 +69,7 @@ final class ServerUnderTest implements AutoCloseable {
   }
 
   /** Waits for a log line that contains the text. */
-  synchronized String awaitLine(String text) throws InterruptedException {
+  public synchronized String awaitLine(String text) throws InterruptedException {
     return awaitLine(text, 0);
   }
 
@@ -107,7 +109,7 @@ final class ServerUnderTest implements AutoCloseable {
   }
 
   /** Waits for the end; returns the exit status. */
-  int awaitEnd() throws InterruptedException {
+  public int awaitEnd() throws InterruptedException {
     assertTrue(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS), () -> "runs on: " + log());
     reader.join();
     return process.exitValue();

@@ -182,4 +182,10 @@ public final class MqttAccount {
         .evictAll(ReasonCode.SERVER_SHUTTING_DOWN)
         .thenCompose(gone -> wills.publishDelayed());
   }
+
+  /** The account is gone. */
+  void abandon() {
+    client.close();
+    identifiers.evictAll(ReasonCode.NOT_AUTHORIZED);
+  }
 }

@@ -1,14 +1,15 @@
 package io.natrium.mqtt.account;
 
 import io.natrium.mqtt.options.MqttOptions;
+import io.natrium.spi.account.Accounts;
 import io.natrium.spi.account.UserDirectory;
 import io.natrium.spi.account.UserSpec;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.PluginContext;
-import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.session.Sessions;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.IoLoop;
+import io.natrium.spi.transport.TlsPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,7 @@ public final class MqttAccounts {
   private static final long TICK_MILLIS = 500;
 
   private final Sessions sessions;
+  private final Accounts known;
   private final String server;
   private final ScheduledExecutorService thread;
   private final Supplier<MqttOptions> options;
@@ -46,6 +48,7 @@ public final class MqttAccounts {
     this.options = options;
     server = AccountHash.of(context.server().name());
     sessions = context.sessions();
+    known = context.accounts();
     thread = context.executors().pool("sessions", 1);
     context.whenAvailable(
         UserDirectory.class,
@@ -54,18 +57,28 @@ public final class MqttAccounts {
           thread.execute(this::tick);
         });
     context.whenAvailable(
-        ServerProfile.class,
-        found -> allowsNonTls = found.filter(ServerProfile::allowsNonTls).isPresent());
+        TlsPolicy.class, found -> allowsNonTls = found.filter(TlsPolicy::allowsNonTls).isPresent());
     thread.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void tick() {
     try {
+      forgetRemoved();
       byName.values().forEach(MqttAccount::onTime);
       directory.map(UserDirectory::users).ifPresent(this::follow);
     } catch (RuntimeException failure) { // a timer that throws never runs again
       LOG.error("A timer of MQTT failed", failure);
     }
+  }
+
+  /** Forgets the accounts that are gone; one that comes back has other subscriptions. */
+  public void forgetRemoved() {
+    byName.forEach(
+        (name, account) -> {
+          if (known.spec(name).isEmpty() && byName.remove(name, account)) {
+            account.abandon();
+          }
+        });
   }
 
   private void follow(List<UserSpec> now) {

@@ -139,7 +139,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
     heardAt = System.nanoTime();
     try {
       framer.take(buffer, offset, length);
-      session.holdInput(framer.held(), framer.expected());
+      session.input().hold(framer.held(), framer.expected());
     } catch (PacketException wrong) {
       refuse(wrong);
     }
@@ -161,7 +161,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
     if (wait != paused) {
       paused = wait;
       heardAt = System.nanoTime();
-      session.pauseReads(wait);
+      session.input().pause(wait);
     }
   }
 
@@ -238,7 +238,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
       task.run();
       if (framer.isWaiting() && isReady()) {
         framer.resume();
-        session.holdInput(framer.held(), framer.expected());
+        session.input().hold(framer.held(), framer.expected());
       }
     } catch (PacketException wrong) {
       refuse(wrong);

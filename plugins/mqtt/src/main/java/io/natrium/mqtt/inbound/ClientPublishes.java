@@ -172,7 +172,7 @@ public final class ClientPublishes implements LoopPublisher.Listener {
   /** Stores a publish as its subscribers got it: after mappings and interceptors. */
   private void finish(int ticket, int id, Message published, PublishResult result) {
     if (isRouted(result)) {
-      Message routed = session.routed();
+      Message routed = session.input().routed();
       if (MessageOrigin.qos(published) > 0) {
         answers.addStep(ticket);
         streams.store(memory.message().stored(routed), this, ticket);
@@ -249,7 +249,7 @@ public final class ClientPublishes implements LoopPublisher.Listener {
   }
 
   private CompletionStage<?> storeOnce(Message published, String messageId) {
-    Message routed = session.routed();
+    Message routed = session.input().routed();
     byte[] headers = HeaderBlock.with(HeaderBlock.of(routed), "Nats-Msg-Id", messageId);
     CompletionStage<Long> stored =
         client
