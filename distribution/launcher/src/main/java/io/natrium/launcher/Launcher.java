@@ -17,6 +17,7 @@ import io.natrium.launcher.logging.ServerLogProvider;
 import io.natrium.launcher.memory.HeapKeeper;
 import io.natrium.launcher.os.OsSignals;
 import io.natrium.launcher.os.RunningProcesses;
+import io.natrium.launcher.os.Systemd;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -169,6 +170,11 @@ final class Launcher {
     ClassCache.ofInstallation().ifPresent(ClassCache::refreshInBackground);
     if (Training.wanted()) {
       return train(server, logger);
+    }
+    try {
+      Systemd.reportReady();
+    } catch (IOException e) {
+      logger.error("systemd was not told that the server is ready: {}", e.getMessage());
     }
     process.awaitEnd();
     return 0;

@@ -1,0 +1,17 @@
+#!/bin/sh
+# Runs after the installation or upgrade of the deb and of the rpm.
+set -e
+if ! getent passwd natrium >/dev/null; then
+  useradd --system --user-group --home-dir /var/lib/natrium --no-create-home --shell /usr/sbin/nologin natrium
+fi
+# The configuration may hold passwords.
+chgrp natrium /etc/natrium/natrium.conf
+install -d -o natrium -g natrium -m 750 /var/lib/natrium
+(umask 022 && /usr/bin/natrium cache >/dev/null) || echo 'natrium: starts are slow until root runs "natrium cache"' >&2
+if [ -d /run/systemd/system ]; then
+  systemctl daemon-reload
+  if [ -e /run/natrium.was-active ]; then
+    rm /run/natrium.was-active
+    systemctl start natrium
+  fi
+fi
