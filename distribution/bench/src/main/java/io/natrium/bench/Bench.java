@@ -34,6 +34,10 @@ public final class Bench {
                     [--settle S] [--out FILE.jsonl]
                                        time from exec to "Server is ready", idle memory, of those
                                        that are given, in turn
+      bench restart --reference COMMAND --natrium COMMAND --store FOLDER
+            [--streams N] [--messages N] [--consumers N] [--runs N]
+                                       the same with streams, after TERM and after KILL; the
+                                       stores are filled once and stay in the folder
       bench first --reference COMMAND --before COMMAND --natrium COMMAND [--rounds N]
                   [--modes REGEX] [--java EXECUTABLE] [--out FILE.jsonl]
                                        what clients meet that connect the moment a server is ready,
@@ -78,6 +82,9 @@ public final class Bench {
         }
         case "startup" -> {
           return StartupCommand.run(rest, out);
+        }
+        case "restart" -> {
+          return RestartCommand.run(rest, out);
         }
         case "first" -> {
           return FirstCommand.run(rest, out);

@@ -4,6 +4,7 @@ import io.natrium.bench.load.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,10 @@ final class Fleet implements AutoCloseable {
         List<String> flags = List.of("-c", config.toString());
         return moored(RunningServer.start(command, prefix, flags, port, log), "ws", port);
       }
+      case JETSTREAM -> {
+        List<String> flags = List.of("-js", "-sd", directory.resolve(command.label()).toString());
+        return moored(RunningServer.start(command, prefix, flags, 0, log), "nats", 0);
+      }
       default -> {
         return moored(RunningServer.start(command, prefix, List.of(), 0, log), "nats", 0);
       }
@@ -94,11 +99,10 @@ final class Fleet implements AutoCloseable {
   @Override
   public void close() throws IOException {
     stop();
-    try (var files = Files.list(directory)) {
-      for (Path file : files.toList()) {
+    try (var files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }
     }
-    Files.delete(directory);
   }
 }

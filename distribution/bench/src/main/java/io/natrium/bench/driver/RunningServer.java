@@ -124,6 +124,17 @@ public final class RunningServer implements AutoCloseable {
     return process.pid();
   }
 
+  /** Ends the process without asking. */
+  void kill() throws InterruptedException {
+    process.destroyForcibly().waitFor();
+  }
+
+  /** Asks the process to end, and waits however long that takes. */
+  void terminate() throws InterruptedException {
+    process.toHandle().destroy(); // that of the process would close its output
+    process.waitFor();
+  }
+
   /** Ends the process, first by asking. */
   @Override
   public void close() {

@@ -83,6 +83,11 @@ public record Load(
       run.connect();
       meter.begin();
       run.run();
+    } else if (scenario instanceof Scenario.Stored stored) {
+      StoredRun run = new StoredRun(stored, reactor, meter, patience);
+      run.connect();
+      meter.begin();
+      run.run();
     } else if (scenario instanceof Scenario.Roaming roaming) {
       RoamingRun run = new RoamingRun(roaming, reactor, meter, patience);
       run.connect();

@@ -7,6 +7,7 @@ import io.natrium.bench.load.Scenario.Disturbance;
 import io.natrium.bench.load.Scenario.Flow;
 import io.natrium.bench.load.Scenario.Idle;
 import io.natrium.bench.load.Scenario.RequestReply;
+import io.natrium.bench.load.Scenario.Stored;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -53,6 +54,16 @@ public final class Modes {
     byName.put("subchurn", Flow.of(1, 128).disturbance(Disturbance.SUBSCRIPTIONS));
     byName.put("churn", new Churn(32));
     byName.put("idle-10k", new Idle(10_000, 1));
+    for (int inFlight : new int[] {1, 64, 4_000}) {
+      byName.put("js-pub-" + inFlight, new Stored(inFlight, 0, 0, 0, 0));
+    }
+    byName.put("js-idle-10", new Stored(4_000, 0, 0, 0, 10));
+    byName.put("js-idle-100k", new Stored(4_000, 0, 0, 0, 100_000));
+    byName.put("js-consume-1", new Stored(4_000, 1, 1, 1, 0));
+    byName.put("js-consume-10", new Stored(2_000, 10, 1, 1, 0));
+    byName.put("js-consume-1000", new Stored(20, 1_000, 1, 1, 0));
+    byName.put("js-redeliver", new Stored(4_000, 1, 1, 5, 0));
+    byName.put("js-workers-100", new Stored(4_000, 1, 100, 1, 0));
   }
 
   private static Flow pairs(int count) {

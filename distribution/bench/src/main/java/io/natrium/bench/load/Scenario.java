@@ -20,7 +20,9 @@ public sealed interface Scenario {
   enum Carrier {
     PLAIN,
     TLS,
-    WEBSOCKET
+    WEBSOCKET,
+    /** Plain, to a server with JetStream. */
+    JETSTREAM
   }
 
   /** Who gets the messages of a flow. */
@@ -313,6 +315,24 @@ public sealed interface Scenario {
     @Override
     public boolean measuresMemory() {
       return true;
+    }
+  }
+
+  /**
+   * Messages of 128 bytes through a stream in files, to pull consumers that acknowledge each.
+   *
+   * @param inFlight messages that are published and not yet acknowledged by everybody
+   * @param consumers consumers that get every message, 0 to publish only
+   * @param workers connections that share a consumer; over 1 the stream is a work queue
+   * @param deliveries how often each message is delivered: all but the last time it gets a NAK
+   * @param idle further consumers, each with a filter for a subject of its own
+   */
+  record Stored(int inFlight, int consumers, int workers, int deliveries, int idle)
+      implements Scenario {
+
+    @Override
+    public Carrier carrier() {
+      return Carrier.JETSTREAM;
     }
   }
 }

@@ -52,15 +52,20 @@ public record ServerProcess(long pid, List<Long> linked) {
 
   /** Resident memory in MiB. */
   public double residentMegabytes() {
-    return kilobytes("VmRSS:") / 1024;
+    return status("VmRSS:") / 1024;
   }
 
   /** The most resident memory so far in MiB. */
   public double peakMegabytes() {
-    return kilobytes("VmHWM:") / 1024;
+    return status("VmHWM:") / 1024;
   }
 
-  private double kilobytes(String key) {
+  /** How many threads it has. */
+  public int threads() {
+    return (int) status("Threads:");
+  }
+
+  private double status(String key) {
     for (String line : read("status").split("\n")) {
       if (line.startsWith(key)) {
         return Double.parseDouble(line.replaceAll("[^0-9]", ""));
