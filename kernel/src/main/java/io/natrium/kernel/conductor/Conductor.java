@@ -50,6 +50,7 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.monitor.SystemEvents;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.FeatureFlags;
+import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.ServerControl;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.plugin.ServerKeys;
@@ -168,6 +169,7 @@ public final class Conductor {
     plugins.offer(
         FeatureFlags.class,
         flag -> current.options().features().featureFlags().getOrDefault(flag, false));
+    plugins.offer(Handover.class, new LeftBuffers());
     plugins.offer(ServerKeys.class, keys);
     plugins.offer(TlsPolicy.class, () -> current.options().listener().allowNonTls());
     plugins.offer(ServerProfile.class, new Profile(current, configuration));

@@ -132,7 +132,10 @@ public final class JetStreamPlugin implements ServerPlugin {
       return running == null ? CompletableFuture.completedStage(null) : running.leave();
     }
     isEnding = true;
-    return running == null ? CompletableFuture.completedStage(null) : running.close();
+    if (running == null) {
+      return CompletableFuture.completedStage(null);
+    }
+    return reason == DrainReason.SHUTDOWN ? running.close() : running.handOver(kernel.handover());
   }
 
   @Override

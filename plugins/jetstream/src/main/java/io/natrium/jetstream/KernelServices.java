@@ -3,6 +3,7 @@ package io.natrium.jetstream;
 import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.FeatureFlags;
+import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginContext;
 import java.util.Optional;
 
@@ -11,15 +12,18 @@ final class KernelServices {
 
   private volatile Optional<AccountChanges> accounts = Optional.empty();
   private volatile Optional<FeatureFlags> flags = Optional.empty();
+  private volatile Optional<Handover> handover = Optional.empty();
 
   static void declare(Declaration declaration) {
     declaration.uses(AccountChanges.class, true);
     declaration.uses(FeatureFlags.class, true);
+    declaration.uses(Handover.class, true);
   }
 
   void follow(PluginContext context) {
     context.whenAvailable(AccountChanges.class, found -> accounts = found);
     context.whenAvailable(FeatureFlags.class, found -> flags = found);
+    context.whenAvailable(Handover.class, found -> handover = found);
   }
 
   AccountChanges accounts() {
@@ -28,5 +32,9 @@ final class KernelServices {
 
   FeatureFlags flags() {
     return flags.orElseThrow();
+  }
+
+  Handover handover() {
+    return handover.orElseThrow();
   }
 }

@@ -15,6 +15,7 @@ import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamHost;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.GoDuration;
+import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.store.JournalProvider;
@@ -84,6 +85,7 @@ final class RunningJetStream {
     streams.use(meter.around(journals));
     try {
       streams.open();
+      streams.takeOver(kernel.handover());
     } catch (IOException | RuntimeException e) {
       services.forEach(Registration::close);
       throw e;
@@ -158,5 +160,10 @@ final class RunningJetStream {
               api.close();
               cluster.ifPresent(JetStreamCluster::close);
             });
+  }
+
+  /** Ends likewise, and leaves the streams in memory for the next start of the plugin. */
+  CompletionStage<Void> handOver(Handover handover) {
+    return close().whenComplete((closed, failure) -> streams.handOver(handover));
   }
 }

@@ -1,5 +1,6 @@
 package io.natrium.verify.stream;
 
+import java.util.concurrent.locks.LockSupport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,20 +12,25 @@ import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.shared.s2.S2InputStream;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.Subscription;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** JetStream is replaced while clients publish: what was acknowledged is there afterwards. */
 @Timeout(60)
@@ -53,13 +59,26 @@ class JetStreamReloadTest {
   }
 
   private static String ask(InternalClient client, String subject, String body) throws Exception {
-    return new String(
+return ask(client, subject, body, PATIENCE);
+}
+
+private static String ask(InternalClient client, String subject, String body, Duration limit) throws Exception {
+return new String(
         client
-            .request(subject, body.getBytes(UTF_8), PATIENCE)
+            .request(subject, body.getBytes(UTF_8), limit)
             .toCompletableFuture()
             .get()
             .payload(),
         UTF_8);
+  }
+
+  private static String fetch(InternalClient client) throws InterruptedException {
+    BlockingQueue<byte[]> payloads = new LinkedBlockingQueue<>();
+    Subscription inbox = client.subscribe("inbox", null, got -> payloads.add(got.payload()));
+    client.publish(Message.of("$JS.API.CONSUMER.MSG.NEXT.ORDERS.C", "inbox", null, new byte[0]));
+    String payload = new String(payloads.take(), UTF_8);
+    client.unsubscribe(inbox);
+    return payload;
   }
 
   /** Notes what is acknowledged; while nobody takes a message, it is sent again. */
@@ -68,13 +87,14 @@ class JetStreamReloadTest {
       for (int i = 0; isPublishing; i++) {
         String body = publisher + "-" + i;
         try {
-          JsonObject answer = JsonObject.read(ask(client, "orders.new", body));
+          // A publish that meets the very moment of a reload gets no answer.
+JsonObject answer = JsonObject.read(ask(client, "orders.new", body, Duration.ofSeconds(1)));
           if (answer.has("seq") && !answer.has("error")) {
             acknowledged.put(answer.number("seq"), body);
             acknowledgements.release();
           }
         } catch (ExecutionException nobody) {
-          Thread.onSpinWait();
+          LockSupport.parkNanos(1_000_000); // leaves the processor to the reload
         }
       }
     } catch (Exception e) {
@@ -87,8 +107,9 @@ class JetStreamReloadTest {
     acknowledgements.acquire(20);
   }
 
-  @Test
-  void shouldLoseNothingThatWasAcknowledged() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"file", "memory"})
+  void shouldLoseNothingThatWasAcknowledged(String storage) throws Exception {
     String config = "jetstream { store_dir: \"" + directory.resolve("store") + "\" }\n";
     try (NatsServer server =
             NatsServer.builder()
@@ -98,9 +119,14 @@ class JetStreamReloadTest {
                 .build()
                 .start();
         InternalClient client = server.client("$G")) {
-      String stream = "{\"name\":\"ORDERS\",\"subjects\":[\"orders.>\"],\"allow_direct\":true}";
+      String stream =
+          "{\"name\":\"ORDERS\",\"subjects\":[\"orders.>\"],\"allow_direct\":true,\"storage\":\"%s\"}"
+              .formatted(storage);
       String created = ask(client, "$JS.API.STREAM.CREATE.ORDERS", stream);
       assertTrue(created.contains("did_create"), created);
+      String consumer = "{\"stream_name\":\"ORDERS\",\"config\":{\"durable_name\":\"C\"}}";
+      ask(client, "$JS.API.CONSUMER.CREATE.ORDERS.C", consumer);
+      ask(client, "orders.new", "first");
       List<Thread> publishers = new ArrayList<>();
       for (int i = 0; i < PUBLISHERS; i++) {
         int number = i;
@@ -109,6 +135,7 @@ class JetStreamReloadTest {
       publishers.forEach(Thread::start);
       for (int i = 0; i < RELOADS; i++) {
         awaitMore();
+        fetch(client);
         PluginResult result = server.reloadPlugin("jetstream", PATIENCE).join();
         assertEquals(PluginResult.Outcome.DONE, result.outcome(), result.reason());
       }
@@ -118,6 +145,8 @@ class JetStreamReloadTest {
         publisher.join();
       }
       assertTrue(acknowledged.size() > 20 * RELOADS);
+      String next = ask(client, "$JS.API.DIRECT.GET.ORDERS", "{\"seq\":" + (RELOADS + 1) + "}");
+assertEquals(next, fetch(client), "the consumer goes on");
       for (Map.Entry<Long, String> each : acknowledged.entrySet()) {
         String request = "{\"seq\":" + each.getKey() + "}";
         assertEquals(each.getValue(), ask(client, "$JS.API.DIRECT.GET.ORDERS", request));

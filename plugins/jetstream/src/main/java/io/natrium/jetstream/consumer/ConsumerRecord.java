@@ -5,10 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerConfigJson;
-import io.natrium.jetstream.config.JsonFields;
+import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.store.Packed;
 import io.natrium.jetstream.store.Record;
-import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
@@ -48,8 +47,7 @@ record ConsumerRecord(String name, ConsumerConfig config, long created, Consumer
     Packed from = new Packed(message.buffer(), message.payloadOffset(), message.payloadLength());
     from.get(); // the version; fields are only ever added at the end
     long created = from.get();
-    JsonObject json = JsonObject.read(new String(from.getBlock(), UTF_8));
-    ConsumerConfig config = ConsumerConfigJson.read(new JsonFields(json));
+    ConsumerConfig config = ConsumerConfigJson.read(Versions.stored(from.getBlock()));
     AckPolicy policy = config.ackPolicy();
     return new ConsumerRecord(message.subject(), config, created, new ConsumerState(policy, from));
   }

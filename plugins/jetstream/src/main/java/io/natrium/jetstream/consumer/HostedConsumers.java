@@ -3,7 +3,9 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.store.Packed;
 import io.natrium.jetstream.store.Record;
+import io.natrium.jetstream.store.RecordType;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.ConsumerReplica;
 import io.natrium.jetstream.stream.HostedStream;
@@ -200,6 +202,17 @@ public final class HostedConsumers implements ShardConsumers {
     List<ScheduledConsumer> all = new ArrayList<>();
     unreplicated().forEach(each -> all.addAll(each.all()));
     return all;
+  }
+
+  @Override
+  public void describe(long stream, java.util.function.Consumer<Record> states) {
+    for (ScheduledConsumer each : streams.get(stream).consumers().all()) {
+      Packed packed = new Packed();
+      ConsumerRecord.write(
+          each.config(), each.consumer().created(), each.consumer().state(), packed);
+      record.set(RecordType.CONSUMER, stream, 0, shard.now());
+      states.accept(ConsumerRecord.fill(record, each.name(), packed));
+    }
   }
 
   @Override

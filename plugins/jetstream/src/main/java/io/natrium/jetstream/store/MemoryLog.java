@@ -1,9 +1,11 @@
 package io.natrium.jetstream.store;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Records on heap, gone with the process. They lie in blocks, so the collector sees few objects; a
@@ -49,9 +51,56 @@ public final class MemoryLog implements RecordLog {
   private boolean isWanted;
   private boolean isApplying;
 
+  /** An empty log. */
+  public MemoryLog() {}
+
+  /** A log that recovers from the {@link #blocks} of another one, which become its own. */
+  public MemoryLog(List<ByteBuffer> left) {
+    for (ByteBuffer each : left) {
+      Block block = new Block(blocks.size(), each.array());
+      block.end = each.limit();
+      blocks.add(block);
+    }
+  }
+
+  /**
+   * The blocks of a closed log, not copied. The states of streams and consumers that were added
+   * since the last commit are their checkpoint.
+   */
+  public List<ByteBuffer> blocks() {
+    return blocks.stream()
+        .filter(Objects::nonNull)
+        .map(block -> ByteBuffer.wrap(block.bytes, 0, block.end))
+        .toList();
+  }
+
   @Override
   public void recover(Applier receiver) {
     applier = receiver;
+    List<Block> left = List.copyOf(blocks);
+    for (RecordType type : List.of(RecordType.STREAM, RecordType.CONSUMER, RecordType.MESSAGE)) {
+      left.forEach(block -> restore(block, type));
+    }
+    for (Block block : left) {
+      block.isFull = true;
+      freeOrEmptyLater(block);
+    }
+  }
+
+  private void restore(Block block, RecordType type) {
+    int size;
+    for (int at = 0; at < block.end; at += size) {
+      int length = RecordFormat.getInt(block.bytes, at);
+      size = RecordFormat.padded(length);
+      if ((block.bytes[at + 9] & RELEASED) == 0
+          && RecordFormat.read(block.bytes, at, length, applied).type() == type) {
+        block.live += size;
+        applier.restore(applied, position(block, at));
+        if (type != RecordType.MESSAGE) {
+          release(position(block, at));
+        }
+      }
+    }
   }
 
   @Override

@@ -85,10 +85,7 @@ final class AccountClient implements InternalClient {
     }
   }
 
-  /** Ends all subscriptions; messages can still be sent. */
-  synchronized void unsubscribeAll() {
-    List.copyOf(interests).forEach(this::unsubscribe);
-  }
+  
 
   @Override
   public MessagePublisher publisher() {

@@ -59,8 +59,5 @@ final class AccountClients {
     return List.copyOf(byAccount.getOrDefault(account, List.of()));
   }
 
-  /** Takes no more messages, so that publishers learn at once that nobody answers. */
-  synchronized void unsubscribeAll() {
-    byAccount.values().forEach(clients -> clients.forEach(AccountClient::unsubscribeAll));
-  }
+  
 }

@@ -3,6 +3,7 @@ package io.natrium.jetstream.stream;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.store.Record;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /**
  * The consumers of all streams of a {@link Shard}, as the shard and its streams use them. Owner:
@@ -75,4 +76,7 @@ public interface ShardConsumers {
   default long due() {
     return Long.MAX_VALUE;
   }
+
+  /** Passes a record with the state of each consumer of a stream, borrowed for the call. */
+  default void describe(long stream, Consumer<Record> states) {}
 }

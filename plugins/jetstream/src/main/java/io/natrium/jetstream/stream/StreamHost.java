@@ -10,12 +10,14 @@ import io.natrium.jetstream.store.FileJournals;
 import io.natrium.jetstream.store.JournalLog;
 import io.natrium.jetstream.store.MemoryLog;
 import io.natrium.jetstream.store.RecordLog;
+import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Sessions;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,6 +46,9 @@ public final class StreamHost {
     long bytes(String account, Storage kind, int replicas);
   }
 
+  /** What the blocks of a shard in memory are left as, with the version of their format. */
+  private static final String LEFT = "jetstream/memory-v1/";
+
   private static final int MEMORY_SHARDS =
       Math.min(16, Math.max(1, Runtime.getRuntime().availableProcessors()));
 
@@ -58,6 +63,7 @@ public final class StreamHost {
   private final OpenBatches batches;
   private final Map<String, LocalStreams> accounts = new ConcurrentHashMap<>();
   private final Shard[] memory = new Shard[MEMORY_SHARDS];
+  private final MemoryLog[] memoryLogs = new MemoryLog[MEMORY_SHARDS];
   private JournalProvider journals = new FileJournals();
   private JournalLog journal;
   private ScheduledExecutorService workers;
@@ -147,6 +153,35 @@ public final class StreamHost {
     return shard;
   }
 
+  private void openMemory(int at, MemoryLog log) throws IOException {
+    Shard shard = new Shard(new MemorySetting(log), true, named("memory-" + (at + 1)));
+    shard.open();
+    memory[at] = shard;
+    memoryLogs[at] = log;
+  }
+
+  /** Goes on with the streams in memory that an earlier start of the plugin has left. Blocks. */
+  public synchronized void takeOver(Handover handover) throws IOException {
+    for (int at = 0; at < memory.length; at++) {
+      List<ByteBuffer> blocks = handover.exchange(LEFT + at, List.of());
+      if (!blocks.isEmpty()) {
+        openMemory(at, new MemoryLog(blocks));
+      }
+    }
+  }
+
+  /**
+   * Leaves the streams in memory with their consumers, once the host is closed. Replicas are not
+   * among them: they come back from their groups.
+   */
+  public synchronized void handOver(Handover handover) {
+    for (int at = 0; at < memory.length; at++) {
+      if (memory[at] != null && memory[at].table().describe(memoryLogs[at]::add)) {
+        handover.exchange(LEFT + at, memoryLogs[at].blocks());
+      }
+    }
+  }
+
   private ThreadFactory named(String name) {
     return executors.threads(name);
   }
@@ -207,9 +242,7 @@ public final class StreamHost {
       }
       int at = Math.floorMod(31 * account.hashCode() + config.name().hashCode(), memory.length);
       if (memory[at] == null) {
-        Shard shard = new Shard(new MemorySetting(), true, named("memory-" + (at + 1)));
-        shard.open();
-        memory[at] = shard;
+        openMemory(at, new MemoryLog());
       }
       return memory[at];
     } catch (IOException e) {
@@ -224,7 +257,6 @@ public final class StreamHost {
    */
   public synchronized CompletionStage<Void> close() {
     isClosed = true;
-    clients.unsubscribeAll();
     List<CompletableFuture<Void>> closed = new ArrayList<>();
     for (Shard shard : memory) {
       if (shard != null) {
@@ -276,9 +308,15 @@ public final class StreamHost {
 
   private final class MemorySetting extends HostSetting {
 
+    private final MemoryLog log;
+
+    MemorySetting(MemoryLog log) {
+      this.log = log;
+    }
+
     @Override
     public RecordLog open(Executor owner) {
-      return new MemoryLog();
+      return log;
     }
   }
 

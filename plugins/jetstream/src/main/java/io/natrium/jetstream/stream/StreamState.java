@@ -2,13 +2,12 @@ package io.natrium.jetstream.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
+import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.store.Packed;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordType;
-import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 
@@ -81,8 +80,7 @@ record StreamState(
     return new StreamState(
         new String(packed.getBlock(), UTF_8),
         packed.get(),
-        StreamConfigJson.read(
-            new JsonFields(JsonObject.read(new String(packed.getBlock(), UTF_8)))),
+        StreamConfigJson.read(Versions.stored(packed.getBlock())),
         packed.get(),
         packed.get(),
         packed.get(),

@@ -222,6 +222,9 @@ final class StreamTable implements RecordLog.Applier {
     try {
       put(stored, position);
     } catch (RuntimeException e) {
+      if (isRecovering && e instanceof UncheckedIOException) {
+        throw e; // the store is not one for this build
+      }
       // One record that a fault makes fail must not keep all others from taking effect.
       LOG.error(
           "JetStream cannot apply {} {} of stream {}",
@@ -329,6 +332,18 @@ final class StreamTable implements RecordLog.Applier {
     if (of != null) {
       of.moved(sequence, from, to);
     }
+  }
+
+  /**
+   * Passes the state of each stream without replicas and of its consumers; false if there is none.
+   */
+  boolean describe(Consumer<Record> states) {
+    List<Stream> own = all().stream().filter(stream -> stream.replica() == null).toList();
+    for (Stream stream : own) {
+      states.accept(stream.state(record));
+      consumers.describe(stream.number(), states);
+    }
+    return !own.isEmpty();
   }
 
   @Override

@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.Retention;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Consumers of one stream under random publishes, requests, answers, limits, purges, changes,
@@ -18,9 +22,24 @@ class ConsumerSimulationTest {
 
   @Test
   void doesWhatTheModelDoes() {
+    runSeeds(FIRST);
+  }
+
+  @Test
+  @Tag("long")
+  @Timeout(value = 1, unit = TimeUnit.DAYS)
+  void doesWhatTheModelDoesWithEverNewSeeds() {
+    long end =
+        System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("natrium.test.minutes", 5));
+    while (System.nanoTime() - end < 0) {
+      runSeeds(ThreadLocalRandom.current().nextLong(1L << 48));
+    }
+  }
+
+  private static void runSeeds(long first) {
     long deliveries = 0;
     for (int i = 0; i < SEEDS; i++) {
-      long seed = FIRST + i;
+      long seed = first + i;
       try {
         deliveries += run(seed, null);
       } catch (AssertionError | RuntimeException e) {
