@@ -17,7 +17,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +34,8 @@ public final class JetStreamPlugin implements ServerPlugin {
 
   /** A store that is recovered after a crash may take so long. */
   private static final Duration LONGEST_START = Duration.ofHours(1);
+
+  private static final Duration LONGEST_STOP = Duration.ofSeconds(8);
 
   private final KernelServices kernel = new KernelServices();
   private ConfigHandle<JetStreamOptions> configured;
@@ -144,17 +149,22 @@ public final class JetStreamPlugin implements ServerPlugin {
     RunningJetStream open = running;
     running = null;
     if (open != null) {
-      open.close()
-          .whenComplete(
-              (closed, failure) -> {
-                if (failure != null) {
-                  LOG.error("The store was not closed in order", failure);
-                }
-              });
+      // A plugin that has failed is stopped without a drain, and a drain may get no time.
+      await(open.handOver(kernel.handover()));
     }
     if (temporary != null) {
       temporary.close();
       temporary = null;
+    }
+  }
+
+  private static void await(CompletionStage<Void> closed) {
+    try {
+      closed.toCompletableFuture().get(LONGEST_STOP.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.error("The store was not closed in order", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 }

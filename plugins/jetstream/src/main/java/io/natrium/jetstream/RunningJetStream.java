@@ -162,8 +162,14 @@ final class RunningJetStream {
             });
   }
 
-  /** Ends likewise, and leaves the streams in memory for the next start of the plugin. */
+  /**
+   * Ends likewise, and leaves the streams in memory for the next start of the plugin, unless it has
+   * ended before.
+   */
   CompletionStage<Void> handOver(Handover handover) {
-    return close().whenComplete((closed, failure) -> streams.handOver(handover));
+    if (closed == null) {
+      closed = close().whenComplete((ended, failure) -> streams.handOver(handover));
+    }
+    return closed;
   }
 }

@@ -176,7 +176,7 @@ class ExactlyOnceTest {
 
   private void run(int kills) throws Exception {
     for (int kill = 0; kill < kills; kill++) {
-clients = Executors.newFixedThreadPool(2);
+      clients = Executors.newFixedThreadPool(2);
       Connection client = start();
       progress.drainPermits();
       Future<?> producer = untilKilled(() -> order(client));
@@ -185,9 +185,9 @@ clients = Executors.newFixedThreadPool(2);
       isKilled = true;
       server.destroyForcibly().waitFor();
       clients.shutdownNow();
-producer.get();
-worker.get();
-client.close();
+      producer.get();
+      worker.get();
+      client.close();
     }
     Connection client = start();
     order(client);

@@ -1,6 +1,5 @@
 package io.natrium.verify.stream;
 
-import java.util.concurrent.locks.LockSupport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
@@ -59,16 +59,13 @@ class JetStreamReloadTest {
   }
 
   private static String ask(InternalClient client, String subject, String body) throws Exception {
-return ask(client, subject, body, PATIENCE);
-}
+    return ask(client, subject, body, PATIENCE);
+  }
 
-private static String ask(InternalClient client, String subject, String body, Duration limit) throws Exception {
-return new String(
-        client
-            .request(subject, body.getBytes(UTF_8), limit)
-            .toCompletableFuture()
-            .get()
-            .payload(),
+  private static String ask(InternalClient client, String subject, String body, Duration limit)
+      throws Exception {
+    return new String(
+        client.request(subject, body.getBytes(UTF_8), limit).toCompletableFuture().get().payload(),
         UTF_8);
   }
 
@@ -88,7 +85,8 @@ return new String(
         String body = publisher + "-" + i;
         try {
           // A publish that meets the very moment of a reload gets no answer.
-JsonObject answer = JsonObject.read(ask(client, "orders.new", body, Duration.ofSeconds(1)));
+          JsonObject answer =
+              JsonObject.read(ask(client, "orders.new", body, Duration.ofSeconds(1)));
           if (answer.has("seq") && !answer.has("error")) {
             acknowledged.put(answer.number("seq"), body);
             acknowledgements.release();
@@ -136,7 +134,8 @@ JsonObject answer = JsonObject.read(ask(client, "orders.new", body, Duration.ofS
       for (int i = 0; i < RELOADS; i++) {
         awaitMore();
         fetch(client);
-        PluginResult result = server.reloadPlugin("jetstream", PATIENCE).join();
+        Duration grace = i % 2 == 0 ? PATIENCE : Duration.ZERO;
+        PluginResult result = server.reloadPlugin("jetstream", grace).join();
         assertEquals(PluginResult.Outcome.DONE, result.outcome(), result.reason());
       }
       awaitMore();
@@ -146,7 +145,7 @@ JsonObject answer = JsonObject.read(ask(client, "orders.new", body, Duration.ofS
       }
       assertTrue(acknowledged.size() > 20 * RELOADS);
       String next = ask(client, "$JS.API.DIRECT.GET.ORDERS", "{\"seq\":" + (RELOADS + 1) + "}");
-assertEquals(next, fetch(client), "the consumer goes on");
+      assertEquals(next, fetch(client), "the consumer goes on");
       for (Map.Entry<Long, String> each : acknowledged.entrySet()) {
         String request = "{\"seq\":" + each.getKey() + "}";
         assertEquals(each.getValue(), ask(client, "$JS.API.DIRECT.GET.ORDERS", request));

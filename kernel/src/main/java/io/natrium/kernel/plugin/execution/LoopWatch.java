@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A thread that waits or sleeps inside a plugin for longer than 100 ms is a fault of the plugin,
  * which is then taken out of service. A thread that computes gets a second, because on a busy
- * machine it may only be waiting for a processor. Nobody is blamed while the whole process stood
- * still, as in a long collection.
+ * machine it may only be waiting for a processor. So does one that stands before a monitor, whose
+ * owner may wait for one. Nobody is blamed while the whole process stood still, as in a long
+ * collection.
  *
  * <p>Thread: one of its own, of normal priority, that exists while there is something to look at.
  */
@@ -121,7 +122,8 @@ public final class LoopWatch implements AutoCloseable {
           calls.what(),
           Failures.stack(thread, STACK_LINES));
     }
-    boolean waits = thread.getState() != Thread.State.RUNNABLE;
+    Thread.State state = thread.getState();
+    boolean waits = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
     if ((waits || nanos > BUSY_LIMIT_NANOS) && !calls.isRevoked()) {
       calls.meter().heldLoop();
       calls.revoke();

@@ -9,7 +9,6 @@ import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.session.Subscription;
 import java.time.Duration;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -84,8 +83,6 @@ final class AccountClient implements InternalClient {
       client.unsubscribe(interest.present);
     }
   }
-
-  
 
   @Override
   public MessagePublisher publisher() {

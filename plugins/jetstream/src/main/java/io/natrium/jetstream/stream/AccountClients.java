@@ -58,6 +58,4 @@ final class AccountClients {
   private synchronized List<AccountClient> of(String account) {
     return List.copyOf(byAccount.getOrDefault(account, List.of()));
   }
-
-  
 }

@@ -337,7 +337,7 @@ public final class Shard implements Executor {
     }
   }
 
-  /** Works until nobody asks any more. */
+  /** Works until nobody asks any more; a guest for one round. */
   private void work(boolean isGuest) {
     int seen = asked.get();
     while (true) {
@@ -356,6 +356,10 @@ public final class Shard implements Executor {
       schedule(isGuest);
       seen = asked.addAndGet(-seen);
       if (seen == 0) {
+        return;
+      }
+      if (isGuest) { // other publishers could keep it from its own connections without end
+        hand();
         return;
       }
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -192,5 +193,27 @@ class ShardTest {
     free.countDown();
     done.join();
     assertEquals(List.of("r1", "r2", "too many for r3"), seen);
+  }
+
+  @Test
+  void shouldLetAGuestGoWhileMessagesKeepComing() {
+    Thread guest = Thread.currentThread();
+    Message message = Message.of("a", null, null, new byte[0]);
+    AtomicInteger rounds = new AtomicInteger();
+    MessageSink[] sink = new MessageSink[1];
+    sink[0] =
+        shard.sink(
+            (got, now) -> {
+              if (Thread.currentThread() == guest && rounds.incrementAndGet() < 100) {
+                sink[0].onMessage(message);
+                sink[0].onBatchEnd();
+              }
+            });
+    while (rounds.get() == 0) { // until it finds the shard idle
+      sink[0].onMessage(message);
+      sink[0].onBatchEnd();
+      LockSupport.parkNanos(1_000_000);
+    }
+    assertEquals(1, rounds.get());
   }
 }
