@@ -1,0 +1,177 @@
+package io.natrium.verify.meta;
+
+import static io.natrium.verify.meta.ClusterApi.code;
+import static io.natrium.verify.meta.ClusterApi.ok;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.jetstream.JetStreamPlugin;
+import io.natrium.junit.ServerUnderTest;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.verify.client.Await;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Servers that stop, return, lose their disk, and leave for good. */
+class ServerChangeTest {
+
+  private static String on(int server) {
+    return "'placement':{'tags':['n" + server + "']}";
+  }
+
+  @Test
+  void shouldGoOnWithoutAServerAndBringItUpToDate() {
+    try (ClusterApi api = ClusterApi.start(3)) {
+      ok(api.create(0, "GONE", on(2)));
+      String created = ok(api.create(0, "MEMORY", "'storage':'memory'," + on(2))).text("created");
+      api.cluster().server(2).stop();
+
+      Await.until("the stream is offline", () -> code(api.info(0, "GONE")) == 10118);
+      assertEquals(10119, code(api.ask(0, "CONSUMER.INFO.GONE.C", "")));
+      assertEquals(List.of("GONE", "MEMORY"), api.ask(0, "STREAM.LIST", "").texts("missing"));
+      ok(api.ask(0, "STREAM.DELETE.GONE", ""));
+      ok(api.create(1, "NEW", "'num_replicas':3"));
+      api.publish(0, "NEW");
+
+      api.cluster().server(2).start();
+      api.cluster().awaitHealthy();
+      Await.until(
+          "the server has just its streams",
+          () ->
+              api.document(2, "JSZ").number("streams") == 2
+                  && api.document(2, "JSZ").number("messages") == 1);
+      assertEquals(List.of("MEMORY", "NEW"), api.ask(2, "STREAM.NAMES", "").texts("streams"));
+      assertNotEquals(created, ok(api.info(2, "MEMORY")).text("created"));
+
+      api.cluster().server(1).close(); // deletes its directory
+      api.cluster().server(1).start();
+      Await.until(
+          "the empty server has the message", () -> api.document(1, "JSZ").number("messages") == 1);
+    }
+  }
+
+  @Test
+  void shouldMoveEvacuateCancelAndRemove() {
+    try (ClusterApi api = ClusterApi.start(4)) {
+      ok(api.create(0, "ONE", on(1)));
+      api.publish(0, "ONE");
+      ok(api.update(0, "ONE", on(0)));
+      assertEquals(List.of(0), api.settled(0, "ONE"));
+      assertEquals(2, api.publish(0, "ONE"));
+
+      ok(api.create(0, "THREE", "'num_replicas':3"));
+      api.publish(0, "THREE");
+      ok(api.system(0, "SERVER.EVACUATE", "{'peer':'test-2'}"));
+      assertEquals(Set.of(0, 1, 3), Set.copyOf(api.settled(0, "THREE")));
+      Await.until("the server is empty", () -> api.document(2, "JSZ").number("streams") == 0);
+
+      api.cluster().server(2).stop();
+      assertTrue(ok(api.update(0, "THREE", "'num_replicas':4")).object("cluster").has("desired"));
+      assertEquals(
+          3,
+          ok(api.ask(0, "STREAM.CANCEL_MOVE.THREE", "")).object("config").number("num_replicas"));
+      assertEquals(Set.of(0, 1, 3), Set.copyOf(api.settled(0, "THREE")));
+      api.cluster().server(2).start();
+      api.cluster().awaitHealthy();
+
+      ok(api.system(0, "SERVER.REMOVE", "{'peer':'test-3'}"));
+      Await.until(
+          "the replica is replaced",
+          () -> Set.copyOf(api.settled(0, "THREE")).equals(Set.of(0, 1, 2)));
+      Await.until(
+          "the meta group is smaller",
+          () -> api.document(0, "JSZ").object("meta_cluster").number("cluster_size") == 3);
+      assertEquals(1, ok(api.info(3, "THREE")).object("state").number("messages"));
+    }
+  }
+
+  @Test
+  void shouldServeItsOwnStreamsWithoutAMajorityAndBeRescued() {
+    try (ClusterApi api = ClusterApi.start(3)) {
+      ok(api.create(0, "OWN", on(0)));
+      ok(api.create(0, "THREE", "'num_replicas':3"));
+      api.publish(0, "THREE");
+      Await.until(
+          "the survivor has the message", () -> api.document(0, "JSZ").number("messages") == 1);
+      api.cluster().server(1).stop();
+      api.cluster().server(2).stop();
+      Await.until(
+          "health fails", () -> api.document(0, "HEALTHZ").text("error").contains("meta leader"));
+      ok(api.ask(0, "CONSUMER.CREATE.OWN.C", "{'stream_name':'OWN','config':{}}"));
+
+      assertEquals(10224, code(api.system(0, "META.RESCUE", "{'quorum_needed':3}")));
+      Await.until(
+          "the rescue is applied",
+          () -> code(api.system(0, "META.RESCUE", "{'quorum_needed':1}")) == 0);
+      ok(api.system(0, "SERVER.REMOVE", "{'peer':'test-1'}"));
+      ok(api.system(0, "SERVER.REMOVE", "{'peer':'test-2'}"));
+      assertEquals(List.of(0), api.settled(0, "THREE"));
+      assertEquals(2, api.publish(0, "THREE"));
+    }
+  }
+
+  @Test
+  void shouldTakeOverTheStreamsOfAServerThatStoodAlone(@TempDir Path folder) {
+    IntFunction<String> config =
+        number ->
+            "jetstream { "
+                + ClusterApi.SHORT_TIMERS
+                + ", store_dir: '"
+                + folder.resolve("s" + number)
+                + "' }";
+    try (ServerUnderTest alone =
+            ServerUnderTest.with(config.apply(1))
+                .plugin("jetstream", JetStreamPlugin::new)
+                .start();
+        InternalClient client = alone.server().client()) {
+      for (String subject : List.of("$JS.API.STREAM.CREATE.OLD", "OLD")) {
+        client
+            .request(subject, "{\"name\":\"OLD\"}".getBytes(UTF_8), Duration.ofSeconds(30))
+            .toCompletableFuture()
+            .join();
+      }
+    }
+    try (ClusterApi api = ClusterApi.start(2, config)) {
+      ok(api.update(0, "OLD", "'num_replicas':2"));
+      assertEquals(2, api.settled(0, "OLD").size());
+    }
+    try (ClusterApi api = ClusterApi.start(2, config)) {
+      assertEquals(2, api.publish(0, "OLD"));
+    }
+  }
+
+  @Test
+  void shouldHoldTheLimitsOfAnAccountOverAllServers() {
+    try (ClusterApi api =
+        ClusterApi.start(
+            2,
+            number ->
+                "accounts { A { jetstream { max_file: 10000 } } }\njetstream { "
+                    + ClusterApi.SHORT_TIMERS
+                    + " }")) {
+      BiFunction<String, String, JsonObject> ask =
+          (subject, body) -> api.request(0, "A", subject, "", body);
+      assertEquals(
+          10047,
+          code(
+              ask.apply(
+                  "$JS.API.STREAM.CREATE.X", "{'name':'X','num_replicas':2,'max_bytes':6000}")));
+      ok(ask.apply("$JS.API.STREAM.CREATE.X", "{'name':'X'}"));
+      ok(ask.apply("$JS.API.STREAM.CREATE.Y", "{'name':'Y','max_msgs':1}"));
+      ok(ask.apply("X", "x".repeat(9_000)));
+      assertTrue(ask.apply("$JS.API.INFO", "").number("storage") > 9_000);
+      Await.until(
+          "the other server knows the usage",
+          () -> code(ask.apply("Y", "y".repeat(2_000))) == 10002);
+    }
+  }
+}
