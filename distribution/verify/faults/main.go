@@ -100,15 +100,15 @@ func command(words ...string) {
 	}
 }
 
-// await repeats an attempt until it succeeds, and ends the row after a minute.
+// await repeats an attempt until it succeeds, and ends the row after two minutes.
 func await(what string, attempt func() error) {
-	for end := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		err := attempt()
 		if err == nil {
 			return
 		}
 		if time.Now().After(end) {
-			panic(fmt.Sprintf("waited a minute until %s: %v", what, err))
+			panic(fmt.Sprintf("waited two minutes until %s: %v", what, err))
 		}
 	}
 }

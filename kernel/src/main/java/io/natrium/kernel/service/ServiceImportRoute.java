@@ -1,5 +1,6 @@
 package io.natrium.kernel.service;
 
+import io.natrium.spi.json.JsonOut;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -123,7 +124,10 @@ final class ServiceImportRoute extends ImportRoute {
 
   private byte[] headers(FanOut via, Publisher publisher, Message message) {
     String info;
-    if (via.outer() instanceof ServiceImportRoute outer) {
+if (toSystem && publisher.requestInfo(false, false) == null) {
+// System services trust the header, and a client inside the server may pass on a stranger's.
+info = new JsonOut().beginObject().name("acc").value(from.name()).endObject().text();
+} else if (via.outer() instanceof ServiceImportRoute outer) {
       boolean addsServer = !outer.service.share() && (service.share() || toSystem);
       info =
           RequestInfo.through(

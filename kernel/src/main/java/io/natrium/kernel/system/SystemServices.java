@@ -126,7 +126,7 @@ public final class SystemServices implements AutoCloseable {
             out,
             data -> {
               document.get().answer(request, data);
-              return !data.text().isEmpty();
+              return !data.isEmpty();
             });
   }
 

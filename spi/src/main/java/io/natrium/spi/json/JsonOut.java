@@ -249,7 +249,10 @@ public final class JsonOut {
     return text.toString();
   }
 
-  /** The whole document in UTF-8. */
+  /** Whether nothing has been written. */
+public boolean isEmpty() { return text.isEmpty(); }
+
+/** The whole document in UTF-8. */
   public byte[] bytes() {
     return text().getBytes(UTF_8);
   }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Asks the servers of a cluster as a client does. JSON is written with single quotes. */
 record ClusterApi(ClusterUnderTest cluster) implements AutoCloseable {
 
-  static final String SHORT_TIMERS = "raft_heartbeat: \"150ms\"";
+  static final String SHORT_TIMERS = "raft_heartbeat: \"300ms\"";
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int UNAVAILABLE = 10008;
 

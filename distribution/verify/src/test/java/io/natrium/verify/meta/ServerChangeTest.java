@@ -150,16 +150,11 @@ class ServerChangeTest {
   }
 
   @Test
-  void shouldHoldTheLimitsOfAnAccountOverAllServers() {
-    try (ClusterApi api =
-        ClusterApi.start(
-            2,
-            number ->
-                "accounts { A { jetstream { max_file: 10000 } } }\njetstream { "
-                    + ClusterApi.SHORT_TIMERS
-                    + " }")) {
-      BiFunction<String, String, JsonObject> ask =
-          (subject, body) -> api.request(0, "A", subject, "", body);
+  void shouldHoldTheLimitsOfAnAccountWhoseClientIsAtAServerWithoutJetStream() {
+IntFunction<String> config = number -> "accounts { A { jetstream { max_file: 10000 } }, B { jetstream: true } }\n"
++ (number == 0 ? "" : "jetstream { " + ClusterApi.SHORT_TIMERS + " }");
+try (ClusterApi api = ClusterApi.start(3, config)) {
+BiFunction<String, String, JsonObject> ask = (subject, body) -> api.request(0, "A", subject, "", body);
       assertEquals(
           10047,
           code(
@@ -172,6 +167,8 @@ class ServerChangeTest {
       Await.until(
           "the other server knows the usage",
           () -> code(ask.apply("Y", "y".repeat(2_000))) == 10002);
+String claim = "NATS/1.0\r\nNats-Request-Info: {\"acc\":\"A\"}\r\n\r\n";
+assertEquals(0, ok(api.request(0, "B", "$JS.API.INFO", claim, "")).number("streams"));
     }
   }
 }

@@ -92,7 +92,7 @@ final class AccountEndpoints {
         kind ->
             streams.stream()
                 .filter(config -> config.storage() == kind)
-                .mapToLong(account.limits()::reservation)
+                .mapToLong(config -> Math.max(0, config.maxBytes()))
                 .sum();
     out.name("memory").value(sum.memory()).name("storage").value(sum.storage());
     out.name("reserved_memory").value(reserved.applyAsLong(Storage.MEMORY));

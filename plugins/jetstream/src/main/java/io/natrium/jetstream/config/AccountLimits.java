@@ -88,7 +88,7 @@ public record AccountLimits(
   }
 
   /** Bytes that a stream reserves in the account. Without tiers each replica counts. */
-  public long reservation(StreamConfig stream) {
+  long reservation(StreamConfig stream) {
     int copies = tiers.isEmpty() ? stream.numReplicas() : 1;
     return Math.min(Math.max(0, stream.maxBytes()), Long.MAX_VALUE / copies) * copies;
   }

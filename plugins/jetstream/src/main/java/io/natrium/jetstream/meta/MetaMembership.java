@@ -50,9 +50,10 @@ public final class MetaMembership {
   private final Supplier<ClusterSettings> settings;
   private final ControlThread control;
   private final long started = System.currentTimeMillis();
-  private final Deadline patience = Deadline.in(PATIENCE);
+  private Deadline patience = Deadline.in(PATIENCE);
   private Deadline nextCensus = patience;
-  private boolean isBusy;
+  private int heard;
+private boolean isBusy;
   private boolean isRecovered;
   private volatile String conflict = "";
 
@@ -139,11 +140,12 @@ public final class MetaMembership {
     if (nextCensus.isOver()) {
       nextCensus = Deadline.in(PATIENCE);
       census.ask();
-      LOG.info(
-          "JetStream waits for {} servers to form its meta group and hears {}",
-          foundingQuorum(),
-          online.size());
-    }
+}
+if (online.size() != heard) {
+heard = online.size();
+patience = Deadline.in(PATIENCE);
+LOG.info("JetStream hears {} of the {} servers that its meta group needs", heard, foundingQuorum());
+}
     boolean isEnough =
         online.size() >= (patience.isOver() ? foundingQuorum() : settings.get().expectedServers());
     boolean isFounder =

@@ -35,6 +35,8 @@ public final class Peers {
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
   private final Set<String> online = ConcurrentHashMap.newKeySet();
   private Supplier<Peer> own;
+private long lastCheck = System.nanoTime();
+private long awakeSince = lastCheck;
 
   /**
    * Makes the directory.
@@ -96,11 +98,15 @@ public final class Peers {
   /** Marks the servers offline that are silent, or whose route is closed. */
   public void expire() {
     long now = System.nanoTime();
-    online.removeIf(id -> !id.equals(self) && isGone(id, heard.get(id), now));
+    if (now - lastCheck > LONGEST_SILENCE / 2) {
+awakeSince = now; // this server has stood still, so the others need not have been silent
+}
+lastCheck = now;
+online.removeIf(id -> !id.equals(self) && isGone(id, heard.get(id), now));
   }
 
   private boolean isGone(String id, Heard last, long now) {
-    return now - last.at() > LONGEST_SILENCE
+    return Math.min(now - last.at(), now - awakeSince) > LONGEST_SILENCE
         || (last.peer().cluster().equals(own().cluster()) && !system.hasInterest(subjectOf(id)));
   }
 

@@ -29,8 +29,7 @@ public final class PeerSelection {
     OPTED_OUT("exclude tag set"),
     STORAGE("insufficient storage"),
     SAME_ZONE("server tag not unique"),
-    LIMIT("miscellaneous issue"),
-    NO_SERVERS("jetstream not enabled in cluster");
+    LIMIT("miscellaneous issue");
 
     private final String text;
 
@@ -84,9 +83,7 @@ public final class PeerSelection {
   public Optional<PeerSet> in(String cluster, List<String> kept) {
     List<Candidate> there =
         candidates.stream().filter(each -> each.cluster().equals(cluster)).toList();
-    if (there.isEmpty()) {
-      obstacles.add(Obstacle.NO_SERVERS);
-    }
+    
     List<String> chosen = new ArrayList<>(kept);
     Set<String> zones = new HashSet<>();
     there.stream()
