@@ -1,6 +1,5 @@
 package io.natrium.kernel.service;
 
-import io.natrium.spi.json.JsonOut;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,6 +15,7 @@ import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.route.Publisher;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.account.AccountExport;
+import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 
@@ -124,10 +124,10 @@ final class ServiceImportRoute extends ImportRoute {
 
   private byte[] headers(FanOut via, Publisher publisher, Message message) {
     String info;
-if (toSystem && publisher.requestInfo(false, false) == null) {
-// System services trust the header, and a client inside the server may pass on a stranger's.
-info = new JsonOut().beginObject().name("acc").value(from.name()).endObject().text();
-} else if (via.outer() instanceof ServiceImportRoute outer) {
+    if (toSystem && publisher.requestInfo(false, false) == null) {
+      // System services trust the header, and a client inside the server may pass on a stranger's.
+      info = new JsonOut().beginObject().name("acc").value(from.name()).endObject().text();
+    } else if (via.outer() instanceof ServiceImportRoute outer) {
       boolean addsServer = !outer.service.share() && (service.share() || toSystem);
       info =
           RequestInfo.through(

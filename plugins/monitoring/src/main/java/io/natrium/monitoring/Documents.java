@@ -112,7 +112,9 @@ final class Documents {
       JsonOut out = new JsonOut(LARGEST);
       MonitorRequest wanted = Parameters.read(name, request.query());
       document.get().answer(path.equals(READINESS) ? wanted.with("details", true) : wanted, out);
-      return out.isEmpty() ? Answer.text(BAD_REQUEST, "filtered response") : answer(name, out.text());
+      return out.isEmpty()
+          ? Answer.text(BAD_REQUEST, "filtered response")
+          : answer(name, out.text());
     } catch (JsonException | BadMonitorRequest refused) {
       return Answer.text(BAD_REQUEST, refused.getMessage());
     }

@@ -250,9 +250,11 @@ public final class JsonOut {
   }
 
   /** Whether nothing has been written. */
-public boolean isEmpty() { return text.isEmpty(); }
+  public boolean isEmpty() {
+    return text.isEmpty();
+  }
 
-/** The whole document in UTF-8. */
+  /** The whole document in UTF-8. */
   public byte[] bytes() {
     return text().getBytes(UTF_8);
   }

@@ -163,9 +163,12 @@ class ClusterApiTest {
         "the letter is stored", () -> api.info(0, "DEAD").object("state").number("messages") == 1);
   }
 
-@Test
-void shouldLeaveARequestForTheLeaderToTheLeader() {
-JsonObject answer = api.request(0, "$SYS", "$SYS.REQ.SERVER.PING.JSZ", "", "{'leader_only':true}");
-assertEquals(answer.object("server").text("name"), answer.object("data").object("meta_cluster").text("leader"));
-}
+  @Test
+  void shouldLeaveARequestForTheLeaderToTheLeader() {
+    JsonObject answer =
+        api.request(0, "$SYS", "$SYS.REQ.SERVER.PING.JSZ", "", "{'leader_only':true}");
+    assertEquals(
+        answer.object("server").text("name"),
+        answer.object("data").object("meta_cluster").text("leader"));
+  }
 }

@@ -151,10 +151,13 @@ class ServerChangeTest {
 
   @Test
   void shouldHoldTheLimitsOfAnAccountWhoseClientIsAtAServerWithoutJetStream() {
-IntFunction<String> config = number -> "accounts { A { jetstream { max_file: 10000 } }, B { jetstream: true } }\n"
-+ (number == 0 ? "" : "jetstream { " + ClusterApi.SHORT_TIMERS + " }");
-try (ClusterApi api = ClusterApi.start(3, config)) {
-BiFunction<String, String, JsonObject> ask = (subject, body) -> api.request(0, "A", subject, "", body);
+    IntFunction<String> config =
+        number ->
+            "accounts { A { jetstream { max_file: 10000 } }, B { jetstream: true } }\n"
+                + (number == 0 ? "" : "jetstream { " + ClusterApi.SHORT_TIMERS + " }");
+    try (ClusterApi api = ClusterApi.start(3, config)) {
+      BiFunction<String, String, JsonObject> ask =
+          (subject, body) -> api.request(0, "A", subject, "", body);
       assertEquals(
           10047,
           code(
@@ -167,8 +170,8 @@ BiFunction<String, String, JsonObject> ask = (subject, body) -> api.request(0, "
       Await.until(
           "the other server knows the usage",
           () -> code(ask.apply("Y", "y".repeat(2_000))) == 10002);
-String claim = "NATS/1.0\r\nNats-Request-Info: {\"acc\":\"A\"}\r\n\r\n";
-assertEquals(0, ok(api.request(0, "B", "$JS.API.INFO", claim, "")).number("streams"));
+      String claim = "NATS/1.0\r\nNats-Request-Info: {\"acc\":\"A\"}\r\n\r\n";
+      assertEquals(0, ok(api.request(0, "B", "$JS.API.INFO", claim, "")).number("streams"));
     }
   }
 }

@@ -83,7 +83,10 @@ public final class JetStreamCluster {
     this.server = context.server();
     this.profile = profile;
     String account = context.accounts().system();
-if (account.isEmpty()) { throw new IllegalStateException("JetStream in a cluster needs a system account: set system_account"); }
+    if (account.isEmpty()) {
+      throw new IllegalStateException(
+          "JetStream in a cluster needs a system account: set system_account");
+    }
     system = context.sessions().internal(account, "JetStream cluster");
     replication = context.sessions().internal(account, "JetStream replication");
     control = new ControlThread(context.executors().pool("cluster", 1));

@@ -53,7 +53,7 @@ public final class MetaMembership {
   private Deadline patience = Deadline.in(PATIENCE);
   private Deadline nextCensus = patience;
   private int heard;
-private boolean isBusy;
+  private boolean isBusy;
   private boolean isRecovered;
   private volatile String conflict = "";
 
@@ -140,12 +140,15 @@ private boolean isBusy;
     if (nextCensus.isOver()) {
       nextCensus = Deadline.in(PATIENCE);
       census.ask();
-}
-if (online.size() != heard) {
-heard = online.size();
-patience = Deadline.in(PATIENCE);
-LOG.info("JetStream hears {} of the {} servers that its meta group needs", heard, foundingQuorum());
-}
+    }
+    if (online.size() != heard) {
+      heard = online.size();
+      patience = Deadline.in(PATIENCE);
+      LOG.info(
+          "JetStream hears {} of the {} servers that its meta group needs",
+          heard,
+          foundingQuorum());
+    }
     boolean isEnough =
         online.size() >= (patience.isOver() ? foundingQuorum() : settings.get().expectedServers());
     boolean isFounder =
@@ -208,6 +211,21 @@ LOG.info("JetStream hears {} of the {} servers that its meta group needs", heard
   private Optional<CompletionStage<?>> lead(ConsensusGroup group, GroupStatus status) {
     if (isRemoved() || !state.fault().isEmpty()) {
       return Optional.of(group.transferLeadership(""));
+    }
+    Optional<String> hub =
+        status.members().stream()
+            .filter(
+                member -> settings.get().extendsDomain() && member.isVoter() && member.isCurrent())
+            .map(GroupStatus.Member::peer)
+            .filter(
+                id ->
+                    peers
+                        .get(id)
+                        .filter(peer -> peer.meta().mayFound() && !peer.isLeaving())
+                        .isPresent())
+            .findFirst();
+    if (hub.isPresent()) {
+      return hub.map(group::transferLeadership);
     }
     Map<String, Boolean> votes = new HashMap<>();
     status.members().forEach(member -> votes.put(member.peer(), member.isVoter()));

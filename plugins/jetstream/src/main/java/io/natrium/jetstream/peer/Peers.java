@@ -35,8 +35,8 @@ public final class Peers {
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
   private final Set<String> online = ConcurrentHashMap.newKeySet();
   private Supplier<Peer> own;
-private long lastCheck = System.nanoTime();
-private long awakeSince = lastCheck;
+  private long lastCheck = System.nanoTime();
+  private long awakeSince = lastCheck;
 
   /**
    * Makes the directory.
@@ -99,10 +99,10 @@ private long awakeSince = lastCheck;
   public void expire() {
     long now = System.nanoTime();
     if (now - lastCheck > LONGEST_SILENCE / 2) {
-awakeSince = now; // this server has stood still, so the others need not have been silent
-}
-lastCheck = now;
-online.removeIf(id -> !id.equals(self) && isGone(id, heard.get(id), now));
+      awakeSince = now; // this server has stood still, so the others need not have been silent
+    }
+    lastCheck = now;
+    online.removeIf(id -> !id.equals(self) && isGone(id, heard.get(id), now));
   }
 
   private boolean isGone(String id, Heard last, long now) {

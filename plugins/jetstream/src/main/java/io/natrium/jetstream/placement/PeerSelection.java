@@ -83,7 +83,7 @@ public final class PeerSelection {
   public Optional<PeerSet> in(String cluster, List<String> kept) {
     List<Candidate> there =
         candidates.stream().filter(each -> each.cluster().equals(cluster)).toList();
-    
+
     List<String> chosen = new ArrayList<>(kept);
     Set<String> zones = new HashSet<>();
     there.stream()
