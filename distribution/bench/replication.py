@@ -211,7 +211,7 @@ def measure(cluster, mode, options):
 def main():
     parser = argparse.ArgumentParser(usage=__doc__)
     parser.add_argument('--rounds', type=int, default=3)
-    parser.add_argument('--warmup', type=int, default=2, help='rounds of the first mode that do not count')
+    parser.add_argument('--warmup', type=int, default=0, help='rounds that the last cluster runs beforehand, for its JIT')
     parser.add_argument('--time', type=float, default=2, help='seconds of a round')
     parser.add_argument('--size', type=int, default=128, help='bytes of a message')
     parser.add_argument('--rtt', type=float, default=0, help='ms of a round trip between servers')
@@ -225,15 +225,16 @@ def main():
             folder = stack.enter_context(tempfile.TemporaryDirectory())
             clusters.append(Cluster(*server.split('=', 1), folder, options.rtt))
             stack.callback(clusters[-1].close)
-        warmup = options.warmup
-        for mode in options.modes.split(','):
-            rounds = [[measure(each, mode, options) for each in clusters] for _ in range(warmup + options.rounds)]
+        modes = options.modes.split(',')
+        for cluster in clusters + clusters[-1:] * options.warmup:
+            measure(cluster, modes[0], options)
+        for mode in modes:
+            rounds = [[measure(each, mode, options) for each in clusters] for _ in range(options.rounds)]
             medians = [{unit: statistics.median(one[unit] for one in results) for unit in results[0]}
-                       for results in zip(*rounds[warmup:])]
+                       for results in zip(*rounds)]
             for cluster, median in zip(clusters, medians):
                 figures = (f'{value:12,.2f} {unit} ({value / medians[0][unit]:.2f})' for unit, value in median.items())
                 print(f'{mode:9} {cluster.label:9}', *figures, flush=True)
-            warmup = 0
 
 
 if __name__ == '__main__':

@@ -55,7 +55,7 @@ final class CatchUp {
       isWriting = false;
       host.endFetch(group);
       if (!log.isPartial()) {
-        group.restart();
+        group.caughtUp(leader, term);
         return false;
       }
       id++;

@@ -278,6 +278,10 @@ public final class Group {
       leadership = new Leadership(this);
     }
     if (leads && (!log.canLead() || host.now() >= leadership.deadline())) {
+      LOG.info(
+          "The leader of group {} steps down: {}",
+          name,
+          log.canLead() ? "its followers have not answered in time" : "its replica is damaged");
       restart();
     }
   }
@@ -325,6 +329,15 @@ public final class Group {
     }
   }
 
+  /** Starts a new engine behind a snapshot, without losing sight of the leader. */
+  void caughtUp(String leader, int term) {
+    restart();
+    startEngine();
+    if (engine != null) {
+      engine.heartbeat(leader, term);
+    }
+  }
+
   private void tick() {
     if (isClosed) {
       return;
@@ -350,7 +363,6 @@ public final class Group {
     if (journal.isSettled()) {
       journal.writeCommitted();
     }
-    publishStatus();
   }
 
   private void retry() {

@@ -22,11 +22,10 @@ final class GroupHandle implements ConsensusGroup {
   private final GroupHost host;
   private volatile GroupStatus status = new GroupStatus("", false, 0, 0, 0, 0, false, List.of());
 
-  /** What the state was last told about. */
-  private record Outline(
-      String leader, int term, boolean isLeader, boolean canLead, Members members) {}
+  /** The members at the last status that the state was told of, null before the first one. */
+  private Members toldMembers;
 
-  private Outline told;
+  private GroupStatus told;
 
   /** Completes when the engine runs; null if nobody waits. */
   private CompletableFuture<Void> running;
@@ -168,11 +167,13 @@ final class GroupHandle implements ConsensusGroup {
   /** Renews the status, and tells the state if the leader or the members have changed. */
   void publish() {
     refresh();
-    GroupLog log = group.log();
-    Outline now =
-        new Outline(status.leader(), log.term(), status.isLeader(), log.canLead(), log.members());
-    if (!now.equals(told)) {
-      told = now;
+    if (toldMembers != group.log().members()
+        || !told.leader().equals(status.leader())
+        || told.term() != status.term()
+        || told.isLeader() != status.isLeader()
+        || told.isCatchingUp() != status.isCatchingUp()) {
+      toldMembers = group.log().members();
+      told = status;
       group.state().changed(status);
     }
   }

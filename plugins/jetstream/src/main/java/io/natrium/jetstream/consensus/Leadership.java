@@ -103,7 +103,7 @@ final class Leadership {
   }
 
   private void followMembers() {
-    if (!group.members().equals(members)) {
+    if (group.members() != members) {
       members = group.members();
       feeds.keySet().retainAll(members.all());
       for (String peer : members.all()) {

@@ -3,7 +3,9 @@ package io.natrium.jetstream.consensus;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordType;
 import io.natrium.spi.session.Message;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -19,7 +21,13 @@ public final class Records {
   private static final int HEAD = 29;
   private static final RecordType[] TYPES = RecordType.values();
 
-  private ByteBuffer buffer = ByteBuffer.wrap(NONE);
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+  private byte[] bytes = NONE;
+  private int size;
 
   /** Copies a record. */
   public void add(Record record) {
@@ -28,34 +36,44 @@ public final class Records {
     int headers = message.headerLength();
     int payload = message.payloadLength();
     int length = HEAD + subject + headers + payload;
-    if (buffer.remaining() < length) {
-      buffer = ByteBuffer.allocate(Math.max(size() + length, size() * 2)).put(buffer.flip());
+    if (bytes.length - size < length) {
+      bytes = Arrays.copyOf(bytes, Math.max(size + length, size * 2));
     }
-    buffer.put((byte) record.type().ordinal()).putInt(subject).putInt(headers).putInt(payload);
-    buffer.putLong(record.sequence()).putLong(record.time());
-    buffer.put(message.buffer(), message.subjectOffset(), subject);
-    if (headers > 0) {
-      buffer.put(message.buffer(), message.headerOffset(), headers);
+    bytes[size] = (byte) record.type().ordinal();
+    INT.set(bytes, size + 1, subject);
+    INT.set(bytes, size + 5, headers);
+    INT.set(bytes, size + 9, payload);
+    LONG.set(bytes, size + 13, record.sequence());
+    LONG.set(bytes, size + 21, record.time());
+    size += HEAD;
+    copy(message, message.subjectOffset(), subject);
+    copy(message, message.headerOffset(), headers);
+    copy(message, message.payloadOffset(), payload);
+  }
+
+  private void copy(Message from, int offset, int length) {
+    if (length > 0) {
+      System.arraycopy(from.buffer(), offset, bytes, size, length);
+      size += length;
     }
-    buffer.put(message.buffer(), message.payloadOffset(), payload);
   }
 
   /** Bytes of the records that were added. */
   public int size() {
-    return buffer.position();
+    return size;
   }
 
   /** Returns the records and begins anew. */
   byte[] take() {
-    byte[] body = Arrays.copyOf(buffer.array(), size());
-    buffer.clear();
+    byte[] body = Arrays.copyOf(bytes, size);
+    size = 0;
     return body;
   }
 
   /** Frees the buffer if it is empty. */
   void trim() {
-    if (size() == 0 && buffer.capacity() > 0) {
-      buffer = ByteBuffer.wrap(NONE);
+    if (size == 0) {
+      bytes = NONE;
     }
   }
 
@@ -65,13 +83,12 @@ public final class Records {
    * @throws IllegalArgumentException if it is malformed or has a record that no group replicates
    */
   static byte[] checked(byte[] body) {
-    ByteBuffer from = ByteBuffer.wrap(body);
     for (int at = 0; at < body.length; ) {
       require(body.length - at >= HEAD && body[at] >= 0 && body[at] < TYPES.length);
       require(TYPES[body[at]] != RecordType.GROUP && TYPES[body[at]] != RecordType.STREAM_DELETED);
-      int subject = from.getInt(at + 1);
-      int headers = from.getInt(at + 5);
-      int payload = from.getInt(at + 9);
+      int subject = (int) INT.get(body, at + 1);
+      int headers = (int) INT.get(body, at + 5);
+      int payload = (int) INT.get(body, at + 9);
       long end = (long) at + HEAD + subject + headers + payload;
       require((subject | headers | payload) >= 0 && subject <= 0xffff && end <= body.length);
       at = (int) end;
@@ -88,28 +105,29 @@ public final class Records {
   /** Reads the records of a body in order. */
   static final class Cursor {
 
-    private final ByteBuffer from;
+    private final byte[] body;
     private final long stream;
     private final Record record = new Record();
     private int at;
     private int ordinal = -1;
 
     Cursor(byte[] body, long stream) {
-      from = ByteBuffer.wrap(body);
+      this.body = body;
       this.stream = stream;
     }
 
     /** Goes to the next record; false at the end. */
     boolean next() {
-      if (at == from.capacity()) {
+      if (at == body.length) {
         return false;
       }
       int subject = at + HEAD;
-      int headers = subject + from.getInt(at + 1);
-      int payload = headers + from.getInt(at + 5);
-      int end = payload + from.getInt(at + 9);
-      record.set(TYPES[from.get(at)], stream, from.getLong(at + 13), from.getLong(at + 21));
-      record.message().wrap(from.array()).subject(subject, headers - subject);
+      int headers = subject + (int) INT.get(body, at + 1);
+      int payload = headers + (int) INT.get(body, at + 5);
+      int end = payload + (int) INT.get(body, at + 9);
+      record.set(
+          TYPES[body[at]], stream, (long) LONG.get(body, at + 13), (long) LONG.get(body, at + 21));
+      record.message().wrap(body).subject(subject, headers - subject);
       record.message().headers(headers, payload - headers).payload(payload, end - payload);
       at = end;
       ordinal++;
