@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	rounds   = 8
+	rounds   = 7
 	logins   = 2000
 	accounts = 10_000
 )

@@ -42,7 +42,7 @@ accounts {
 }
 system_account: SYS
 jetstream { store_dir: "%(dir)s/js", max_mem: 64MB, max_file: 256MB, limits {duplicate_window: "1h", batch {max_msgs: 9}} }
-%(websocket)s
+%(more)s
 """
 WEBSOCKET = 'websocket { listen: "127.0.0.1:-1", no_tls: true }'
 
@@ -173,11 +173,11 @@ EXPECTED = [
 class Server:
     """A running server with its monitoring port and the load that both get."""
 
-    def __init__(self, executable, websocket):
+    def __init__(self, executable, more):
         self.dir = tempfile.mkdtemp(prefix='compare-monitoring-')
         config = os.path.join(self.dir, 'server.conf')
         with open(config, 'w') as out:
-            out.write(CONFIG % {'dir': self.dir, 'websocket': websocket})
+            out.write(CONFIG % {'dir': self.dir, 'more': more})
         self.log = open(os.path.join(self.dir, 'log'), 'w')
         self.process = subprocess.Popen([executable, '-c', config], stderr=self.log, stdout=self.log)
         ports = os.path.join(self.dir, 'nats-server_%d.ports' % self.process.pid)

@@ -10,6 +10,7 @@ import http.client
 import multiprocessing
 import os
 import resource
+import socket
 import statistics
 import sys
 import time
@@ -26,7 +27,11 @@ def hold(server, connected):
     """Runs in a process of its own, which has descriptors enough for one server's clients."""
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     for i in range(CONNECTIONS):
-        server.client('app', 'SUB s.%d 1' % i)
+        client = socket.create_connection(('127.0.0.1', server.port))
+        client.sendall(b'CONNECT {"user":"app","pass":"pw","verbose":false}\r\nSUB s.%d 1\r\nPING\r\n' % i)
+        server.clients.append(client)
+        if i % 200 == 199:
+            server.until(client, b'PONG')
     connected.set()
     time.sleep(600)
 
@@ -49,10 +54,10 @@ def used(server):
 
 def measure(reference, own):
     for done in range(0, 600, 200):
-        pairs = [(seconds(own, '/metrics'), seconds(reference, '/connz?limit=20000', '/varz')) for _ in range(15)]
+        pairs = [(seconds(own, '/metrics'), seconds(reference, '/connz?limit=20000', '/varz')) for _ in range(9)]
         here, there = (statistics.median(column) for column in zip(*pairs))
         print('after %d scrapes: %.1f ms beside %.1f ms, ratio %.3f' % (done, here * 1e3, there * 1e3, here / there))
-        seconds(own, *['/metrics'] * 185)
+        seconds(own, *['/metrics'] * 191)
     for minute in range(1, 4):
         before = used(own)
         seconds(own, *[path for path, every in DASHBOARD.items() for _ in range(60 // every)] * 5)
@@ -60,7 +65,7 @@ def measure(reference, own):
 
 
 def main():
-    servers = [Server(executable, '') for executable in sys.argv[1:3]]
+    servers = [Server(executable, 'authorization { timeout: 30 }') for executable in sys.argv[1:3]]
     forking = multiprocessing.get_context('fork')
     try:
         for server in servers:

@@ -28,7 +28,7 @@ record Page<T>(int total, int offset, int limit, List<T> elements) {
   /** The part of a list from an offset on. */
   static <T> Page<T> of(List<T> all, int offset, int limit) {
     int from = Math.min(offset, all.size());
-    int to = Math.min(from + limit, all.size());
+    int to = from + Math.min(limit, all.size() - from);
     return new Page<>(all.size(), from, limit, all.subList(from, to));
   }
 
