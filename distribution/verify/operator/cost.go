@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	rounds   = 7
+	rounds   = 8
 	logins   = 2000
 	accounts = 10_000
 )

@@ -20,7 +20,7 @@ from compare_monitoring import Server
 CONNECTIONS = 10_000
 # What the first view asks of a server with so many connections, and after how many seconds again.
 DASHBOARD = {'/varz': 2, '/healthz?details=true': 6, '/jsz?consumers=true&config=true': 5,
-             '/connz?sort=last&limit=64': 15, '/pluginz': 10}
+             '/connz?sort=msgs_to&limit=64': 30, '/pluginz': 10}
 
 
 def hold(server, connected):

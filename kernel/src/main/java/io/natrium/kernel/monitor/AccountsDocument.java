@@ -8,7 +8,6 @@ import io.natrium.kernel.account.PendingReplies;
 import io.natrium.kernel.account.Traffic;
 import io.natrium.kernel.service.ServiceBinder;
 import io.natrium.kernel.session.Connections;
-import io.natrium.kernel.session.Session;
 import io.natrium.spi.account.AccountExport;
 import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.SubjectMapping;
@@ -50,7 +49,11 @@ public record AccountsDocument(
 
     for (Account account : shown) {
       out.beginObject();
-      statistics(out, account);
+      ConnectionSums open = new ConnectionSums(connections.of(account));
+      statistics(out, account, open);
+      if (request.flag("totals")) {
+        open.write(out.name("totals"));
+      }
       out.endObject();
     }
     out.endArray().endObject();
@@ -59,6 +62,10 @@ public record AccountsDocument(
 
   /** Writes the statistics of one account into the open object. */
   public void statistics(JsonOut out, Account account) {
+    statistics(out, account, new ConnectionSums(connections.of(account)));
+  }
+
+  private static void statistics(JsonOut out, Account account, ConnectionSums open) {
     int connected = account.connections().get();
     int leafNodes = account.leafNodes().get();
     out.name("acc").value(account.name());
@@ -68,19 +75,10 @@ public record AccountsDocument(
     out.name("total_conns").value(connected + leafNodes);
     out.name("num_subscriptions").value(account.index().size());
     Traffic past = account.past();
-    long messagesIn = past.total(Traffic::messagesIn);
-    long bytesIn = past.total(Traffic::bytesIn);
-    long messagesOut = past.total(Traffic::messagesOut);
-    long bytesOut = past.total(Traffic::bytesOut);
-    for (Session session : connections.of(account)) {
-      if (session.isLeafNode()) {
-        continue; // its link has counted
-      }
-      messagesIn += session.messagesIn();
-      bytesIn += session.bytesIn();
-      messagesOut += session.outbound().messages();
-      bytesOut += session.outbound().bytes();
-    }
+    long messagesIn = past.total(Traffic::messagesIn) + open.messagesIn;
+    long bytesIn = past.total(Traffic::bytesIn) + open.bytesIn;
+    long messagesOut = past.total(Traffic::messagesOut) + open.messagesOut;
+    long bytesOut = past.total(Traffic::bytesOut) + open.bytesOut;
     out.name("sent").beginObject().name("msgs").value(messagesOut).name("bytes").value(bytesOut);
     links(out, past, Traffic::messagesOut, Traffic::bytesOut).endObject();
     out.name("received").beginObject().name("msgs").value(messagesIn).name("bytes").value(bytesIn);

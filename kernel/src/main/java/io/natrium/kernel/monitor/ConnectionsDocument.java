@@ -23,7 +23,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -63,10 +62,6 @@ public record ConnectionsDocument(Accounts accounts, Connections connections, St
 
   public void write(MonitorRequest request, JsonOut out) {
     String account = request.text("acc");
-    if (request.flag("totals") && account.isEmpty()) { // an account learns nothing of others
-      totals(out);
-      return;
-    }
     Instant now = Instant.now();
     ToLongFunction<ConnectionSnapshot> order =
         ConnectionOrder.named(request.text("sort"), request.number("state") == CLOSED, now);
@@ -101,25 +96,6 @@ public record ConnectionsDocument(Accounts accounts, Connections connections, St
     out.name("connections").beginArray();
     shown.forEach(one -> connection(out, one, subscriptions, request, now));
     out.endArray().endObject();
-  }
-
-  /** Sums over all open connections, which cost far less than their list. */
-  private void totals(JsonOut out) {
-    long[] sums = new long[6];
-    Collection<Session> all = connections.all();
-    for (Session session : all) {
-      sums[0] += session.outbound().pending();
-      sums[1] += session.messagesIn();
-      sums[2] += session.outbound().messages();
-      sums[3] += session.bytesIn();
-      sums[4] += session.outbound().bytes();
-      sums[5] += session.subscriptionCount();
-    }
-    head(out, serverId, Instant.now(), all.size(), all.size(), 0, MOST);
-    out.name("pending_bytes").value(sums[0]);
-    out.name("in_msgs").value(sums[1]).name("out_msgs").value(sums[2]);
-    out.name("in_bytes").value(sums[3]).name("out_bytes").value(sums[4]);
-    out.name("subscriptions").value(sums[5]).endObject();
   }
 
   private static void head(

@@ -2,6 +2,8 @@ package io.natrium.kernel.outbound;
 
 import io.natrium.spi.transport.Outbound;
 import io.natrium.spi.transport.StreamChannel;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +45,11 @@ public final class OutboundBuffer implements Outbound, Backlog {
 
   private static final long ALIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  // Monitoring reads these of every connection, and shall not take the locks from publishers.
+  private static final VarHandle MESSAGES = counter("messages");
+  private static final VarHandle BODY_BYTES = counter("bodyBytes");
+  private static final VarHandle PENDING = counter("pending");
+
   private final BlockPool pool;
   private final long maxPending;
   private final long stallAt;
@@ -53,8 +60,14 @@ public final class OutboundBuffer implements Outbound, Backlog {
   private boolean flushRequested;
   private boolean closed;
   private int sizeClass;
-  private long messages;
-  private long bodyBytes;
+  
+@SuppressWarnings("UnusedVariable") // read by its handle
+private long messages;
+
+  
+@SuppressWarnings("UnusedVariable") // read by its handle
+private long bodyBytes;
+
   private long appended;
   private final List<Runnable> waiters = new ArrayList<>(0);
 
@@ -401,13 +414,26 @@ public final class OutboundBuffer implements Outbound, Backlog {
   }
 
   /** Thread: any. */
-  public synchronized long messages() {
-    return messages;
+  public long messages() {
+    return (long) MESSAGES.getOpaque(this);
   }
 
   /** Bytes of headers and payloads appended so far. Thread: any. */
-  public synchronized long bytes() {
-    return bodyBytes;
+  public long bytes() {
+    return (long) BODY_BYTES.getOpaque(this);
+  }
+
+  /** About what {@link #pending} gives, without the lock. Thread: any. */
+  public long pendingLately() {
+    return (long) PENDING.getOpaque(this);
+  }
+
+  private static VarHandle counter(String field) {
+    try {
+      return MethodHandles.lookup().findVarHandle(OutboundBuffer.class, field, long.class);
+    } catch (ReflectiveOperationException missing) {
+      throw new LinkageError(field, missing);
+    }
   }
 
   /** Refuses more bytes; those pending are still sent. Thread: any. */

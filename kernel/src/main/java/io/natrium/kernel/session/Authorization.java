@@ -102,7 +102,7 @@ public final class Authorization {
       return "";
     }
     String name = login.user().isEmpty() ? "/token" : "/user:" + login.user();
-    return " - " + Quoted.of(account + (login.nkey().isEmpty() ? name : "/nkey:" + login.nkey()));
+    return " - " + Quoted.of(account + (login.nkey().isEmpty() ? name : "/nkey:" + login.shownAs()));
   }
 
   Rights rights() {

@@ -103,7 +103,7 @@ public record ConnectionSnapshot(
         session.started(),
         session.lastActivity(),
         session.roundTrip(),
-        session.outbound().pending(),
+        session.outbound().pendingLately(),
         Counts.of(session),
         session.subscriptionCount(),
         session.authorization().client(),

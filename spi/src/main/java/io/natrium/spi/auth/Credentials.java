@@ -50,7 +50,7 @@ public record Credentials(
    */
   public String shownAs() {
     if (!nkey.isEmpty()) {
-      return nkey;
+      return nkey.startsWith("SU") ? "[REDACTED]" : nkey; // a seed, sent in place of its key
     }
     return !user.isEmpty() || token.isEmpty() ? user : "[REDACTED]";
   }
@@ -61,7 +61,7 @@ public record Credentials(
    */
   public String described() {
     if (!nkey.isEmpty()) {
-      return "Nkey " + Quoted.of(nkey);
+      return "Nkey " + Quoted.of(shownAs());
     }
     if (!user.isEmpty()) {
       return "User " + Quoted.of(user);
@@ -71,6 +71,6 @@ public record Credentials(
 
   @Override
   public String toString() {
-    return "Credentials[user=" + user + ", nkey=" + nkey + ", secrets hidden]";
+    return "Credentials[user=" + user + ", nkey=" + (nkey.isEmpty() ? "" : shownAs()) + ", secrets hidden]";
   }
 }

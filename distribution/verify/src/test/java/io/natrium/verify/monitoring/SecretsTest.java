@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.JetStreamPlugin;
+import io.natrium.leafnode.LeafNodePlugin;
 import io.natrium.monitoring.MonitoringPlugin;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.Frame;
@@ -35,6 +36,7 @@ class SecretsTest {
       monitoring { user: ops, password: "keep-me-hidden-1", token: "keep-me-hidden-2" }
       websocket { listen: "127.0.0.1:-1", no_tls: true }
       jetstream { max_mem: 1MB }
+      leafnodes { remotes: [{account: APP, url: "nats://leaf:keep-me-hidden-3@127.0.0.1:1"}] }
       accounts {
         SYS: { users: [{user: sys, password: "keep-me-hidden-4"}] }
         APP: { jetstream: enabled, users: [{user: app, password: "keep-me-hidden-5"}] }
@@ -47,7 +49,7 @@ class SecretsTest {
           "",
           "varz",
           "connz?subs=detail&auth=1&state=any",
-          "connz?totals=1",
+          "readyz",
           "subsz?subs=1",
           "routez?subs=detail",
           "gatewayz?accs=1",
@@ -79,6 +81,7 @@ class SecretsTest {
                     builder
                         .plugin("monitoring", new MonitoringPlugin())
                         .plugin("websocket", new WebsocketPlugin())
+                        .plugin("leafnode", new LeafNodePlugin())
                         .plugin("jetstream", new JetStreamPlugin()))) {
       try (RawClient system = server.open()) {
         system.handshake(login("sys", "\"pass\":\"keep-me-hidden-4\""));
@@ -86,6 +89,7 @@ class SecretsTest {
         system.subscribe("answer", "2");
         system.flush();
         refuse(server, "\"pass\":\"keep-me-hidden-6\"");
+        refuse(server, "\"nkey\":\"SUAkeep-me-hidden\""); // a seed in place of the key
         refuse(server, "\"auth_token\":\"keep-me-hidden-7\"");
         refuse(server, "\"jwt\":\"keep-me-hidden-8\",\"sig\":\"keep-me-hidden-9\"");
         try (RawClient client = server.open()) {

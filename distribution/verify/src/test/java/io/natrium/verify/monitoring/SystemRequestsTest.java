@@ -86,8 +86,10 @@ class SystemRequestsTest {
       assertEquals(
           "account \"SYS\" not jetstream enabled",
           ask(system, "ACCOUNT.SYS.JSZ", "").object("error").text("description"));
-      assertTrue(ask(system, "SERVER.PING.JSZ", "{\"accounts\":true,\"offset\":1,\"limit\":2147483647}").has("data"));
-assertTrue(ask(system, "SERVER.PING", "").object("statsz").object("jetstream").has("stats"));
+      assertTrue(
+          ask(system, "SERVER.PING.JSZ", "{\"accounts\":true,\"offset\":1,\"limit\":2147483647}")
+              .has("data"));
+      assertTrue(ask(system, "SERVER.PING", "").object("statsz").object("jetstream").has("stats"));
       assertTrue(
           ask(system, "SERVER.PING.IPQUEUESZ", "{\"all\":true}")
               .object("data")

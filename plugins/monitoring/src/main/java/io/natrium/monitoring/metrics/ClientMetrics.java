@@ -2,24 +2,29 @@ package io.natrium.monitoring.metrics;
 
 import io.natrium.spi.json.JsonObject;
 import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Connections and accounts. Pure. */
 record ClientMetrics(Gauges gauges, String server) {
 
   private static final double MILLIS = 1e3;
   private static final double MICROS = 1e6;
+  private static final long PAGE = 1024;
 
   /** Sums over all connections. */
-  void connections(JsonObject totals) {
+  void connections(long count, JsonObject accstatz) {
     Labels labels = Labels.of("server_id", server);
-    totals
-        .members()
-        .forEach(
-            (name, value) -> {
-              if (value instanceof Long number) {
-                gauges.add("connz_" + name, labels, number);
-              }
-            });
+    Map<String, Long> sums =
+        new HashMap<>(
+            Map.of("num_connections", count, "total", count, "offset", 0L, "limit", PAGE));
+    for (JsonObject account : accstatz.objects("account_statz")) {
+      account
+          .object("totals")
+          .members()
+          .forEach((name, value) -> sums.merge(name, (Long) value, Long::sum));
+    }
+    sums.forEach((name, sum) -> gauges.add("connz_" + name, labels, sum));
   }
 
   /** Each connection by itself. */

@@ -132,11 +132,12 @@ public final class MetricsPage {
     FlatDocument.add(gauges, "routez", routez, server);
     new LinkMetrics(own, server).routes(routez);
     ClientMetrics clients = new ClientMetrics(gauges, server);
-    clients.connections(read("CONNZ", Map.of("totals", true)));
+    JsonObject accstatz = read("ACCSTATZ", Map.of("include_unused", true, "totals", true));
+    clients.connections(varz.number("connections"), accstatz);
     if (query.flag(DETAILED)) {
       clients.details(read("CONNZ", CONNECTIONS));
     }
-    clients.accounts(read("ACCSTATZ", Map.of("include_unused", true)));
+    clients.accounts(accstatz);
     if (query.flag("accountz")) {
       for (String account : read("ACCOUNTZ", Map.of()).texts("accounts")) {
         clients.account(read("ACCOUNTZ", Map.of("account", account)));

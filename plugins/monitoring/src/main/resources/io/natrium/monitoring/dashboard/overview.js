@@ -22,7 +22,7 @@ export function Overview({ theme }) {
   const { varz, series, times, health } = useLive();
   const { data: jsz } = useDocument('jsz?consumers=true&config=true', 5000);
   // The server looks at every connection for this list, so many are asked for less often.
-  const { data: top } = useDocument('connz?sort=last&limit=64', varz?.connections > 1000 ? 15000 : 4000);
+  const { data: top } = useDocument('connz?sort=msgs_to&limit=64', varz?.connections > 1000 ? 30000 : 4000);
   if (!varz) return h('p', { class: 'loading' }, 'Waiting for the server…');
   return h('div', { class: 'grid' },
     h('div', { class: 'tiles' },
