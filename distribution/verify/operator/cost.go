@@ -18,7 +18,7 @@ const (
 	accounts = 10_000
 )
 
-func cost(referenceExe, exe string) {
+func loginCost(referenceExe, exe string) {
 	reference := start(referenceExe)
 	defer reference.stop()
 	own := start(exe)
@@ -37,8 +37,6 @@ func cost(referenceExe, exe string) {
 			fmt.Printf("round %d, %s login: %v beside %v, ratio %.2f\n", round+1, kind, here, there, float64(here)/float64(there))
 		}
 	}
-	reference.pushBesideTraffic(a)
-	own.pushBesideTraffic(a)
 }
 
 // used is the processor time of the server so far, as Linux tells it.
@@ -65,7 +63,11 @@ func (s *server) loginTime(users map[string]*user) time.Duration {
 	return (s.used() - before) / logins
 }
 
-func (s *server) pushBesideTraffic(a account) {
+func pushCost(exe string) {
+	s := start(exe)
+	defer s.stop()
+	a := newAccount()
+	s.push(a)
 	var tokens []string
 	for range accounts {
 		tokens = append(tokens, must(newAccount().Encode(s.operator)))

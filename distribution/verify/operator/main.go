@@ -1,7 +1,8 @@
 // Tries operator mode on two servers, with tokens made by the official Go libraries.
 //
 //	go run . compare REFERENCE_EXE EXE   prints each case; ends with 1 if an outcome differs
-//	go run . cost REFERENCE_EXE EXE      processor time of logins; latency while 10,000 accounts are pushed
+//	go run . logins REFERENCE_EXE EXE    processor time of logins
+//	go run . push EXE                    latency of requests while 10,000 accounts are pushed
 package main
 
 import (
@@ -15,10 +16,12 @@ func main() {
 		if compare(os.Args[2], os.Args[3]) > 0 {
 			os.Exit(1)
 		}
-	case len(os.Args) == 4 && os.Args[1] == "cost":
-		cost(os.Args[2], os.Args[3])
+	case len(os.Args) == 4 && os.Args[1] == "logins":
+		loginCost(os.Args[2], os.Args[3])
+	case len(os.Args) == 3 && os.Args[1] == "push":
+		pushCost(os.Args[2])
 	default:
-		fmt.Fprintln(os.Stderr, "usage: go run . compare|cost REFERENCE_EXE EXE")
+		fmt.Fprintln(os.Stderr, "usage: go run . compare|logins REFERENCE_EXE EXE, or push EXE")
 		os.Exit(2)
 	}
 }

@@ -53,7 +53,7 @@ def used(server):
 
 
 def measure(reference, own):
-    for done in range(0, 600, 200):
+    for done in range(0, 1000, 200):
         pairs = [(seconds(own, '/metrics'), seconds(reference, '/connz?limit=20000', '/varz')) for _ in range(9)]
         here, there = (statistics.median(column) for column in zip(*pairs))
         print('after %d scrapes: %.1f ms beside %.1f ms, ratio %.3f' % (done, here * 1e3, there * 1e3, here / there))

@@ -60,13 +60,12 @@ public final class OutboundBuffer implements Outbound, Backlog {
   private boolean flushRequested;
   private boolean closed;
   private int sizeClass;
-  
-@SuppressWarnings("UnusedVariable") // read by its handle
-private long messages;
 
-  
-@SuppressWarnings("UnusedVariable") // read by its handle
-private long bodyBytes;
+  @SuppressWarnings("UnusedVariable") // read by its handle
+  private long messages;
+
+  @SuppressWarnings("UnusedVariable") // read by its handle
+  private long bodyBytes;
 
   private long appended;
   private final List<Runnable> waiters = new ArrayList<>(0);

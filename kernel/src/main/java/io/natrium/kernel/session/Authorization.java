@@ -102,7 +102,8 @@ public final class Authorization {
       return "";
     }
     String name = login.user().isEmpty() ? "/token" : "/user:" + login.user();
-    return " - " + Quoted.of(account + (login.nkey().isEmpty() ? name : "/nkey:" + login.shownAs()));
+    return " - "
+        + Quoted.of(account + (login.nkey().isEmpty() ? name : "/nkey:" + login.shownAs()));
   }
 
   Rights rights() {

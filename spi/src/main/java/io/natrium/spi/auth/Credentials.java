@@ -71,6 +71,10 @@ public record Credentials(
 
   @Override
   public String toString() {
-    return "Credentials[user=" + user + ", nkey=" + (nkey.isEmpty() ? "" : shownAs()) + ", secrets hidden]";
+    return "Credentials[user="
+        + user
+        + ", nkey="
+        + (nkey.isEmpty() ? "" : shownAs())
+        + ", secrets hidden]";
   }
 }

@@ -35,6 +35,8 @@ final class FlatDocument {
           "start",
           "config_load_time");
 
+  private static final Set<String> TIMES = Set.of("start", "config_load_time");
+
   private FlatDocument() {}
 
   /**
@@ -62,7 +64,7 @@ final class FlatDocument {
           } else if (value instanceof Map<?, ?> below) {
             add(gauges, document, field, below, labels);
           } else if (value instanceof String text && TEXTS.contains(key)) {
-            if (Times.isTime(text)) {
+            if (TIMES.contains(key)) {
               gauges.add(metric, labels, Times.millis(text));
             } else {
               gauges.add(metric, labels.add("value", text), 1);

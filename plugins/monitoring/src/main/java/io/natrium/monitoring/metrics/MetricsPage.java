@@ -48,6 +48,9 @@ public final class MetricsPage {
           "jvm_threads_deadlocked_monitor",
           "jvm_threads_state");
 
+  /** Four more looks at every memory pool. */
+  private static final String AFTER_COLLECTION = "jvm_memory_pool_collection_";
+
   private static final Map<String, Object> CONNECTIONS = Map.of("auth", true);
 
   private final BiFunction<String, MonitorRequest, String> documents;
@@ -115,7 +118,9 @@ public final class MetricsPage {
     natrium.loops(loops.get());
     natrium.journal(varz.object("journal"));
     own.addTo(all);
-    machine.scrape(name -> !COSTLY.contains(name)).forEach(all::add);
+    machine
+        .scrape(name -> !COSTLY.contains(name) && !name.startsWith(AFTER_COLLECTION))
+        .forEach(all::add);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
       Gauges process = new Gauges("process");
       process.add("open_fds", Labels.EMPTY, Descriptors.open(system));
@@ -171,7 +176,7 @@ public final class MetricsPage {
         formats.getOpenMetricsTextFormatWriter().accepts(accept)
             ? formats.getOpenMetricsTextFormatWriter()
             : formats.getPrometheusTextFormatWriter();
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream out = new ByteArrayOutputStream(1 << 16);
     try {
       writer.write(out, all);
     } catch (IOException e) {

@@ -25,10 +25,6 @@ final class Times {
     }
   }
 
-  static boolean isTime(String text) {
-    return text.length() > 19 && text.charAt(10) == 'T' && millis(text) != -1;
-  }
-
   /** Seconds from one time to another. */
   static double between(String from, String to) {
     return Duration.between(Instant.parse(from), Instant.parse(to)).toNanos() * NANO;

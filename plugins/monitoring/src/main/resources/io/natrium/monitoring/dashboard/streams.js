@@ -23,6 +23,7 @@ export const streamsOf = jsz => (jsz?.account_details ?? []).flatMap(account =>
 export function standstill({ config = {}, num_pending: pending, num_ack_pending: unacknowledged, ...consumer }) {
   if (consumer.paused) return `paused for another ${duration(consumer.pause_remaining / BILLION)}`;
   if (!pending) return '';
+  if (consumer.cluster?.leader && consumer.cluster.leader !== live.varz?.server_name) return ''; // the leader alone knows
   if (config.max_ack_pending > 0 && unacknowledged >= config.max_ack_pending) {
     return `${plural(unacknowledged, 'message')} must be acknowledged first (max_ack_pending)`;
   }
