@@ -6,6 +6,7 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -130,8 +131,9 @@ public final class RunningServer implements AutoCloseable {
   }
 
   /** Asks the process to end, and waits however long that takes. */
-  void terminate() throws InterruptedException {
+  void terminate() throws IOException, InterruptedException {
     process.toHandle().destroy(); // that of the process would close its output
+    process.getInputStream().transferTo(OutputStream.nullOutputStream()); // a full pipe holds it
     process.waitFor();
   }
 

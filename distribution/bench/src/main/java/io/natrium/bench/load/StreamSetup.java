@@ -21,6 +21,9 @@ public final class StreamSetup {
   private final Connection connection;
   private int answers;
 
+  /** When the last answer came. */
+  private long since;
+
   /** Opens a connection. */
   public StreamSetup(Reactor reactor) throws IOException {
     this.reactor = reactor;
@@ -76,11 +79,10 @@ public final class StreamSetup {
   private void ask(int count, IntFunction<String> requests) throws IOException {
     answers = 0;
     int sent = 0;
-    long since = System.nanoTime();
+    since = System.nanoTime();
     while (answers < count) {
       while (sent < Math.min(count, answers + WINDOW)) {
         connection.append(requests.apply(sent++));
-        since = System.nanoTime();
       }
       connection.push();
       reactor.poll(100);
@@ -104,5 +106,6 @@ public final class StreamSetup {
       reactor.findings().error(answer);
     }
     answers++;
+    since = System.nanoTime();
   }
 }

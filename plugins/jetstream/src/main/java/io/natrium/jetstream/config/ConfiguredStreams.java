@@ -11,4 +11,9 @@ public interface ConfiguredStreams {
 
   /** The configuration of a stream. */
   Optional<StreamConfig> config(String name);
+
+  /** The configurations of all streams. */
+  default List<StreamConfig> configs() {
+    return names().stream().flatMap(name -> config(name).stream()).toList();
+  }
 }

@@ -3,7 +3,6 @@ package io.natrium.jetstream.config;
 import static io.natrium.jetstream.config.ErrorCode.STREAM_INVALID_CONFIG;
 
 import io.natrium.spi.subject.Subjects;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -130,13 +129,7 @@ public record StreamRules(
   }
 
   private List<StreamConfig> others(StreamConfig config) {
-    List<StreamConfig> others = new ArrayList<>();
-    for (String name : streams.names()) {
-      if (!name.equals(config.name())) {
-        streams.config(name).ifPresent(others::add);
-      }
-    }
-    return others;
+    return streams.configs().stream().filter(other -> !other.name().equals(config.name())).toList();
   }
 
   /**

@@ -11,6 +11,9 @@ final class ConsumerSchedule {
 
   static final long NEVER = Long.MAX_VALUE;
 
+  /** Consumers in one round, which may run on the loop of a publisher and has to be short. */
+  private static final int AT_ONCE = 256;
+
   /** The place of a consumer in the schedule. */
   abstract static class Entry {
 
@@ -91,7 +94,7 @@ final class ConsumerSchedule {
       unschedule(entry);
       wake(entry);
     }
-    for (int left = ready.size(); left > 0 && !ready.isEmpty(); left--) {
+    for (int left = Math.min(ready.size(), AT_ONCE); left > 0 && !ready.isEmpty(); left--) {
       Entry entry = ready.poll();
       entry.ready = false;
       entry.run(now);

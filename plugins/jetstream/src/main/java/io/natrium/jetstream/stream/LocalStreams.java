@@ -66,6 +66,11 @@ final class LocalStreams implements AccountStreams {
   }
 
   @Override
+  public List<StreamConfig> configs() {
+    return places.values().stream().map(Place::config).toList();
+  }
+
+  @Override
   public Optional<StreamConfig> config(String name) {
     return Optional.ofNullable(places.get(name)).map(Place::config);
   }
