@@ -8,6 +8,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A thread that waits or sleeps inside a plugin for longer than 100 ms is a fault of the plugin,
  * which is then taken out of service. A thread that computes gets a second, because on a busy
- * machine it may only be waiting for a processor. So does one that stands before a monitor, whose
+ * machine it may only be waiting for a processor. So does one that stands before a lock, whose
  * owner may wait for one. Nobody is blamed while the whole process stood still, as in a long
  * collection.
  *
@@ -122,9 +124,7 @@ public final class LoopWatch implements AutoCloseable {
           calls.what(),
           Failures.stack(thread, STACK_LINES));
     }
-    Thread.State state = thread.getState();
-    boolean waits = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
-    if ((waits || nanos > BUSY_LIMIT_NANOS) && !calls.isRevoked()) {
+    if ((waits(thread) || nanos > BUSY_LIMIT_NANOS) && !calls.isRevoked()) {
       calls.meter().heldLoop();
       calls.revoke();
       String reason =
@@ -136,6 +136,15 @@ public final class LoopWatch implements AutoCloseable {
               + " ms; inline code must not block";
       blame.accept(calls.pluginId(), reason);
     }
+  }
+
+  /** Whether a thread sleeps, or waits for anything but a lock. */
+  private static boolean waits(Thread thread) {
+    Object blocker = LockSupport.getBlocker(thread);
+    Thread.State state = thread.getState();
+    boolean isAtLock =
+        blocker != null && blocker.getClass().getEnclosingClass() == ReentrantLock.class;
+    return !isAtLock && (state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING);
   }
 
   private void drainReturns() {

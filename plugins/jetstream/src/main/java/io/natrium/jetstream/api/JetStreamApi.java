@@ -75,6 +75,7 @@ public final class JetStreamApi {
     this.options = options;
     this.accounts = new ApiAccounts(served);
     this.queue = new ApiQueue(executor);
+    executor.execute(() -> {}); // starts its thread, for which the loop of a request must not wait
     List<Endpoint> all = new ArrayList<>(AccountEndpoints.all());
     StreamInfoJson streams = new StreamInfoJson(server, options.get().domain(), groups);
     StreamEndpoints ofStreams =
