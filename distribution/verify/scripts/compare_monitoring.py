@@ -182,7 +182,7 @@ class Server:
         self.process = subprocess.Popen([executable, '-c', config], stderr=self.log, stdout=self.log)
         ports = os.path.join(self.dir, 'nats-server_%d.ports' % self.process.pid)
         for _ in range(600):
-            if os.path.exists(ports):
+            if os.path.exists(ports) and os.path.getsize(ports):
                 break
             time.sleep(0.05)
         with open(ports) as found:
