@@ -74,6 +74,7 @@ const steps = {
     await dialog.getByLabel('Name').fill('ORDERS');
     await dialog.getByLabel('Subjects').fill('orders.>');
     await dialog.getByRole('button', { name: 'Create' }).click();
+    await dialog.waitFor({ state: 'detached' }); // keys do nothing while it is open
     await page.getByRole('cell', { name: 'ORDERS' }).waitFor();
   },
   async 'listens and publishes'(page) {
