@@ -85,11 +85,10 @@ class Load:
         client.subscribe('pulled', self.delivered)
         client.subscribe('fast.>', self.fast_answer)
 
-    def run(self, seconds):
+    def run(self, operations):
         weights = {self.publish: 8, self.atomic: 2, self.fast: 2, self.enqueue: 4, self.put: 8, self.count: 4, self.plan: 1,
                    self.pull: 2, self.erase: 0.3, self.churn: 3, self.compress: 0.2, self.come_and_go: 0.2}
-        end = time.monotonic() + seconds
-        while time.monotonic() < end:
+        for _ in range(operations):
             random.choices(list(weights), weights.values())[0]()
             self.client.settle(30)
         self.client.settle()
@@ -240,12 +239,13 @@ def one_round(history):
         if OPTIONS.fault == 'full':
             shell('! cat /dev/zero > store/ballast 2> /dev/null')
             refused = history.refused
-            wait_for(lambda: load.run(0.2) or history.refused > refused + 500, 'a full disk')
+            wait_for(lambda: load.run(200) or history.refused > refused + 500, 'a full disk')
             shell('rm store/ballast')
             check(server.client, history)
-        threading.Timer(random.uniform(0.05, 1.5), server.kill).start()
+        load.run(random.randrange(400))
+        threading.Timer(random.uniform(0, 0.7), server.kill).start()
         try:
-            load.run(60)
+            load.run(10**9)
         except ConnectionError:
             server.process.wait()
         errors = [line for line in server.logged().splitlines() if '[ERR]' in line and 'No space left' not in line]
