@@ -1,5 +1,6 @@
 package io.natrium.jetstream;
 
+import io.natrium.jetstream.advisory.OutOfStorage;
 import io.natrium.jetstream.api.JetStreamApi;
 import io.natrium.jetstream.api.StoreDisk;
 import io.natrium.jetstream.backup.BackupWorkers;
@@ -82,6 +83,8 @@ final class RunningJetStream {
             ? Optional.of(new JetStreamCluster(context, profile, options, streams, accounts))
             : Optional.empty();
     services.add(kernel.accounts().observe(streams::onAccountChanged));
+    meter.onUnwritten(
+        new OutOfStorage(context, () -> profile.get().cluster(), options.get().domain()));
     streams.use(meter.around(journals));
     try {
       streams.open();

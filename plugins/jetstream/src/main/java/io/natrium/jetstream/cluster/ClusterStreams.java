@@ -161,4 +161,9 @@ record ClusterStreams(String account, Node node, Decisions decisions, StreamLead
   public <T> CompletionStage<T> read(String name, Function<StoredMessages, T> body) {
     return local().read(name, body);
   }
+
+  @Override
+  public <T> CompletionStage<T> peek(String name, Function<StoredMessages, T> body) {
+    return local().peek(name, body);
+  }
 }

@@ -53,6 +53,7 @@ final class ConsumerLog {
 
   private long applied;
   private long due = NEVER;
+  private long lastWrite;
   private Runnable onDue = () -> {};
 
   ConsumerLog(RecordLog log) {
@@ -118,6 +119,7 @@ final class ConsumerLog {
     if (now < due) {
       return;
     }
+    lastWrite = now;
     due = NEVER;
     writeProgress(now);
     if (waiters.isEmpty()) {
@@ -230,7 +232,7 @@ final class ConsumerLog {
         changed.add(each);
       }
     }
-    due = 0;
+    due = Math.min(due, lastWrite + DELAY); // not at once: the disk is still full
     while (!waiting.isEmpty()) {
       waiting.poll().waiters().forEach(each -> each.done(cause));
     }

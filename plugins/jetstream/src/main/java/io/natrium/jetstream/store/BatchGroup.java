@@ -23,6 +23,7 @@ final class BatchGroup {
   private int nextPlain;
   private int count;
   private boolean hasMessages;
+  private boolean hasRemovals;
   private boolean isAsync = true;
 
   /**
@@ -46,7 +47,11 @@ final class BatchGroup {
    * @param stored the record itself, or what the encoder has made of it
    */
   int add(Record record, Record stored) {
-    hasMessages |= record.type() == RecordType.MESSAGE;
+    switch (record.type()) {
+      case MESSAGE -> hasMessages = true;
+      case REMOVED, PURGED, STREAM_DELETED -> hasRemovals = true;
+      default -> {}
+    }
     isAsync &= record.isAsync();
     if (stored == record) {
       return add(record);
@@ -113,6 +118,10 @@ final class BatchGroup {
     return count;
   }
 
+  boolean hasRemovals() {
+    return hasRemovals;
+  }
+
   boolean hasMessages() {
     return hasMessages;
   }
@@ -132,6 +141,7 @@ final class BatchGroup {
     }
     count = 0;
     hasMessages = false;
+    hasRemovals = false;
     isAsync = true;
   }
 }

@@ -108,6 +108,16 @@ final class Checkpoints {
     return isPossible() && garbage() >= segmentSize / 4;
   }
 
+  /** True if one would free space on a full disk, at once or by a compaction after it. */
+  boolean freesSpace() {
+    isGarbageKnown = false;
+    long freed = garbage();
+    for (Segment one : segments.order()) {
+      freed += !one.isSettled && one.live > 0 && one.live * 2 <= one.size ? one.size - one.live : 0;
+    }
+    return isPossible() && freed >= segmentSize / 32 + 2 * size;
+  }
+
   private boolean isPossible() {
     return pending == 0 && !isBarred && writer.failure() == null;
   }

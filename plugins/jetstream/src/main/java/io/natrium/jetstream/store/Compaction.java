@@ -98,6 +98,9 @@ final class Compaction {
 
   /** Copies and forces. */
   void run() throws IOException {
+    if (!files.reserve().hasRoom()) {
+      files.reserve().release(Reserve.Claim.COMPACTION);
+    }
     Journal target = files.compacted();
     target.roll();
     try {

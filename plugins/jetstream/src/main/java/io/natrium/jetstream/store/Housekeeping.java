@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,10 @@ final class Housekeeping {
   private final ArrayDeque<Erasure> erasures = new ArrayDeque<>();
   private final List<Erasure> erasedMeanwhile = new ArrayList<>();
   private final List<Segment> replaced = new ArrayList<>();
+
+  /** No compaction and no index is tried before this {@code System.nanoTime()}. */
+  private long nextTry = System.nanoTime();
+
   private Compaction compaction;
   private Segment target;
   private int moved;
@@ -168,7 +173,7 @@ final class Housekeeping {
       run(() -> files.reserve().take(), () -> {});
     } else if (wantedScrub != null && !segments.order().isEmpty()) {
       scrubNext(wantedScrub);
-    } else if (compaction == null) {
+    } else if (compaction == null && System.nanoTime() - nextTry >= 0) {
       compactOrIndex();
     }
   }
@@ -203,7 +208,7 @@ final class Housekeeping {
       return;
     }
     if (failure != null) {
-      // such as a full disk; the next checkpoint brings another try
+      nextTry = System.nanoTime() + TimeUnit.SECONDS.toNanos(5); // such as on a full disk
       LOG.warn("Cannot tidy the store {}: {}", files.directory().path(), failure.toString());
       if (target == null) { // else the moves of a compaction are being told
         compaction = null;

@@ -107,6 +107,7 @@ public final class JournalLog implements RecordLog {
   private CompletableFuture<Void> succeeded;
   private boolean isShredScheduled;
   private boolean isRecovered;
+  private boolean isFull;
   private boolean isClosed;
 
   /**
@@ -159,6 +160,7 @@ public final class JournalLog implements RecordLog {
     housekeeping.begin(reader, secret);
     shredLater();
     scrubLater();
+    seekRoom();
   }
 
   /** Spreads the segments evenly over the time of a scrub. */
@@ -462,7 +464,29 @@ public final class JournalLog implements RecordLog {
     files.keys().forgetUnsaved();
     waiting = 0;
     isWanted = false;
+    if (!isFull && writer.failure() == null) {
+      isFull = true;
+      later(IDLE_MILLIS, this::seekRoom);
+    }
     applier.rejected(cause, writer.failure() != null);
+  }
+
+  @Override
+  public boolean isFull() {
+    return isFull;
+  }
+
+  /** Frees what can be freed, until the disk has room again. */
+  private void seekRoom() {
+    checkpoints.retry();
+    isFull = !files.reserve().hasRoom();
+    if (isFull) {
+      if (checkpoints.freesSpace()) {
+        checkpointSoon();
+      }
+      housekeeping.idle();
+      later(IDLE_MILLIS, this::seekRoom);
+    }
   }
 
   /** Uses a quiet moment. */

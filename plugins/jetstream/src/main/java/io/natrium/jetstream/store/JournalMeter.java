@@ -32,6 +32,13 @@ public final class JournalMeter implements HealthCheck {
   private final LongAdder errors = new LongAdder();
   private volatile Optional<Problem> failure = Optional.empty();
 
+  private volatile Runnable onUnwritten = () -> {};
+
+  /** Sets who learns that a batch could not be written, on the thread that wrote it. */
+  public void onUnwritten(Runnable listener) {
+    onUnwritten = listener;
+  }
+
   /** A provider whose journals count here. */
   public JournalProvider around(JournalProvider journals) {
     return new JournalProvider() {
@@ -94,6 +101,7 @@ public final class JournalMeter implements HealthCheck {
         return position;
       } catch (IOException unwritten) {
         errors.increment();
+        onUnwritten.run();
         throw unwritten;
       }
     }

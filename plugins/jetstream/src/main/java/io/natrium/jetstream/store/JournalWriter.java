@@ -83,15 +83,23 @@ final class JournalWriter {
 
   /**
    * Appends a group. On a full disk the reserve is given to groups without messages, since they are
-   * what may free space.
+   * what may free space. Messages wait until the reserve is whole again.
    *
    * @throws IOException if nothing of it counts
    */
   void append(BatchGroup group, int flags) throws IOException {
+    Reserve reserve = files.reserve();
+    if (group.hasMessages() && !reserve.isWhole() && !reserve.take()) {
+      throw new IOException("No space left on device");
+    }
     try {
       tryAppend(group, flags);
     } catch (IOException e) {
-      if (failure != null || group.hasMessages() || !files.reserve().release()) {
+      Reserve.Claim claim =
+          flags == BatchHeader.CHECKPOINT
+              ? Reserve.Claim.CHECKPOINT
+              : group.hasRemovals() ? Reserve.Claim.REMOVAL : Reserve.Claim.STATE;
+      if (failure != null || group.hasMessages() || !reserve.release(claim)) {
         throw e;
       }
       tryAppend(group, flags);

@@ -113,6 +113,14 @@ public interface RecordLog extends AutoCloseable {
   long waiting();
 
   /**
+   * True while the disk is known to have no room for messages. A message that is added then is
+   * rejected with all of its batch, also with the records that would free space.
+   */
+  default boolean isFull() {
+    return false;
+  }
+
+  /**
    * Stores the open batch. The applier is called before this returns, or later on the owner thread;
    * batches are applied in the order of their commits.
    */

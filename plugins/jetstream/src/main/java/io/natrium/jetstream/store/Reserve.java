@@ -1,5 +1,6 @@
 package io.natrium.jetstream.store;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,36 +14,69 @@ import java.nio.file.StandardOpenOption;
  */
 final class Reserve {
 
+  /** Who asks for space. Each leaves some for those who free more. */
+  enum Claim {
+    /** Records such as acknowledgements. */
+    STATE(3),
+    /** Records that remove messages. */
+    REMOVAL(2),
+    COMPACTION(1),
+    CHECKPOINT(0);
+
+    private final int quartersLeft;
+
+    Claim(int quartersLeft) {
+      this.quartersLeft = quartersLeft;
+    }
+  }
+
   private static final int SLICE = 256 << 10;
 
   private final Path file;
   private final long size;
+  private volatile long held;
 
-  Reserve(Path file, long size) {
+  Reserve(Path file, long size) throws IOException {
     this.file = file;
     this.size = size;
+    held = Files.exists(file) ? Files.size(file) : 0;
   }
 
-  /** Gives the space away; false if there is none left. */
-  synchronized boolean release() throws IOException {
-    return Files.deleteIfExists(file);
-  }
-
-  /** Takes the space if it is not held. Gives it back where the disk has too little. */
-  synchronized void take() throws IOException {
-    if (Files.exists(file) && Files.size(file) == size) {
-      return;
+  /** Gives space away; false if there is none left for the claim. */
+  synchronized boolean release(Claim claim) throws IOException {
+    long left = size / 4 * claim.quartersLeft;
+    if (held <= left || !Files.exists(file)) {
+      return false;
     }
-    try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      ByteBuffer zeros = ByteBuffer.allocate(SLICE);
-      for (long at = 0; at < size; ) {
-        zeros.clear().limit((int) Math.min(SLICE, size - at));
-        at += channel.write(zeros, at);
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.truncate(left);
+      channel.force(true); // some file systems free the blocks only then
+    }
+    held = left;
+    return true;
+  }
+
+  boolean isWhole() {
+    return held >= size;
+  }
+
+  /** Whether the disk has room for what the reserve lacks, and for some messages. */
+  boolean hasRoom() {
+    File disk = file.getParent().toFile();
+    return disk.getTotalSpace() == 0 || disk.getUsableSpace() >= size - held + size / 2;
+  }
+
+  /** Takes the space that it lacks; false if the disk has too little. */
+  synchronized boolean take() throws IOException {
+    if (!isWhole() && hasRoom()) {
+      try (FileChannel channel =
+          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        ByteBuffer zeros = ByteBuffer.allocate(SLICE);
+        for (long at = held; at < size; held = at) {
+          at += channel.write(zeros.clear().limit((int) Math.min(SLICE, size - at)), at);
+        }
       }
-    } catch (IOException e) {
-      Files.deleteIfExists(file);
-      throw e;
     }
+    return isWhole();
   }
 }

@@ -117,7 +117,5 @@ public interface AccountStreams extends ConfiguredStreams {
   <T> CompletionStage<T> read(String name, Function<StoredMessages, T> body);
 
   /** Like {@link #read}, but does not wait until what was published before is in effect. */
-  default <T> CompletionStage<T> peek(String name, Function<StoredMessages, T> body) {
-    return read(name, body);
-  }
+  <T> CompletionStage<T> peek(String name, Function<StoredMessages, T> body);
 }

@@ -154,6 +154,9 @@ final class PublishCheck {
     if (deletesKey(headers)) {
       return Outcome.STORE;
     }
+    if (messages.isDiskFull()) {
+      return reject(answer, ErrorCode.INSUFFICIENT_RESOURCES.with());
+    }
     long size = messages.size(passed);
     ApiError error = usage.problem(config, size + inFlight.bytes() + batch.bytes(), now);
     if (error != null) {

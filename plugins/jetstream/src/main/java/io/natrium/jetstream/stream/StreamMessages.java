@@ -97,6 +97,11 @@ final class StreamMessages implements StoredMessages {
     return lost;
   }
 
+  /** Whether the disk is known to have no room. */
+  boolean isDiskFull() {
+    return log.isFull();
+  }
+
   /** The sequences that damage is known to have taken. */
   LostMessages losses() {
     return losses;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.slf4j.Logger;
@@ -66,6 +67,10 @@ final class StreamTable implements RecordLog.Applier {
   private Stream[] streams = new Stream[8];
   private int end = 1;
   private long ticketsGiven;
+
+  /** No rejection is logged before this {@code System.nanoTime()}. */
+  private long silentUntil = System.nanoTime();
+
   private boolean isRecovering = true;
 
   StreamTable(RecordLog log, Answers answers, Listener listener) {
@@ -308,9 +313,12 @@ final class StreamTable implements RecordLog.Applier {
 
   @Override
   public void rejected(IOException cause, boolean lost) {
-    LOG.error(
-        lost ? "JetStream cannot store anything any more: {}" : "JetStream cannot store: {}",
-        cause.getMessage());
+    if (System.nanoTime() - silentUntil >= 0) {
+      silentUntil = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+      LOG.error(
+          lost ? "JetStream cannot store anything any more: {}" : "JetStream cannot store: {}",
+          cause.getMessage());
+    }
     for (Stream stream : all()) {
       if (stream.replica() == null || stream.replica().rejected()) {
         stream.rejected();
