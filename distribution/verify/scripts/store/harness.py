@@ -11,6 +11,8 @@ import time
 CLI = os.environ.get('NATS_CLI', 'nats')
 PATIENCE = 60
 
+signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the servers end with the script
+
 Message = collections.namedtuple('Message', 'subject reply headers payload')
 Stored = collections.namedtuple('Stored', 'sequence time subject headers payload')
 

@@ -122,8 +122,11 @@ final class ChronicleSegment {
 
   /** Fails on a full disk, before anything is mapped. */
   private static void probe(Path room) throws IOException {
-    Files.write(room, new byte[OWN]);
-    Files.delete(room);
+    try {
+      Files.write(room, new byte[OWN]);
+    } finally {
+      Files.deleteIfExists(room);
+    }
   }
 
   private static Path only(Path directory) throws IOException {
@@ -164,7 +167,8 @@ final class ChronicleSegment {
     if (until <= filled) {
       return;
     }
-    long most = until + AHEAD;
+    // On a disk that is nearly full, the rest is for the records that free space.
+    long most = file.toFile().getUsableSpace() < 8L * AHEAD ? until : until + AHEAD;
     while (filled < most) {
       zeros.clear();
       filled += channel.write(zeros, filled);

@@ -259,4 +259,25 @@ class SessionsTest {
       client.close();
     }
   }
+
+  @Test
+  void shouldResumeASessionThatNatsServerHasStored() throws IOException {
+    try (MqttPeer publisher = connect(4).open("importer")) {
+      String consumer =
+          "{'durable_name':'old','ack_policy':'explicit','filter_subject':'$MQTT.msgs.old.*'}";
+      server.ask(
+          "$JS.API.CONSUMER.CREATE.$MQTT_msgs.old",
+          "{'stream_name':'$MQTT_msgs','config':" + consumer + "}");
+      server.ask(
+          "$MQTT.sess." + AccountHash.of("old"),
+          "{'origin':'x','id':'old','subs':{'old.*':1},'cons':{'old.*':" + consumer + "}}");
+      publisher.publish("old/a", "1", 1, false);
+      MqttPeer client = connect(4).keep(1000).open("old");
+      assertTrue(client.hasSession());
+      assertEquals(List.of("old/a 1 1"), client.receive(1));
+      assertEquals(1, client.subscribe("more", 1));
+      assertTrue(server.ask("$JS.API.CONSUMER.INFO.$MQTT_msgs.old", "").has("error"));
+      client.leave();
+    }
+  }
 }

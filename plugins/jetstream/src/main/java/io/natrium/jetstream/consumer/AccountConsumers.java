@@ -42,7 +42,7 @@ public interface AccountConsumers {
   CompletionStage<ConsumerInfo> create(
       String stream, ConsumerConfig config, Action action, int most);
 
-  /** The consumers of a stream for a backup. Those of mirrors and sources are not among them. */
+  /** The consumers of a stream for a backup. Direct ones are not among them. */
   CompletionStage<List<ConsumerSnapshot>> snapshots(String stream);
 
   /** Creates the consumers of a backup, once the stream has its messages. */
@@ -54,7 +54,7 @@ public interface AccountConsumers {
   /** A consumer at this moment. */
   CompletionStage<ConsumerInfo> info(String stream, String name);
 
-  /** All consumers of a stream, by name. Those of mirrors and sources are not among them. */
+  /** All consumers of a stream, by name. Direct ones are not among them. */
   CompletionStage<List<ConsumerInfo>> list(String stream);
 
   /** The consumers of mirrors and sources that run at this server. */

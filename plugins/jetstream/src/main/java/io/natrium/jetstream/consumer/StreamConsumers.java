@@ -132,7 +132,7 @@ final class StreamConsumers implements StreamListener {
     return consumers.values();
   }
 
-  /** How many consumers there are but those of mirrors and sources. Thread: any; a snapshot. */
+  /** How many consumers there are but the direct ones. Thread: any; a snapshot. */
   int count() {
     return count;
   }
@@ -210,7 +210,9 @@ final class StreamConsumers implements StreamListener {
       name = AccountHash.of(context.ids().get());
     }
     ConsumerConfig complete = complete(wanted);
-    if (most > 0 && count() >= most) {
+    if (most > 0
+        && count() >= most
+        && consumers.values().stream().filter(this::counts).count() >= most) {
       throw ErrorCode.MAXIMUM_CONSUMERS_LIMIT.exception();
     }
     checkWorkQueue(name, complete);
@@ -244,6 +246,12 @@ final class StreamConsumers implements StreamListener {
         : wanted;
   }
 
+  /** The durable consumers of mirrors and sources are shown, since they keep messages (MIR-08). */
+  private boolean isShown(ScheduledConsumer each) {
+    return !each.config().direct();
+  }
+
+  /** Whether a consumer counts for limits, and has its subjects of a work queue for itself. */
   private boolean counts(ScheduledConsumer each) {
     return !each.config().direct() && !each.config().sourcing();
   }
@@ -283,7 +291,7 @@ final class StreamConsumers implements StreamListener {
 
   /** Counts a consumer that comes (1) or goes (-1). */
   private void count(ScheduledConsumer each, int change) {
-    shown += counts(each) ? change : 0;
+    shown += isShown(each) ? change : 0;
     count = shown;
   }
 
@@ -296,7 +304,9 @@ final class StreamConsumers implements StreamListener {
       throw ErrorCode.CONSUMER_ALREADY_EXISTS.exception();
     }
     List<String> filters = filters(changed);
-    if (config.retention() == Retention.WORKQUEUE && !isUnique(known.name(), filters)) {
+    if (config.retention() == Retention.WORKQUEUE
+        && counts(known)
+        && !isUnique(known.name(), filters)) {
       throw ErrorCode.WORKQUEUE_CONSUMER_NOT_UNIQUE.exception();
     }
     ConsumerRules.change(old, changed);
@@ -428,17 +438,17 @@ final class StreamConsumers implements StreamListener {
     return existing(name).info(false, now);
   }
 
-  /** All consumers at this moment, but those of mirrors and sources. */
+  /** All consumers at this moment, but the direct ones. */
   List<ConsumerInfo> list(long now) {
     return consumers.values().stream()
-        .filter(this::counts)
+        .filter(this::isShown)
         .map(each -> each.info(false, now))
         .toList();
   }
 
   List<ConsumerInfo> listDirect(long now) {
     return consumers.values().stream()
-        .filter(each -> !counts(each))
+        .filter(each -> !isShown(each))
         .map(each -> each.info(false, now))
         .toList();
   }
@@ -480,9 +490,9 @@ final class StreamConsumers implements StreamListener {
     return new AccountConsumers.Reset(known.info(false, now), first);
   }
 
-  /** All consumers for a backup, but those of mirrors and sources. */
+  /** All consumers for a backup, but the direct ones. */
   List<ConsumerSnapshot> snapshots() {
-    return consumers.values().stream().filter(this::counts).map(ConsumerSnapshot::of).toList();
+    return consumers.values().stream().filter(this::isShown).map(ConsumerSnapshot::of).toList();
   }
 
   /** Creates the consumers of a backup, once its messages are there. */

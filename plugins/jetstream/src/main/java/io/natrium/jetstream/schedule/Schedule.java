@@ -116,7 +116,9 @@ public final class Schedule {
   }
 
   private long after(long time) {
-    return interval > 0 ? round(time) + interval : calendar.after(time);
+    return interval > 0
+        ? Math.min(round(time), Long.MAX_VALUE - interval) + interval
+        : calendar.after(time);
   }
 
   /** To whole seconds. */

@@ -160,7 +160,9 @@ public final class JournalLog implements RecordLog {
     housekeeping.begin(reader, secret);
     shredLater();
     scrubLater();
-    seekRoom();
+    if (!files.reserve().hasRoom()) {
+      noteFull();
+    }
   }
 
   /** Spreads the segments evenly over the time of a scrub. */
@@ -464,16 +466,20 @@ public final class JournalLog implements RecordLog {
     files.keys().forgetUnsaved();
     waiting = 0;
     isWanted = false;
-    if (!isFull && writer.failure() == null) {
-      isFull = true;
-      later(IDLE_MILLIS, this::seekRoom);
-    }
+    noteFull();
     applier.rejected(cause, writer.failure() != null);
   }
 
   @Override
   public boolean isFull() {
     return isFull;
+  }
+
+  private void noteFull() {
+    if (!isFull && writer.failure() == null) {
+      isFull = true;
+      later(IDLE_MILLIS, this::seekRoom);
+    }
   }
 
   /** Frees what can be freed, until the disk has room again. */

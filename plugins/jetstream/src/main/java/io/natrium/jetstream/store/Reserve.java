@@ -63,7 +63,7 @@ final class Reserve {
   /** Whether the disk has room for what the reserve lacks, and for some messages. */
   boolean hasRoom() {
     File disk = file.getParent().toFile();
-    return disk.getTotalSpace() == 0 || disk.getUsableSpace() >= size - held + size / 2;
+    return disk.getTotalSpace() == 0 || disk.getUsableSpace() >= size - held + size / 4;
   }
 
   /** Takes the space that it lacks; false if the disk has too little. */

@@ -37,7 +37,7 @@ final class StoreFiles implements AutoCloseable {
     try {
       keys = new KeyRing(directory.path(), encryption);
       indexes = directory.directory("index");
-      reserve = new Reserve(directory.path().resolve("RESERVE"), segmentSize / 16);
+      reserve = new Reserve(directory.path().resolve("RESERVE"), segmentSize / 8);
       opened = provider.open(directory.directory("journal"), segmentSize);
       if (Files.isDirectory(directory.path().resolve(COMPACTED))) {
         compacted();

@@ -110,7 +110,11 @@ final class Copying implements CopyingStream {
   public Copied source(Message message, long now) {
     Message copy = stream.transform(message);
     PublishCheck check = publishing.check();
-    Outcome outcome = check.checkSourced(copy, headers.read(copy), now, answer);
+    if (check.duplicate(headers.read(copy), now) != 0) {
+      return Copied
+          .STORED; // only if the stream was given a duplicate window; it has none by default
+    }
+    Outcome outcome = check.checkSourced(copy, headers, now, answer);
     if (outcome == Outcome.STORE) {
       publishing.number(check.passed(), headers, now, record);
       log.add(record);

@@ -347,7 +347,8 @@ final class PublishCheck {
   }
 
   /** The message that was published with the same id, 0 if there is none. */
-  private long duplicate(PublishHeaders headers, long now) {
+  /** The sequence of an earlier message with the same id, 0 if the window has none. */
+  long duplicate(PublishHeaders headers, long now) {
     if (!headers.has(MSG_ID) || isTrusted) {
       return 0;
     }

@@ -51,8 +51,11 @@ final class Subscriptions implements StreamTable.Listener {
       if (config.mirrorDirect()
           && stream.copying().isCaughtUp()
           && (replica == null || replica.takesGets())) {
+        // A mirror of some subjects would say that the others have no message.
         config
             .mirror()
+            .filter(
+                origin -> origin.filterSubject().isEmpty() && origin.subjectTransforms().isEmpty())
             .ifPresent(
                 origin -> {
                   wanted.putIfAbsent(DIRECT_GET + origin.name(), originGets);

@@ -51,4 +51,31 @@ class CopiesTest {
     server.start("").ask("O", "next");
     await(() -> server.state("S").number("messages") == 2);
   }
+
+  @Test
+  void mirrorOfAWorkQueueWithAWorkerGoesOnAfterARestart() throws Exception {
+    server.api("STREAM.CREATE.Q", "{'name':'Q','retention':'workqueue'}");
+    server.api(
+        "CONSUMER.CREATE.Q.W",
+        "{'stream_name':'Q','config':{'durable_name':'W','ack_policy':'explicit'}}");
+    server.api("STREAM.CREATE.M", "{'name':'M','mirror':{'name':'Q'}}");
+    await(() -> server.state("Q").number("consumer_count") == 2);
+    server.start("").ask("Q", "job");
+    await(() -> server.state("M").number("messages") == 1);
+  }
+
+  @Test
+  void sourcesAreDeduplicatedOnlyWithAWindow() throws Exception {
+    server.api("STREAM.CREATE.P", "{'name':'P'}");
+    server.ask("P", "Nats-Msg-Id: 1", new byte[1]);
+    String sources = "'sources':[{'name':'O'},{'name':'P'}]}";
+    server.api("STREAM.CREATE.ALL", "{'name':'ALL'," + sources);
+    server.api("STREAM.CREATE.ONE", "{'name':'ONE','duplicate_window':600000000000," + sources);
+    await(() -> server.state("ALL").number("messages") == 2);
+    await(
+        () ->
+            server.api("STREAM.INFO.ONE", "").objects("sources").stream()
+                .allMatch(each -> each.number("seq") == 1));
+    assertEquals(1, server.state("ONE").number("messages"));
+  }
 }

@@ -87,7 +87,8 @@ class FaultTest {
   void canFreeSpaceOnAFullDisk() throws Exception {
     Path reserve = directory.resolve("RESERVE");
     disk.reserve = reserve;
-    owner.runUntil(() -> Files.exists(reserve));
+    disk.reserved = SEGMENT / 8;
+    owner.runUntil(() -> reserve.toFile().length() == disk.reserved);
     disk.room = 3 * SEGMENT;
     publish(100_000);
     streams.purge(1, streams.streams.get(1L).last);
@@ -96,7 +97,7 @@ class FaultTest {
     owner.runUntil(() -> disk.room > SEGMENT);
     publish(10);
     assertNull(streams.rejected);
-    owner.runUntil(() -> Files.exists(reserve));
+    assertEquals(disk.reserved, Files.size(reserve));
   }
 
   @Test

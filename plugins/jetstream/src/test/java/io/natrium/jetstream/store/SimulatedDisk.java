@@ -4,7 +4,6 @@ import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 final class SimulatedDisk implements JournalProvider {
 
   private static final int PAGE = 4096;
-  private static final int RESERVED = 4096;
 
   private static final class File {
     byte[] bytes = new byte[PAGE];
@@ -35,8 +33,10 @@ final class SimulatedDisk implements JournalProvider {
   /** Bytes that can still be written. */
   long room = Long.MAX_VALUE;
 
-  /** A file on the true disk whose size can be written too once it is gone. */
+  /** A file on the true disk whose size can be written too once it shrinks. */
   Path reserve;
+
+  long reserved;
 
   boolean isForceFailing;
 
@@ -44,7 +44,7 @@ final class SimulatedDisk implements JournalProvider {
   long badPage = -1;
 
   private long room() {
-    return reserve == null || Files.exists(reserve) ? room : room + RESERVED;
+    return reserve == null ? room : room + reserved - reserve.toFile().length();
   }
 
   @Override

@@ -167,7 +167,7 @@ final class Login implements Occupant {
 
   private CompletionStage<Optional<StoredSession>> load() {
     return record
-        .load()
+        .load(user(), accounts.options().sessions())
         .thenApply(
             found -> {
               if (found.isPresent()

@@ -28,6 +28,9 @@ public final class SessionConsumer {
   /** Null while there is no consumer. */
   private volatile Settings inForce;
 
+  /** The first sequence of an imported session, 0 for any other. An update has to repeat it. */
+  private volatile long start;
+
   /** What may change; times are in ns. */
   private record Settings(
       List<String> filters,
@@ -59,6 +62,12 @@ public final class SessionConsumer {
     return "$MQTT.sub." + name;
   }
 
+  /** Creates the consumer at a sequence, 0 for the end, unless an earlier try has created it. */
+  CompletionStage<?> begin(StoredSession session, long first) {
+    start = first;
+    return find().thenCompose(found -> follow(session));
+  }
+
   /** Creates, updates or deletes the consumer, as the session needs it. */
   CompletionStage<?> follow(StoredSession session) {
     Settings wanted = settings(session);
@@ -69,7 +78,11 @@ public final class SessionConsumer {
         wanted == null
             ? delete(api, name)
             : api.request(operation("CREATE", name), out -> describe(out, wanted));
-    return change.thenRun(() -> inForce = wanted);
+    return change.thenRun(
+        () -> {
+          inForce = wanted;
+          start = wanted == null ? 0 : start;
+        });
   }
 
   private Settings settings(StoredSession session) {
@@ -96,7 +109,8 @@ public final class SessionConsumer {
   private void describe(JsonOut out, Settings settings) {
     out.name("stream_name").value(MqttStreams.MESSAGES).name("config").beginObject();
     out.name("durable_name").value(name).name("deliver_subject").value(deliverSubject());
-    out.name("deliver_policy").value("new").name("ack_policy").value("all");
+    out.name("deliver_policy").value(start == 0 ? "new" : "by_start_sequence");
+    out.optional("opt_start_seq", start).name("ack_policy").value("all");
     out.name("ack_wait").value(settings.ackWait()).name("max_deliver").value(-1);
     out.name("max_ack_pending").value(settings.maxAckPending());
     out.name("filter_subjects").values(settings.filters());
@@ -112,6 +126,7 @@ public final class SessionConsumer {
 
   private Position adopt(JsonObject info) {
     JsonObject config = info.object("config");
+    start = config.number("opt_start_seq");
     inForce =
         new Settings(
             config.texts("filter_subjects"),

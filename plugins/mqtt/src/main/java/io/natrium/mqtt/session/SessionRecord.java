@@ -1,11 +1,14 @@
 package io.natrium.mqtt.session;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.mqtt.codec.PacketException;
+import io.natrium.mqtt.options.MqttOptions;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.spi.json.JsonException;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,24 +39,47 @@ public final class SessionRecord {
     this.subject = "$MQTT.sess." + (domain.isEmpty() ? "" : domain + '.') + client;
   }
 
-  /** Reads the session. A record that cannot be read counts as none. */
-  public CompletionStage<Optional<StoredSession>> load() {
+  /**
+   * Reads the session. A record that cannot be read counts as none.
+   *
+   * @param user who gets a session that nats-server has stored
+   */
+  public CompletionStage<Optional<StoredSession>> load(String user, MqttOptions.Sessions options) {
     return api.last(MqttStreams.SESSIONS, subject)
-        .thenApply(
+        .thenCompose(
             found -> {
               sequence = found.map(StreamApi.Stored::sequence).orElse(0L);
-              return found.flatMap(stored -> read(stored.message()));
+              return found.isEmpty()
+                  ? CompletableFuture.completedStage(Optional.empty())
+                  : read(found.get().message(), user, options);
             });
   }
 
-  private Optional<StoredSession> read(Message message) {
+  private CompletionStage<Optional<StoredSession>> read(
+      Message message, String user, MqttOptions.Sessions options) {
     try {
-      return Optional.of(StoredSession.read(message.payload()));
+      JsonObject fields = JsonObject.read(new String(message.payload(), UTF_8));
+      return fields.has("origin")
+          ? adopt(new ImportedSession(api, fields), user, options)
+          : CompletableFuture.completedStage(Optional.of(StoredSession.read(fields)));
     } catch (PacketException | JsonException unreadable) {
       LOG.warn(
           "The MQTT session on \"{}\" cannot be resumed: {}", subject, unreadable.getMessage());
-      return Optional.empty();
+      return CompletableFuture.completedStage(Optional.empty());
     }
+  }
+
+  /** The new consumer comes before the former ones go, so that the stream keeps the messages. */
+  private CompletionStage<Optional<StoredSession>> adopt(
+      ImportedSession imported, String user, MqttOptions.Sessions options) throws PacketException {
+    StoredSession session = imported.session(user);
+    SessionConsumer consumer = new SessionConsumer(api, session.key(), options);
+    return imported
+        .start()
+        .thenCompose(start -> consumer.begin(session, start == ImportedSession.NOTHING ? 0 : start))
+        .thenCompose(created -> imported.deleteConsumers())
+        .thenCompose(deleted -> save(session))
+        .thenApply(saved -> Optional.of(session));
   }
 
   /** Writes the session. Without a connection it expires in the stream. */

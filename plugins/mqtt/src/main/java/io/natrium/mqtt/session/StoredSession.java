@@ -51,8 +51,8 @@ public record StoredSession(
   }
 
   /** Reads one; throws a JsonException or a PacketException if the record is damaged. */
-  static StoredSession read(byte[] json) throws PacketException {
-    JsonObject fields = JsonObject.read(new String(json, UTF_8));
+  static StoredSession read(JsonObject fields) throws PacketException {
+
     if (fields.text("key").isEmpty()) {
       throw PacketException.malformed("Natrium has not written it");
     }
