@@ -115,7 +115,9 @@ final class LeafAccount implements LinkAccount {
 
   @Override
   public void publishRow(Message first, int times, int stride) {
-    if (guard == null && account.mappings() == null) {
+    if (account.mappings() == null
+        && (guard == null
+            || guard.allows(first.buffer(), first.subjectOffset(), first.subjectLength()))) {
       linked.publishRow(first, times, stride);
     } else {
       LinkAccount.super.publishRow(first, times, stride);

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.util.ArrayList;
@@ -52,6 +53,15 @@ public final class RawClient implements Closeable {
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(LIMIT_MILLIS);
     socket.connect(new InetSocketAddress(host, port), LIMIT_MILLIS);
+    return new RawClient(socket);
+  }
+
+  /** Takes the next connection that a server opens. */
+  public static RawClient accept(ServerSocket listener) throws IOException {
+    listener.setSoTimeout(LIMIT_MILLIS);
+    Socket socket = listener.accept();
+    socket.setTcpNoDelay(true);
+    socket.setSoTimeout(LIMIT_MILLIS);
     return new RawClient(socket);
   }
 
@@ -141,7 +151,7 @@ public final class RawClient implements Closeable {
     }
     String line = new String(buffer, position, end - position, ISO_8859_1).stripTrailing();
     position = end + 1;
-    if (!line.startsWith("MSG ") && !line.startsWith("HMSG ")) {
+    if (!line.startsWith("MSG ") && !line.startsWith("HMSG ") && !line.startsWith("LMSG ")) {
       return new Frame(line, NONE);
     }
     int size = Integer.parseInt(line.substring(line.lastIndexOf(' ') + 1));

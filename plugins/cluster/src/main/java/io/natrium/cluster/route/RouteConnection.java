@@ -297,7 +297,7 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
   }
 
   @Override
-  public LinkAccount rowsOf(String named) {
+  public LinkAccount rowsOf(String named, Message first) {
     return linked("", named);
   }
 

@@ -126,7 +126,7 @@ final class InboundGateway extends GatewayConnection {
   }
 
   @Override
-  public LinkAccount rowsOf(String account) {
+  public LinkAccount rowsOf(String account, Message first) {
     return link().account(account);
   }
 

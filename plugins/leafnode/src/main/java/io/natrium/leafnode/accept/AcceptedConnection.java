@@ -29,7 +29,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -296,21 +295,12 @@ final class AcceptedConnection extends LeafConnection {
    */
   void review() {
     ListenerOptions now = server().options().listener();
-    Set<String> pinned = now.tls().map(TlsOptions::pinnedCerts).orElse(Set.of());
-    channel()
-        .loop()
-        .execute(
-            () -> {
-              if (!isWebsocket()
-                  && !channel()
-                      .tls()
-                      .map(shown -> shown.isPinned(pinned))
-                      .orElse(pinned.isEmpty())) {
-                close(CloseReason.TLS_HANDSHAKE_ERROR.text());
-              } else if (!now.compression().equals(options.compression())) {
-                close(CloseReason.CLIENT_CLOSED.text());
-              }
-            });
+    if (!isWebsocket()) {
+      requirePinned(now.tls());
+    }
+    if (!offered(now.compression()).equals(offered(options.compression()))) {
+      close(CloseReason.CLIENT_CLOSED.text());
+    }
   }
 
   @Override

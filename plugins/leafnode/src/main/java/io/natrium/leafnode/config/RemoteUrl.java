@@ -18,6 +18,7 @@ public record RemoteUrl(String scheme, LinkUrl address, String path) {
   private static final int LEAF_PORT = 7422;
   private static final int HTTP_PORT = 80;
   private static final int HTTPS_PORT = 443;
+  private static final int MAX_PORT = 65_535;
   private static final Pattern FORM =
       Pattern.compile(
           "(?:([\\w+.-]+)://)?(?:([^/]*)@)?(\\[[^\\]\\s]+\\]|[\\w.-]+)(?::(\\d{1,5}))?(/[^?#\\s]*?)??/*(?:[?#]\\S*)?");
@@ -41,8 +42,8 @@ public record RemoteUrl(String scheme, LinkUrl address, String path) {
           default -> LEAF_PORT;
         };
     HostPort address = HostPort.parse(url.group(3) + ':' + part(url, 4, Integer.toString(usual)));
-    if (address.port() <= 0) {
-      throw new IllegalArgumentException("the port must not be 0");
+    if (address.port() <= 0 || address.port() > MAX_PORT) {
+      throw new IllegalArgumentException("the port is out of range");
     }
     return new RemoteUrl(scheme, LinkUrl.of(address, part(url, 2, "")), part(url, 5, ""));
   }

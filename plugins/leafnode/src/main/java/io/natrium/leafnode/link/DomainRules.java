@@ -29,13 +29,15 @@ record DomainRules(List<String> denied, List<String> ownApi) {
     if (own.jetStream() && peer.jetStream() && !server.options().sharesObjectStores()) {
       denied.add("$O.>");
     }
-    if (account.equals(server.context().accounts().system())) {
-      denied.addAll(List.of("$JSC.>", "$NRG.>"));
+    boolean sameDomain = own.jetStream() && peer.jetStream() && own.domain().equals(peer.domain());
+    boolean system = account.equals(server.context().accounts().system());
+    if (system) {
+      // Servers of one domain form one meta group over the system account (JSC-23).
+      denied.addAll(sameDomain ? List.of("$NRG.>") : List.of("$NRG.>", "$JSC.>"));
     }
-    if (own.jetStream() && peer.jetStream() && own.domain().equals(peer.domain())) {
-      LOG.warn(
-          "Both sides have the JetStream domain {}, and stay apart: give each a domain of its own to reach the streams of the other",
-          Quoted.of(own.domain()));
+    if (system && sameDomain) {
+      LOG.info(
+          "Extending JetStream domain {} as System Account connected", Quoted.of(own.domain()));
     } else if (own.jetStream() || peer.jetStream()) {
       LOG.info(
           "JetStream using domains: local {}, remote {}",

@@ -284,6 +284,16 @@ public abstract class LeafConnection extends LinkConnection {
     }
   }
 
+  @Override
+  public final LinkAccount rowsOf(String named, Message first) {
+    byte[] buffer = first.buffer();
+    int subject = first.subjectOffset();
+    boolean mayBeShared = sharedApi != null && buffer[subject] == sharedApi[0];
+    return !mayBeShared && announced.allows(buffer, subject, first.subjectLength())
+        ? account
+        : null;
+  }
+
   /** A leaf node was told its permissions, so it is at fault. A hub was not. */
   private void violation(String operation, String subject) {
     if (peer.role() == LinkRole.LEAF && grant.permissions().isPresent()) {

@@ -7,6 +7,7 @@ import io.natrium.leafnode.tunnel.HttpTunnel;
 import io.natrium.leafnode.tunnel.ProxyTunnel;
 import io.natrium.leafnode.tunnel.WebsocketTunnel;
 import io.natrium.shared.link.Backoff;
+import io.natrium.shared.link.DialThread;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.config.Position;
@@ -21,9 +22,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +46,7 @@ final class Remote {
   private static final long ACCOUNT_WAIT_MILLIS = 100;
 
   private final LocalServer server;
+  private final DialThread thread;
   private final HubAddresses addresses;
   private final Backoff attempts = new Backoff();
   private boolean askedForAccount;
@@ -60,6 +60,7 @@ final class Remote {
   Remote(LocalServer server, RemoteOptions options) {
     this.server = server;
     this.options = options;
+    this.thread = new DialThread(server.executor(), server.context().transports());
     this.addresses = new HubAddresses(options.name().urls(), options.dialing().shuffles());
     this.secure = options.name().urls().stream().anyMatch(RemoteUrl::isSecure);
   }
@@ -94,15 +95,7 @@ final class Remote {
   }
 
   void start() {
-    later(0, this::dial);
-  }
-
-  private void later(long millis, Runnable step) {
-    try {
-      server.executor().schedule(step, millis, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException ended) {
-      LOG.trace("The plugin has stopped", ended);
-    }
+    thread.run(this::dial);
   }
 
   private void dial() {
@@ -112,7 +105,7 @@ final class Remote {
     RemoteUrl url = addresses.next();
     try {
       if (awaitsAccount()) {
-        later(ACCOUNT_WAIT_MILLIS, this::dial);
+        thread.after(ACCOUNT_WAIT_MILLIS, this::dial);
         return;
       }
       LOG.debug("Trying to connect as leafnode to remote server on {}", url);
@@ -136,9 +129,9 @@ final class Remote {
     }
   }
 
-  private void connect(RemoteUrl url, SolicitedConnection next) throws IOException {
+  private void connect(RemoteUrl url, SolicitedConnection next) {
     RemoteOptions.Dialing dialing = options.dialing();
-    Consumer<String> failure = why -> later(0, () -> failed(url, why));
+    Consumer<String> failure = why -> thread.run(() -> failed(url, why));
     String name = addresses.certificateName(url);
     DialSpec spec =
         new DialSpec(url.address().host(), url.address().port(), dialing.timeout(), name);
@@ -161,18 +154,7 @@ final class Remote {
               new HttpTunnel.Way(tls, dialing.timeout(), handler, failure), proxy.address(), spec);
       spec = new DialSpec(proxy.address().host(), proxy.address().port(), dialing.timeout());
     }
-    server
-        .context()
-        .transports()
-        .byScheme("tcp")
-        .orElseThrow(() -> new IOException("the plugin tcp is away"))
-        .dial(spec, handler)
-        .whenComplete(
-            (channel, refused) -> {
-              if (refused != null) {
-                failure.accept(refused.getMessage());
-              }
-            });
+    thread.dial(spec, handler, failure);
   }
 
   private void failed(RemoteUrl url, String why) {
@@ -186,19 +168,19 @@ final class Remote {
             why);
     long pause = server.options().reconnect().toMillis();
     // The leaf nodes of a hub that comes back shall not all connect at once.
-    later(pause + ThreadLocalRandom.current().nextLong(pause + 1), this::dial);
+    thread.after(pause + ThreadLocalRandom.current().nextLong(pause + 1), this::dial);
   }
 
   /** A connection has reached a server; false if it is no longer wanted. */
   boolean opened(SolicitedConnection opened) {
     connection = opened;
-    later(0, attempts::succeeded);
+    thread.run(attempts::succeeded);
     return !stopped;
   }
 
   void discovered(List<String> found) {
     if (options.dialing().discovers() && !found.isEmpty()) {
-      later(0, () -> addresses.discover(found));
+      thread.run(() -> addresses.discover(found));
     }
   }
 
@@ -207,7 +189,7 @@ final class Remote {
     if (!penalty.isZero()) {
       LOG.error("Delaying attempt to reconnect for {}", GoDuration.format(penalty));
     }
-    later(server.options().reconnect().plus(penalty).toMillis(), this::dial);
+    thread.after(server.options().reconnect().plus(penalty).toMillis(), this::dial);
   }
 
   /** Dials no more, and leaves the connection alone. */

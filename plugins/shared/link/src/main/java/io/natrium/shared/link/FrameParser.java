@@ -42,7 +42,7 @@ public final class FrameParser {
      * Where plain messages without an origin may go in rows, past {@link #message}; null for
      * nowhere.
      */
-    default LinkAccount rowsOf(String account) {
+    default LinkAccount rowsOf(String account, Message first) {
       return null;
     }
   }
@@ -213,7 +213,7 @@ public final class FrameParser {
     readReply(subject + 1, sizes);
     String origin = withOrigin ? words.name(0).text() : "";
     String account = dialect.namesAccount() ? words.name(subject - 1).text() : "";
-    LinkAccount rows = withHeaders || sizes > subject + 1 ? null : frames.rowsOf(account);
+    LinkAccount rows = withHeaders || sizes > subject + 1 ? null : frames.rowsOf(account, message);
     if (rows == null) {
       frames.message(origin, account, message, queues);
       return next;

@@ -13,10 +13,13 @@ final class LinkOutbound implements Outbound {
   /** Most bytes that are compressed at once. */
   private static final int PIECE = 1 << 16;
 
+  private static final int FIRST_PIECE = 1 << 12;
+
   private final Outbound plain;
   private final ByteBuffer[] views = new ByteBuffer[MAX_BUFFERS];
   private FrameEncoder encoder;
   private long clear;
+  private long total;
   private byte[] piece = {};
   private byte[] encoded;
   private int from;
@@ -77,9 +80,11 @@ final class LinkOutbound implements Outbound {
 
   private boolean encodeNext() {
     int count = plain.gather(views);
-    long pending = Math.min(PIECE, plain.pending());
-    if (pending > piece.length) { // a link with little traffic needs little memory
-      piece = new byte[(int) Math.min(PIECE, 2 * pending)];
+    // A link with little traffic needs little memory, even if its first interest is large.
+    long largest = Math.min(PIECE, Math.max(FIRST_PIECE, Long.highestOneBit(total >> 5)));
+    long pending = Math.min(largest, plain.pending());
+    if (pending > piece.length) {
+      piece = new byte[(int) Math.min(largest, 2 * pending)];
       encoded = new byte[FrameEncoder.maxEncodedLength(piece.length)];
     }
     int length = 0;
@@ -93,6 +98,7 @@ final class LinkOutbound implements Outbound {
       return false;
     }
     plain.written(length);
+    total += length;
     from = 0;
     to = encoder.encode(piece, 0, length, encoded, 0);
     return true;

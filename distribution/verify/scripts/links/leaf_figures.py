@@ -1,0 +1,98 @@
+#!/usr/bin/env python3
+"""The figures of docs/leaf-nodes.md, for Natrium (N) and nats-server (R). Keep the machine quiet meanwhile.
+
+The scenarios of one link need distribution/bench built, and take its modes from MODES.
+"""
+import json
+import os
+import resource
+import selectors
+import socket
+import struct
+import subprocess
+import time
+
+from lab import main, same
+from leaves import leafnodes, linked, listens, remote
+
+LEAVES = 1000
+BENCH = os.path.join(os.path.dirname(__file__), '../../../bench/bench.sh')
+
+
+def one_link(lab, kind, compression):
+    hub, leaf = lab.server(kind, 'hub'), lab.server(kind, 'leaf')
+    hub.start(leafnodes(listens(hub, compression)))
+    leaf.start(leafnodes('', remote(hub.leaf, compression, '', '"$G"')))
+    linked(leaf)
+    return ''.join('\n' + subprocess.run(
+        [BENCH, 'load', '--mode', mode, '--url', f'nats://127.0.0.1:{leaf.port}', '--pid', str(leaf.process.pid),
+         '--far', f'nats://127.0.0.1:{hub.port}', '--far-pids', str(hub.process.pid), '--warm', '2', '--time', '2'],
+        capture_output=True, text=True).stdout.strip() for mode in os.environ.get('MODES', '1to1-16 1to1-128 1to1-1024').split())
+
+
+def uncompressed(lab, kind):
+    return one_link(lab, kind, 'compression: off')
+
+
+def compressed(lab, kind):
+    return one_link(lab, kind, 'compression: s2_fast')
+
+
+def s2(text):
+    """The beginning of an S2 stream, with one uncompressed chunk."""
+    crc = 0xffffffff
+    for byte in text.encode():
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ 0x82f63b78 * (crc & 1)
+    crc ^= 0xffffffff
+    masked = ((crc >> 15 | crc << 17) + 0xa282ead8) & 0xffffffff
+    return b'\xff\x06\x00\x00S2sTwO' + struct.pack('<II', (len(text) + 4) << 8 | 1, masked) + text.encode()
+
+
+def storm(hub, greetings):
+    """All leaf nodes connect at once. Returns their sockets, and the seconds until they have all interest."""
+    waiting, arrivals, start = selectors.DefaultSelector(), [], time.monotonic()
+    sockets = [socket.create_connection(('127.0.0.1', hub.leaf)) for _ in greetings]
+    for one, greeting in zip(sockets, greetings):
+        waiting.register(one, selectors.EVENT_READ, [greeting, b'INFO {"compression":"s2_auto"}\r\n'])
+    while ready := waiting.select(1):
+        for key, _ in ready:
+            size = len(key.fileobj.recv(1 << 18))
+            assert size, 'the hub has closed a connection'
+            if key.data:
+                key.fileobj.sendall(key.data.pop())
+            if size > 20:  # no ping
+                arrivals.append(time.monotonic())
+    return sockets, arrivals[-1] - start
+
+
+def used(server):
+    """Seconds of processor time, and resident MB."""
+    fields = open(f'/proc/{server.process.pid}/stat').read().split(')')[1].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf('SC_CLK_TCK'), int(fields[21]) * resource.getpagesize() / 1e6
+
+
+def many(lab, kind, more=''):
+    """A hub that has just started, and leaf nodes that say what an idle nats-server with one subscriber says."""
+    resource.setrlimit(resource.RLIMIT_NOFILE, (4 * LEAVES, 4 * LEAVES))
+    common = ['$SYS.REQ.USER.INFO', '$SYS.REQ.SERVER.PING.CONNZ', '$SYS.REQ.ACCOUNT.PING.CONNZ', '$SYS.REQ.ACCOUNT.PING.STATZ']
+    greetings = [s2('CONNECT %s\r\n' % json.dumps({'name': f'site{n}', 'cluster': f'site{n}', 'remote_account': '$G'}) + ''.join(
+        f'LS+ {subject}\r\n' for subject in (f'$LDS.{os.urandom(11).hex()}', f'commands.site{n}.>', *common))) for n in range(LEAVES)]
+    hub = lab.server(kind, 'hub')
+    hub.start(leafnodes(listens(hub, 'authorization { timeout: 60 }\n' + more)))
+    time.sleep(2)
+    before = used(hub)
+    sockets, seconds = storm(hub, greetings)
+    after = used(hub)
+    same({one['subscriptions'] for one in hub.get('leafz')['leafs']}, {6})
+    linked(hub, len(sockets))
+    return f'{seconds:.2f} s, {after[0] - before[0]:.2f} s of processor time, resident {before[1]:.0f} to {after[1]:.0f} MB'
+
+
+def many_isolated(lab, kind):
+    return many(lab, kind, 'isolate: true')
+
+
+if __name__ == '__main__':
+    main(__doc__, [uncompressed, compressed, many, many_isolated], 'R,N')

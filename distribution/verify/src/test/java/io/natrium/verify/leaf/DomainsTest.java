@@ -1,0 +1,99 @@
+package io.natrium.verify.leaf;
+
+import static io.natrium.verify.leaf.Servers.LISTEN;
+import static io.natrium.verify.leaf.Servers.remote;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.natrium.spi.json.JsonObject;
+import io.natrium.verify.client.Await;
+import io.natrium.verify.client.EmbeddedServer;
+import io.natrium.verify.client.Frame;
+import io.natrium.verify.client.RawClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** JetStream on both sides of a leaf node connection. */
+@Timeout(120)
+class DomainsTest {
+
+  @RegisterExtension final Servers servers = new Servers();
+  @TempDir Path folder;
+
+  private EmbeddedServer start(String domain, String leafnodes) throws IOException {
+    return servers.start(
+        "jetstream { domain: %s, store_dir: \"%s\" }".formatted(domain, folder.resolve(domain)),
+        leafnodes);
+  }
+
+  private static JsonObject ask(RawClient client, String subject, String body) {
+    try {
+      String inbox = "_INBOX." + UUID.randomUUID();
+      client.subscribe(inbox, inbox);
+      client.send(
+          "PUB %s %s %d\r\n%s\r\n"
+              .formatted(subject, inbox, body.length(), body.replace('\'', '"')));
+      return JsonObject.read(client.message().text());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void shouldForwardWhatTheLeafNodeStoredWhileTheHubWasDown() throws IOException {
+    EmbeddedServer hub = start("hub", LISTEN);
+    EmbeddedServer leaf = start("site", remote(hub, ""));
+    RawClient site = servers.client(leaf);
+    ask(site, "$JS.API.STREAM.CREATE.READINGS", "{'name':'READINGS'}");
+    ask(
+        servers.client(hub),
+        "$JS.API.STREAM.CREATE.ALL",
+        "{'name':'ALL','sources':[{'name':'READINGS','external':{'api':'$JS.site.API'}}]}");
+    hub.close();
+    for (int i = 1; i <= 5; i++) {
+      assertEquals(i, ask(site, "READINGS", "").number("seq"));
+    }
+    EmbeddedServer again = start("hub", LISTEN);
+    servers.reload(
+        leaf,
+        "jetstream { domain: site, store_dir: \"%s\" }".formatted(folder.resolve("site")),
+        remote(again, ""));
+    servers.settle(site, servers.client(again));
+    assertEquals(List.of("READINGS"), ask(site, "$JS.API.STREAM.NAMES", "").texts("streams"));
+    Await.until(
+        "the hub has the readings",
+        () -> ask(site, "$JS.hub.API.STREAM.INFO.ALL", "").object("state").number("messages") == 5);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldKeepBucketsApartUnlessObjectStoresAreShared(boolean shared) throws IOException {
+    EmbeddedServer hub = start("hub", LISTEN + "share_object_stores: " + shared);
+    RawClient subscriber = servers.client(hub);
+    subscriber.subscribe("*.bucket.>", "1");
+    subscriber.flush();
+    RawClient leaf = servers.rawLeaf(hub, "'jetstream':true,'domain':'site'");
+    leaf.send("LMSG $KV.bucket.key 0\r\n\r\nLMSG $O.bucket.M.name 0\r\n\r\n");
+    leaf.flush();
+    assertEquals(
+        shared ? List.of("$O.bucket.M.name") : List.of(),
+        subscriber.flush().stream().map(Frame::subject).toList());
+  }
+
+  @Test
+  void shouldSendRequestsWithoutADomainToTheDefaultOne() throws IOException {
+    EmbeddedServer hub = start("hub", LISTEN);
+    RawClient client =
+        servers.client(servers.start("default_js_domain { \"$G\": hub }", remote(hub, "")));
+    servers.settle(client, servers.client(hub));
+    assertEquals("hub", ask(client, "$JS.API.INFO", "").text("domain"));
+  }
+}
