@@ -2,6 +2,7 @@
 """The figures of docs/leaf-nodes.md, for Natrium (N) and nats-server (R). Keep the machine quiet meanwhile.
 
 The scenarios of one link need distribution/bench built, and take its modes from MODES.
+For `small_heap`, EDGE is bin/nats-server of an edge build that has the jar of JetStream in lib/.
 """
 import json
 import os
@@ -12,8 +13,8 @@ import struct
 import subprocess
 import time
 
-from lab import main, same
-from leaves import leafnodes, linked, listens, remote
+from lab import main, same, until
+from leaves import leafnodes, linked, listens, nats, remote, stored, with_streams
 
 LEAVES = 1000
 BENCH = os.path.join(os.path.dirname(__file__), '../../../bench/bench.sh')
@@ -94,5 +95,23 @@ def many_isolated(lab, kind):
     return many(lab, kind, 'isolate: true')
 
 
+def small_heap(lab, kind):
+    """The edge build stores six times its heap while the hub is down, and forwards all of it."""
+    hub, site, count = lab.server(kind, 'hub'), lab.server('N', 'site'), 200_000
+    with open(site.path + '.conf', 'w') as config, open(site.path + '.log', 'w') as log:
+        print(f'listen: 127.0.0.1:{site.port}\njetstream {{ domain: site, store_dir: "{site.path}" }}',
+              leafnodes('', remote(hub.leaf, account='"$G"')), file=config, flush=True)
+        site.process = subprocess.Popen([os.environ['EDGE'], '-c', config.name], stderr=log,
+                                        env=dict(os.environ, NATRIUM_JAVA_OPTS='-Xmx32m'))
+    until(lambda: 'Server is ready' in site.log(), 'ready')
+    idle, near = used(site)[1], site.client()
+    until(lambda: 'error' not in near.api('STREAM.CREATE.S', name='S'), 'a stream')
+    nats(lab, '-s', f'127.0.0.1:{site.port}', *f'bench js pub async S --stream S --size 1000 --msgs {count} --no-progress'.split())
+    far = hub.start(with_streams('hub') + leafnodes(listens(hub))).client()
+    far.api('STREAM.CREATE.ALL', name='ALL', sources=[{'name': 'S', 'external': {'api': '$JS.site.API'}}])
+    seconds = until(lambda: time.sleep(.5) or stored(far, 'ALL') == count, 'all messages at the hub', 150)
+    return f'forwarded in {seconds} s, resident {idle:.0f} to {used(site)[1]:.0f} MB'
+
+
 if __name__ == '__main__':
-    main(__doc__, [uncompressed, compressed, many, many_isolated], 'R,N')
+    main(__doc__, [uncompressed, compressed, many, many_isolated, small_heap], 'R,N')

@@ -93,6 +93,9 @@ def core(lab, kinds):
         same([other.request('work') for _ in range(50)], [far.name] * 50, 'a service behind the link')
         assert '"acc":"A"' in there.request('ask.' + near.name)
         same([m.subject for m in news + up + mapped], [f'at.{near.name}.news.1', 'up.1', 'new.' + near.name])
+        traces = here.subscribe('traces')
+        here.publish('at.traced', header='Nats-Trace-Dest: traces')
+        until(lambda: sorted(json.loads(m.data)['events'][0]['kind'] for m in traces) == [0, 4], 'a trace of each server')
         for client in (here, there, other):
             client.close()
         shown, = near.get('leafz?subs=1')['leafs']
@@ -329,6 +332,42 @@ def objects(lab, kinds):
     same(at(leaf, 'kv get X far --raw'), '3')
 
 
+def replicated(lab, kinds):
+    """The API of a leaf cluster answers once, and a server that loses the hub hands over its stream."""
+    hub, site = lab.server(kinds[0], 'hub'), [lab.server(kinds[1], f'site{n}') for n in range(2)]
+    cables = {server.name: Cable(lab, hub.leaf) for server in site}
+    hub.start(PLAIN + leafnodes(listens(hub, 'no_advertise: true')))
+    for server in site:
+        server.start(with_streams('site') + cluster('L', server, *site)
+                     + leafnodes('', remote(cables[server.name].port, 'jetstream_cluster_migrate: true')))
+    up, down = hub.client(), site[0].client()
+    until(lambda: 'error' not in down.api('STREAM.CREATE.S', name='S', num_replicas=2), 'a stream', 60)
+    answers = up.subscribe('answers')
+    settle(up, down, site[1].client())
+    for subject in ('S', '$JS.site.API.STREAM.INFO.S') * 10:
+        up.publish(subject, '', 'answers')
+    until(lambda: len(answers) >= 20, 'the answers')
+    time.sleep(1)
+    same((len(answers), stored(down, 'S')), (20, 10))
+    first = down.api('STREAM.INFO.S')['cluster']['leader']
+    hang_up(cables[first].listener)
+    cables[first].half_open()
+    until(lambda: down.api('STREAM.INFO.S').get('cluster', {}).get('leader', first) != first, 'another leader')
+
+
+def extension(lab, kinds):
+    """A leaf node with the system account and the domain of the hub joins its meta group. All are of the hub's kind."""
+    one, two, leaf = (lab.server(kinds[0], name) for name in ('one', 'two', 'leaf'))
+    for server in (one, two):
+        server.start(with_streams('all') + cluster('H', server, one, two) + leafnodes(listens(server)))
+    leaf.start(with_streams('all, extension_hint: will_extend')
+               + leafnodes('', remote(one.leaf), remote(one.leaf, '', 'sys:sys@', 'SYS')))
+    up, down = two.client(), leaf.client()
+    until(lambda: 'error' not in up.api('STREAM.CREATE.S', name='S', placement={'cluster': 'leaf'}), 'a stream', 60)
+    until(lambda: up.request('S'), 'an acknowledgement')
+    same([client.api('STREAM.INFO.S')['cluster']['leader'] for client in (up, down)], ['leaf'] * 2)
+
+
 def loops(lab, kinds):
     """Two servers that are leaf nodes of each other, through a third one."""
     ring = [lab.server(kinds[n % 2], f'ring{n}') for n in range(3)]
@@ -394,4 +433,5 @@ def audience(lab, kinds):
 
 
 if __name__ == '__main__':
-    main(__doc__, [core, permissions, ways, logins, operator, domains, objects, loops, failover, audience], 'NR,RN,NN')
+    main(__doc__, [core, permissions, ways, logins, operator, domains, objects, replicated, extension, loops, failover,
+                   audience], 'NR,RN,NN')

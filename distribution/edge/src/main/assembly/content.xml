@@ -63,6 +63,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>../docs/leaf-nodes.md</source>
+      <outputDirectory>docs</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>../../LICENSE</source>
       <outputDirectory>.</outputDirectory>
       <fileMode>0644</fileMode>

@@ -4,6 +4,7 @@ import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.options.JetStreamSection;
 import io.natrium.jetstream.options.MachineLimits;
 import io.natrium.jetstream.store.FileJournals;
+import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
@@ -61,6 +62,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     configured = declaration.section(new JetStreamSection(this::reloaded));
     declaration.uses(ServerProfile.class, true);
     declaration.uses(JournalProvider.class, false);
+    declaration.provides(LeaderHandover.class);
     KernelServices.declare(declaration);
     declaration.startWithin(LONGEST_START);
   }

@@ -16,6 +16,7 @@ import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamHost;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.GoDuration;
+import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerProfile;
@@ -118,6 +119,9 @@ final class RunningJetStream {
             consumers.problems(),
             cluster);
     cluster.ifPresent(JetStreamCluster::start);
+    cluster.ifPresent(
+        started ->
+            services.add(context.publish(LeaderHandover.class, started.leadership()::handOver)));
     cluster.ifPresent(started -> services.addAll(started.describeIn(context.monitoring())));
     services.add(context.monitoring().describe("journal", meter::describe));
     services.add(context.monitoring().health("journal", meter));

@@ -5,6 +5,7 @@ import io.natrium.leafnode.config.LeafSection;
 import io.natrium.spi.account.UserCheck;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.link.ClusterGossip;
+import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
@@ -40,6 +41,7 @@ public final class LeafNodePlugin implements ServerPlugin {
     declaration.uses(ServerReady.class, false);
     declaration.uses(UserCheck.class, false);
     declaration.uses(ClusterGossip.class, false);
+    declaration.uses(LeaderHandover.class, false);
   }
 
   @Override

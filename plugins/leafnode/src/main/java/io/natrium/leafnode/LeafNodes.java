@@ -10,6 +10,7 @@ import io.natrium.leafnode.solicit.Remotes;
 import io.natrium.spi.account.UserCheck;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.link.ClusterGossip;
+import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerProfile;
@@ -67,6 +68,7 @@ final class LeafNodes {
         context.whenAvailable(UserCheck.class, listener.get()::checkUsersWith);
       }
     }
+    context.whenAvailable(LeaderHandover.class, remotes::handOverWith);
     new LeafDescription(server, remotes, listener.map(LeafListener::port).orElse(0)).register();
     context.whenAvailable(ServerReady.class, ready -> ready.ifPresent(sign -> begin()));
   }

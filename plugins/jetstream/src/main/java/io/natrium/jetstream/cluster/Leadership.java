@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -137,10 +138,23 @@ public final class Leadership {
    * fail.
    */
   CompletableFuture<Void> handOver() {
+    return handOver(Stream.concat(node.meta().group().stream(), groups(account -> true)));
+  }
+
+  /** Hands over the streams of one account likewise. */
+  public void handOver(String account) {
+    node.control().execute(() -> handOver(groups(account::equals)));
+  }
+
+  private Stream<ConsensusGroup> groups(Predicate<String> accounts) {
+    return node.replicas().all().stream()
+        .filter(replica -> accounts.test(replica.account()))
+        .flatMap(replica -> replica.group().stream());
+  }
+
+  private CompletableFuture<Void> handOver(Stream<ConsensusGroup> groups) {
     return CompletableFuture.allOf(
-        Stream.concat(
-                node.meta().group().stream(),
-                node.replicas().all().stream().flatMap(replica -> replica.group().stream()))
+        groups
             .filter(group -> group.status().isLeader())
             .flatMap(group -> successor(group, ANYWHERE).map(group::transferLeadership).stream())
             .map(

@@ -13,16 +13,19 @@ import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.TlsOptions;
+import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.link.LeafPort;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.transport.DialSpec;
 import io.natrium.spi.transport.StreamHandler;
+import io.natrium.spi.wire.Quoted;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,11 +48,17 @@ final class Remote {
 
   private static final long ACCOUNT_WAIT_MILLIS = 100;
 
+  /** If all servers have lost the hub, each leader still serves the site for a while. */
+  private static final long HANDOVER_PAUSE = TimeUnit.SECONDS.toNanos(10);
+
   private final LocalServer server;
   private final DialThread thread;
+  private final LeaderHandover leaders;
   private final HubAddresses addresses;
   private final Backoff attempts = new Backoff();
   private boolean askedForAccount;
+  private long firstFailure;
+  private long nextHandover = System.nanoTime();
   private volatile RemoteOptions options;
   private volatile SolicitedConnection connection;
   private volatile boolean stopped;
@@ -57,7 +66,8 @@ final class Remote {
   /** Once a hub has asked for TLS, no later one gets the credentials in clear. */
   private volatile boolean secure;
 
-  Remote(LocalServer server, RemoteOptions options) {
+  Remote(LocalServer server, RemoteOptions options, LeaderHandover leaders) {
+    this.leaders = leaders;
     this.server = server;
     this.options = options;
     this.thread = new DialThread(server.executor(), server.context().transports());
@@ -102,12 +112,18 @@ final class Remote {
     if (stopped) {
       return;
     }
+    boolean hasAccount = fetchAccount();
+    if (!hasAccount && !askedForAccount) {
+      askedForAccount = true;
+      thread.after(ACCOUNT_WAIT_MILLIS, this::dial);
+      return;
+    }
     RemoteUrl url = addresses.next();
+    if (!hasAccount) {
+      failed(url, "this server has no account " + Quoted.of(options.name().account()));
+      return;
+    }
     try {
-      if (awaitsAccount()) {
-        thread.after(ACCOUNT_WAIT_MILLIS, this::dial);
-        return;
-      }
       LOG.debug("Trying to connect as leafnode to remote server on {}", url);
       connect(url, new SolicitedConnection(server, this, url, UserKey.of(options.name())));
     } catch (IOException | GeneralSecurityException | RuntimeException failure) {
@@ -115,17 +131,15 @@ final class Remote {
     }
   }
 
-  /** In operator mode, the first use of an account has the resolver fetch it. */
-  private boolean awaitsAccount() {
+  /**
+   * In operator mode, the first use of an account has the resolver fetch it. True if it is here.
+   */
+  private boolean fetchAccount() {
     try {
       server.context().sessions().internal(options.name().account(), LeafPort.PROTOCOL).close();
-      return false;
-    } catch (IllegalArgumentException absent) {
-      if (askedForAccount) {
-        throw absent;
-      }
-      askedForAccount = true;
       return true;
+    } catch (IllegalArgumentException absent) {
+      return false;
     }
   }
 
@@ -159,6 +173,7 @@ final class Remote {
 
   private void failed(RemoteUrl url, String why) {
     attempts.failed();
+    migrateIfDue();
     boolean reported = !stopped && attempts.isReported(Optional.of(server.profile()));
     LOG.atLevel(reported ? Level.ERROR : Level.DEBUG)
         .log(
@@ -169,6 +184,24 @@ final class Remote {
     long pause = server.options().reconnect().toMillis();
     // The leaf nodes of a hub that comes back shall not all connect at once.
     thread.after(pause + ThreadLocalRandom.current().nextLong(pause + 1), this::dial);
+  }
+
+  /** The sources of a stream need the hub at its leader (LEAF-10). */
+  private void migrateIfDue() {
+    long now = System.nanoTime();
+    if (attempts.failures() == 1) {
+      firstFailure = now;
+    }
+    boolean due =
+        options
+            .traffic()
+            .migrateAfter()
+            .filter(delay -> now - firstFailure >= delay.toNanos())
+            .isPresent();
+    if (due && !stopped && now - nextHandover >= 0) {
+      nextHandover = now + HANDOVER_PAUSE;
+      leaders.handOver(options.name().account());
+    }
   }
 
   /** A connection has reached a server; false if it is no longer wanted. */

@@ -3,10 +3,12 @@ package io.natrium.leafnode.solicit;
 import io.natrium.leafnode.config.RemoteOptions;
 import io.natrium.leafnode.link.LocalServer;
 import io.natrium.spi.config.TlsOptions;
+import io.natrium.spi.link.LeaderHandover;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,9 +20,15 @@ public final class Remotes {
   private final LocalServer server;
   private Map<RemoteOptions.Name, Remote> running = new HashMap<>();
   private boolean stopped;
+  private volatile Optional<LeaderHandover> leaders = Optional.empty();
 
   public Remotes(LocalServer server) {
     this.server = server;
+  }
+
+  /** Sets who moves the leaders of streams; empty without clustered JetStream. */
+  public void handOverWith(Optional<LeaderHandover> found) {
+    leaders = found;
   }
 
   /** Connects the remotes that are new or changed, and closes those that are gone (RLD-07). */
@@ -36,7 +44,9 @@ public final class Remotes {
       if (remote != null && remote.adopt(options)) {
         former.remove(options.name());
       } else {
-        remote = new Remote(server, options);
+        remote =
+            new Remote(
+                server, options, account -> leaders.ifPresent(found -> found.handOver(account)));
         added.add(remote);
       }
       running.put(options.name(), remote);

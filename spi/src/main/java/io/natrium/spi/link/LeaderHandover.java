@@ -1,0 +1,15 @@
+package io.natrium.spi.link;
+
+import io.natrium.spi.Preview;
+
+/**
+ * Moves the leaders of replicated streams away from this server (LEAF-10). The plugin {@code
+ * jetstream} offers it as a service. Thread: any; never blocks.
+ */
+@Preview
+@FunctionalInterface
+public interface LeaderHandover {
+
+  /** Has other servers lead the streams of an account, as far as they can. */
+  void handOver(String account);
+}
