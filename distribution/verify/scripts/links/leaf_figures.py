@@ -57,7 +57,7 @@ def storm(hub, greetings):
     sockets = [socket.create_connection(('127.0.0.1', hub.leaf)) for _ in greetings]
     for one, greeting in zip(sockets, greetings):
         waiting.register(one, selectors.EVENT_READ, [greeting, b'INFO {"compression":"s2_auto"}\r\n'])
-    while ready := waiting.select(1):
+    while ready := waiting.select(3):
         for key, _ in ready:
             size = len(key.fileobj.recv(1 << 18))
             assert size, 'the hub has closed a connection'

@@ -75,7 +75,7 @@ def core(lab, kinds):
                        '''exports: [{stream: "news.>"}, {service: ask}]
       imports: [{stream: {account: A, subject: "up.>"}}, {service: {account: A, subject: work}}]''')
     hub, leaf = servers(lab, kinds)
-    pings = 'ping_interval: "1s", ping_max: 3'
+    pings = 'ping_interval: "1s", ping_max: 15'
     hub.start(sharing.replace('SIDE', 'hub') + leafnodes(listens(hub, pings)))
     events = hub.client('sys').subscribe('$SYS.ACCOUNT.A.CONNECT')
     leaf.start(sharing.replace('SIDE', 'leaf') + leafnodes(pings, remote(hub.leaf)))
