@@ -17,7 +17,7 @@ final class RecordEncoder {
   private static final int LEAST_SAVED = 16;
 
   private final KeyRing keys;
-  private final BlockEncoder compressor = new BlockEncoder();
+
   private final Record encoded = new Record();
 
   /**
@@ -27,6 +27,10 @@ final class RecordEncoder {
 
   private final byte[] associated = new byte[Envelope.ASSOCIATED];
   private final Aead aead = new Aead(nonce, associated);
+
+  /** Null until a stream wants compression. */
+  private BlockEncoder compressor;
+
   private byte[] compressed = {};
   private byte[] head = {};
   private byte[] out = {};
@@ -43,6 +47,9 @@ final class RecordEncoder {
     Message message = plain.message();
     int length = message.payloadLength();
     if (plain.isCompressible() && length >= LEAST_COMPRESSED) {
+      if (compressor == null) {
+        compressor = new BlockEncoder();
+      }
       compressed = Envelope.room(compressed, BlockEncoder.maxEncodedLength(length));
       int from = message.payloadOffset();
       int shorter = compressor.encode(message.buffer(), from, from + length, compressed, 0);
