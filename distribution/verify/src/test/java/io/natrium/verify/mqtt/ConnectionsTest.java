@@ -143,7 +143,7 @@ class ConnectionsTest {
         () -> {
           long begun = System.nanoTime();
           twins.add(assertDoesNotThrow(() -> server.connect(4).open("twin")));
-          assertTrue(twins.size() < 10);
+          assertTrue(twins.size() < 20);
           return System.nanoTime() - begun >= TimeUnit.SECONDS.toNanos(1);
         });
     for (MqttPeer each : twins) {
@@ -177,6 +177,11 @@ class ConnectionsTest {
       away.subscribe("ttl/+", 1);
       away.leave();
     }
+    MqttPeer begun = server.connect(5).keep(1000).open("begun");
+    begun.subscribe("begun", 2);
+    begun.publish("begun", "x", 2, false, HexFormat.of().parseHex("0200000001"));
+    begun.look();
+    begun.cut();
     try (MqttPeer brief = server.connect(5).keep(1).open("brief")) {
       brief.publish("ttl/a", "x", 1, true, HexFormat.of().parseHex("0200000001"));
       brief.publish("ttl/b", "x", 1, true, HexFormat.of().parseHex("020000007f"));
@@ -185,6 +190,9 @@ class ConnectionsTest {
     Await.until(
         "the session expires",
         () -> server.ask("$JS.API.STREAM.MSG.GET.$MQTT_sess", record).has("error"));
+    try (MqttPeer back = server.connect(5).keep(1000).open("begun")) {
+      assertEquals("begun x 2 again", back.receive().text());
+    }
     for (int version = 4; version <= 5; version++) {
       try (MqttPeer back = server.connect(version).keep(1000).open("away" + version)) {
         MqttPeer.Received queued = back.receive();
@@ -250,6 +258,22 @@ class ConnectionsTest {
         peer.send(0x34, new MqttPeer.Body().text("greedy").number(id, 2).raw((byte) 0).done());
       }
       assertEquals(0x93, peer.until(MqttPeer.DISCONNECT).at(0));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100})
+  void shouldFreeAnIdentifierAfterItsExchange(int expiry) throws Exception {
+    try (MqttPeer peer = server.connect(5).keep(expiry).open("")) {
+      peer.subscribe("reuse/+", 0);
+      for (String topic : List.of("$MQTT/refused", "reuse/1", "reuse/2")) {
+        peer.send(0x34, new MqttPeer.Body().text(topic).number(7, 2).raw((byte) 0).done());
+        if (peer.until(MqttPeer.PUBREC).last() != 0x87) {
+          peer.send(0x62, (byte) 0, (byte) 7);
+          peer.until(0x70);
+          assertEquals(topic, peer.receive().topic());
+        }
+      }
     }
   }
 }

@@ -131,7 +131,6 @@ class DeliveriesTest {
       MqttPeer member = server.connect(4).keep(1).open("member");
       member.subscribe("$share/g/waiting", 1);
       member.leave();
-      server.connect(4).keep(1).open("member").leave();
       watcher.publish("waiting", "x", 1, false);
       try (MqttPeer other = server.connect(4).open("")) {
         other.subscribe("$share/g/waiting", 1);

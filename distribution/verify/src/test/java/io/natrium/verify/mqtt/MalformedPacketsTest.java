@@ -71,7 +71,19 @@ class MalformedPacketsTest {
   /** A client that lets subjects of its own choice into the lines between servers. */
   @ParameterizedTest
   @ValueSource(
-      strings = {"a b", "a\r\nPUB x 1", "a\tb", "*", "a/>", "$MQTT/sub/x", "$share/g", "a#"})
+      strings = {
+        "a b",
+        "a\r\nPUB x 1",
+        "a\tb",
+        "*",
+        "a/>",
+        "$MQTT/sub/x",
+        "$share/g",
+        "a#",
+        "a+",
+        "$share//a",
+        "$share/+/a"
+      })
   void shouldRefuseFiltersThatNoSubjectCanStandFor(String filter) throws IOException {
     try (MqttPeer peer = new MqttPeer.Connect(server.port()).open("")) {
       assertEquals(0x80, peer.subscribe(filter, 0));

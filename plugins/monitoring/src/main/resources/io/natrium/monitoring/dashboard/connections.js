@@ -17,12 +17,12 @@ export function Connections({ path: [state], search, go }) {
   const { data, error } = useDocument(`connz?auth=true&limit=${PAGE}&offset=${page * PAGE}&sort=${sort}${closed ? '&state=closed' : ''}`);
   const rates = useRates();
   const now = Date.parse(data?.now);
-  const matches = one => [one.name, one.ip, one.account, one.authorized_user, one.lang, String(one.cid)].some(text => text?.toLowerCase().includes(search));
+  const matches = one => [one.name, one.mqtt_client, one.ip, one.account, one.authorized_user, one.lang, String(one.cid)].some(text => text?.toLowerCase().includes(search));
   const rows = (data?.connections ?? []).map(one => ({
     ...one,
     key: one.cid,
     account: one.name_tag || one.account || '$G',
-    name: one.name || '',
+    name: one.name || one.mqtt_client || '',
     client: client(one),
     inRate: rates.of('i' + one.cid, one.in_msgs, now),
     outRate: rates.of('o' + one.cid, one.out_msgs, now),
@@ -80,7 +80,7 @@ function Details({ cid, onClose }) {
     'Messages in': whole(one.in_msgs), 'Messages out': whole(one.out_msgs), 'Bytes in': bytes(one.in_bytes), 'Bytes out': bytes(one.out_bytes), Pending: bytes(one.pending_bytes),
   };
   const subscriptions = (one?.subscriptions_list_detail ?? []).map(each => ({ ...each, key: each.sid + each.subject, qgroup: each.qgroup ?? '' }));
-  return h(Dialog, { title: one?.name || `Connection ${cid}`, onClose },
+  return h(Dialog, { title: one?.name || one?.mqtt_client || `Connection ${cid}`, onClose },
     h(Trouble, { error }),
     data && !one && h('p', {}, 'It is not connected any more.'),
     facts && h('dl', { class: 'facts' }, Object.entries(facts).filter(([, value]) => value).map(([name, value]) =>

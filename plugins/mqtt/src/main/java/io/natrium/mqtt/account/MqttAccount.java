@@ -84,7 +84,7 @@ public final class MqttAccount {
   }
 
   private void onStreamEvent(String event, String stream) {
-    if (event.equals("DELETED.") && stream.startsWith("$MQTT_")) {
+    if (event.equals("DELETED.") && MqttStreams.isOwn(stream)) {
       checkStreamsAgain();
       retained.close();
       identifiers.evictAll(ReasonCode.UNSPECIFIED_ERROR);

@@ -283,7 +283,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
       tell(ReasonCode.NOT_AUTHORIZED, cause.getMessage());
       close(CloseReason.AUTHENTICATION_VIOLATION);
     } else {
-      fail("unable to keep the MQTT session in JetStream: " + cause);
+      fail("unable to keep the MQTT session in JetStream: " + cause.getMessage());
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ApplicationStreams {
   private static final Logger LOG = LoggerFactory.getLogger(ApplicationStreams.class);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final List<Map<String, String>> TRANSFORM =
       List.of(Map.of("src", ">", "dest", "$MQTT.msgs.>"));
 
@@ -38,6 +40,7 @@ public final class ApplicationStreams {
   private final AtomicInteger version = new AtomicInteger();
   private volatile Set<String> sources = Set.of();
   private volatile boolean failed;
+  private volatile long failedAt;
 
   /** One subject of a stream. */
   public record StreamSubject(String stream, byte[] subject) {}
@@ -67,15 +70,18 @@ public final class ApplicationStreams {
 
   /** A stream was created, updated or deleted. */
   public void onChanged(String stream) {
+    if (MqttStreams.isOwn(stream) && !stream.equals(MqttStreams.MESSAGES)) {
+      return;
+    }
     StreamApi.unless(StreamException.NO_STREAM, api.request("STREAM.INFO." + stream))
         .thenAccept(
             info -> info.ifPresentOrElse(it -> learn(it.object("config")), () -> forget(stream)))
         .whenComplete(this::noteFailure);
   }
 
-  /** Repeats what has failed since the last call. */
+  /** Repeats what has failed, some seconds after the failure. */
   public void retry() {
-    if (failed) {
+    if (failed && System.nanoTime() - failedAt > RETRY_NANOS) {
       failed = false;
       load().whenComplete(this::noteFailure);
     }
@@ -83,8 +89,11 @@ public final class ApplicationStreams {
 
   private void noteFailure(Object result, Throwable failure) {
     if (failure != null) {
+      failedAt = System.nanoTime();
       failed = true;
-      LOG.warn("Unable to follow the streams for MQTT subscribers: {}", failure.getMessage());
+      LOG.warn(
+          "Unable to follow the streams for MQTT subscribers: {}",
+          StreamException.causeOf(failure).getMessage());
     }
   }
 
@@ -107,7 +116,7 @@ public final class ApplicationStreams {
 
   /** A source would take messages from workers, and a transform changes their topics. */
   private static boolean canBeSource(JsonObject config) {
-    return !config.text("name").startsWith("$MQTT_")
+    return !MqttStreams.isOwn(config.text("name"))
         && config.text("retention").equals("limits")
         && !config.has("subject_transform")
         && !config.flag("sealed");

@@ -44,6 +44,11 @@ public final class MqttStreams {
     this.replicas = replicas;
   }
 
+  /** Whether a stream is one of these four. */
+  public static boolean isOwn(String stream) {
+    return List.of(MESSAGES, RETAINED, SESSIONS, INCOMING).contains(stream);
+  }
+
   /** Creates the streams that are missing, and gives the information about {@link #MESSAGES}. */
   public CompletionStage<JsonObject> open(String domain) {
     String sessions = domain.isEmpty() ? "$MQTT.sess.>" : "$MQTT.sess." + domain + ".>";
