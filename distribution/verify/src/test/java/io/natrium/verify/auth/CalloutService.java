@@ -167,7 +167,7 @@ public final class CalloutService implements AutoCloseable {
       return found.find() ? found.group(1) : "";
     }
 
-    String password() {
+    public String password() {
       return text("pass");
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.auth.callout.AuthCalloutPlugin;
 import io.natrium.spi.intercept.Interception;
 import io.natrium.spi.intercept.InterceptorSpec;
 import io.natrium.spi.plugin.Declaration;
@@ -14,6 +15,9 @@ import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
+import io.natrium.verify.auth.CalloutService;
+import io.nats.client.NKey;
+import io.nats.client.Options;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -224,6 +228,37 @@ class AccessTest {
     try (MqttPeer peer = new MqttPeer.Connect(server.port()).version(6).open("new")) {
       assertEquals(1, peer.connack().last());
       assertNull(peer.next());
+    }
+  }
+
+  @Test
+  void shouldAskTheCallout(@TempDir Path store) throws Exception {
+    NKey issuer = CalloutService.newIssuer();
+    String config =
+        """
+    accounts { AUTH { users: [{user: auth, password: pwd}] }, APP { jetstream: on } }
+    authorization { timeout: 30, auth_callout { issuer: %s, account: AUTH, auth_users: [auth] } }
+    """
+            .formatted(CalloutService.publicKey(issuer));
+    String types = "\"allowed_connection_types\":[\"%s\"]";
+    try (MqttServer own =
+            MqttServer.start(store, "", config, Map.of("auth-callout", new AuthCalloutPlugin()));
+        CalloutService service =
+            CalloutService.open(
+                new Options.Builder()
+                    .server(own.nats().url())
+                    .userInfo("auth", "pwd")
+                    .connectionTimeout(Duration.ofSeconds(30)),
+                issuer,
+                asked ->
+                    asked.admit(
+                        "APP",
+                        CalloutService.UserPart.PLAIN.with(types.formatted(asked.password()))));
+        MqttPeer admitted = own.connect(4).as("device", "MQTT").open("");
+        MqttPeer refused = own.connect(4).as("device", "MQTT_WS").open("")) {
+      assertEquals(0, admitted.connack().last());
+      assertEquals(NOT_AUTHORIZED, refused.connack().last());
+      assertEquals(2, service.asked().size());
     }
   }
 }

@@ -22,6 +22,8 @@ import java.util.Map;
 /** A server that takes MQTT clients on a loopback port. Thread: any. */
 final class MqttServer implements AutoCloseable {
 
+  private static final String PATIENT = "js_api_timeout: \"30s\"\n";
+
   private final EmbeddedServer server;
 
   private final Path store;
@@ -56,7 +58,8 @@ final class MqttServer implements AutoCloseable {
     String config =
         "listen: \"127.0.0.1:-1\"\njetstream { store_dir: \"%s\" }\nmqtt {\nlisten: \"127.0.0.1:-1\"\n%s\n}\n%s\n";
     try {
-      return Files.writeString(store.resolve("server.conf"), config.formatted(store, block, rest));
+      return Files.writeString(
+          store.resolve("server.conf"), config.formatted(store, PATIENT + block, rest));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

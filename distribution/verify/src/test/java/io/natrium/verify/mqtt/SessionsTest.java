@@ -93,7 +93,8 @@ class SessionsTest {
         assertEquals(topic + " " + i + " 1 again", again.text());
         assertEquals(ids.get(i), again.id());
       }
-      assertEquals(topic + " 3 1", client.receive().text());
+      // It has DUP if it was stored before the server noticed the cut.
+      assertEquals("3", client.receive().payload());
       client.close();
     }
   }

@@ -88,7 +88,8 @@ final class ConnectedClient {
     if (said.reason() == ReasonCode.SUCCESS) {
       will = Optional.empty();
     }
-    connection.close(CloseReason.CLIENT_CLOSED);
+    connection.leave(); // before the client sees the end, so later messages do not count as sent
+    connection.session().close(CloseReason.CLIENT_CLOSED);
   }
 
   /** Ends a read: sends what came of it to the streams. */

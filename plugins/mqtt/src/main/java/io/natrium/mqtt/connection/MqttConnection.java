@@ -347,7 +347,8 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
     }
   }
 
-  private void leave() {
+  /** Takes no more packets, and gives up the session. */
+  void leave() {
     if (!ended) {
       ended = true;
       keepAlive.close();
