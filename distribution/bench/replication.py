@@ -18,6 +18,7 @@ import contextlib
 import json
 import multiprocessing
 import os
+import random
 import selectors
 import socket
 import statistics
@@ -28,9 +29,12 @@ import time
 HOST = '127.0.0.1'
 
 
-def free_ports(count):
-    with contextlib.ExitStack() as stack:
-        return [stack.enter_context(socket.create_server((HOST, 0))).getsockname()[1] for _ in range(count)]
+def free_ports():
+    """Ports below the ephemeral ones, so that no connection takes that of a server that is down."""
+    for port in range(random.randrange(10000, 30000), 32768):
+        with contextlib.suppress(OSError):
+            socket.create_server((HOST, port)).close()
+            yield port
 
 
 def until(what, attempt):
@@ -95,10 +99,10 @@ def relay(ports, delay):
 
 
 class Cluster:
-    def __init__(self, label, program, folder, rtt):
+    def __init__(self, label, program, folder, rtt, free):
         self.label, self.program, self.folder = label, program, folder
         self.servers, self.streams = {}, 0
-        ports = free_ports(9)
+        ports = [next(free) for _ in range(9)]
         self.ports, listen = ports[:3], ports[3:6]
         routes = ports[6:] if rtt else listen
         if rtt:
@@ -122,7 +126,10 @@ class Cluster:
         self.servers[n].wait()
 
     def close(self):
-        for n in self.servers:
+        for n, server in self.servers.items():
+            if server.poll() not in (None, -9):
+                with open(f'{self.folder}/{n}.log') as log:
+                    print(f'server {n} of {self.label} has ended by itself:', *log.readlines()[-3:])
             self.kill(n)
 
     def seconds(self):
@@ -220,10 +227,10 @@ def main():
     parser.add_argument('servers', nargs='+')
     options = parser.parse_args()
     with contextlib.ExitStack() as stack:
-        clusters = []
+        clusters, free = [], free_ports()
         for server in options.servers:
             folder = stack.enter_context(tempfile.TemporaryDirectory())
-            clusters.append(Cluster(*server.split('=', 1), folder, options.rtt))
+            clusters.append(Cluster(*server.split('=', 1), folder, options.rtt, free))
             stack.callback(clusters[-1].close)
         modes = options.modes.split(',')
         for cluster in clusters + clusters[-1:] * options.warmup:
