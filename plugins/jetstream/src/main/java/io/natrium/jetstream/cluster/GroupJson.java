@@ -187,7 +187,7 @@ public final class GroupJson implements MonitorEndpoint {
         .filter(leader -> !leader.isEmpty())
         .ifPresent(
             leader -> out.name("leader").value(node.nameOf(leader)).name("peer").value(leader));
-    status.filter(GroupStatus::isLeader).ifPresent(group -> replicas(group, out));
+    status.ifPresent(group -> replicas(group, out));
     int size =
         status
             .map(group -> Reconciler.voters(group).size())
