@@ -57,8 +57,8 @@ func newCluster(folder string, r row) *cluster {
 		}
 		s.write("conf", fmt.Sprintf(configuration,
 			s.name, clientPort+i, httpPort+i, s.store(), routePort+i, strings.Join(routes, ", ")))
-		if r.prepare != nil {
-			r.prepare(s)
+		if r.setup != nil {
+			r.setup.prepare(s)
 		}
 		c.servers = append(c.servers, s)
 	}

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"log"
@@ -37,15 +38,35 @@ func main() {
 	}
 	status := 0
 	for _, name := range flag.Args() {
-		at := slices.IndexFunc(rows, func(r row) bool { return r.name == name })
-		if at < 0 {
-			log.Fatalf("there is no row %s", name)
-		}
-		if !run(rows[at]) {
+		if !run(combine(name)) {
 			status = 1
 		}
 	}
 	os.Exit(status)
+}
+
+// combine makes one row of names such as 3+4, whose faults meet the same servers in turn.
+func combine(names string) row {
+	all := row{name: names}
+	var titles []string
+	var faults []fault
+	for name := range strings.SplitSeq(names, "+") {
+		at := slices.IndexFunc(rows, func(r row) bool { return r.name == name })
+		if at < 0 {
+			log.Fatalf("there is no row %s", name)
+		}
+		r := rows[at]
+		if r.setup != nil && all.setup != nil && r.setup != all.setup {
+			log.Fatalf("row %s needs other servers than the rows before it", name)
+		}
+		all.setup, titles = cmp.Or(all.setup, r.setup), append(titles, r.title)
+		faults = append(faults, func(c *cluster, load *workloads) {
+			log.Printf("fault of row %s", name)
+			r.inject(c, load)
+		})
+	}
+	all.title, all.inject = strings.Join(titles, "; "), inTurn(faults...)
+	return all
 }
 
 // run injects the fault of one row and prints the verdicts.
@@ -60,12 +81,12 @@ func run(r row) bool {
 		load = startWorkloads(c, r.replicas())
 		defer load.stop()
 		load.awaitProgress()
-		if r.prepare != nil { // a power loss is to meet streams that are on the disk
+		if r.setup == disks { // a power loss is to meet streams that are on the disk
 			each(c.servers, func(s *server) { command("sync", "-f", s.store()) })
 		}
 		time.Sleep(2 * time.Second)
 		for round, began := 0, time.Now(); round < *rounds || time.Since(began) < *length; round++ {
-			inTurn(r.inject)(c, load)
+			r.inject(c, load)
 		}
 	})
 	sound := false

@@ -22,7 +22,7 @@ type fault func(*cluster, *workloads)
 // A row injects its fault while the workloads run. Afterwards the cluster is healed.
 type row struct {
 	name, title string
-	prepare     func(*server)
+	setup       *setup
 	inject      fault
 }
 
@@ -33,15 +33,20 @@ func (r row) replicas() int {
 	return size
 }
 
+// A setup prepares each server before its first start.
+type setup struct{ prepare func(*server) }
+
+var disks = &setup{(*server).ownDisk}
+
 var rows = []row{
 	{"1", "SIGKILL of the only replica", nil, killAll},
 	{"2", "SIGKILL of all servers", nil, killAll},
-	{"3", "power loss of one server while another is behind", (*server).ownDisk, powerLossOfOne},
-	{"4", "power loss of all servers", (*server).ownDisk, powerLossOfAll},
+	{"3", "power loss of one server while another is behind", disks, powerLossOfOne},
+	{"4", "power loss of all servers", disks, powerLossOfAll},
 	{"5", "SIGSTOP of the leader, a follower, both", nil, inTurn(pauses...)},
 	{"6", "partitions: leader, all, ring, one way", nil, inTurn(partitions...)},
 	{"7", "delay, jitter and retransmissions", nil, badNetwork},
-	{"8", "full disks", (*server).ownDisk, fullDisks},
+	{"8", "full disks", disks, fullDisks},
 	{"9", "fsync fails", nil, failing("fsync,fdatasync,msync")},
 	{"10", "writes fail", nil, failing("pwrite64,pwritev")},
 	{"11", "bit flip in a message, stopped and running", nil, inTurn(damaged(element, flipBit), rot)},
@@ -49,8 +54,8 @@ var rows = []row{
 	{"13", "truncated files", nil, damaged(element, truncate)},
 	{"14", "stale block", nil, damaged(element, staleBlock)},
 	{"15", "removed files, removed store", nil, inTurn(damaged(element, remove), wipe)},
-	{"16", "clock jumps by an hour", fakeClock, clockJumps},
-	{"17", "small heap, flood and a paused follower", smallHeap, floodBehindPause},
+	{"16", "clock jumps by an hour", &setup{fakeClock}, clockJumps},
+	{"17", "small heap, flood and a paused follower", &setup{smallHeap}, floodBehindPause},
 	{"18", "slow disk of the leader", nil, slowDisk},
 	{"19", "client that does not read", nil, stuckClient},
 	{"21", "reload of plugins", nil, inTurn(reload("jetstream"), reload("cluster"))},
@@ -58,7 +63,7 @@ var rows = []row{
 	{"23", "no file descriptors", nil, noDescriptors},
 	{"failover", "SIGKILL of the leader, with the time until writes go on", nil, failover},
 	{"scale", "replicas change during a partition and a kill", nil, rescale},
-	{"random", "a random fault in each round", (*server).ownDisk, anyFault},
+	{"random", "a random fault in each round", disks, anyFault},
 }
 
 func inTurn(faults ...fault) fault {

@@ -1,5 +1,9 @@
 package io.natrium.verify.meta;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import static io.natrium.verify.meta.ClusterApi.code;
 import static io.natrium.verify.meta.ClusterApi.ok;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -12,6 +16,7 @@ import io.natrium.junit.ServerUnderTest;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.verify.client.Await;
+import io.natrium.cluster.ClusterPlugin;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -150,6 +155,20 @@ class ServerChangeTest {
   }
 
   @Test
+void shouldJoinGroupsThatWereFoundedApart(@TempDir Path folder) {
+IntFunction<String> config = number -> "jetstream { " + ClusterApi.SHORT_TIMERS + ", store_dir: '" + folder.resolve("s" + number) + "' }";
+try (ClusterApi api = ClusterApi.start(2, config)) {
+ok(api.create(0, "KEPT", "'num_replicas':2"));
+api.publish(0, "KEPT");
+}
+ClusterApi.start(2, number -> "server_name: test-" + (number + 2) + '\n' + config.apply(number + 2)).close();
+try (ClusterApi api = ClusterApi.start(4, config)) {
+Await.until("all are one group", () -> api.document(3, "JSZ").object("meta_cluster").number("cluster_size") == 4);
+assertEquals(1, ok(api.info(3, "KEPT")).object("state").number("messages"));
+}
+}
+
+@Test
   void shouldHoldTheLimitsOfAnAccountWhoseClientIsAtAServerWithoutJetStream() {
     IntFunction<String> config =
         number ->
@@ -174,4 +193,19 @@ class ServerChangeTest {
       assertEquals(0, ok(api.request(0, "B", "$JS.API.INFO", claim, "")).number("streams"));
     }
   }
+
+@Test
+void shouldRefuseTheRouteOfANatsServerWithJetStream() throws IOException {
+try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+ServerUnderTest server = ServerUnderTest.with("server_name: a\njetstream { store_dir: '${SERVER_DIR}' }\n"
++ "cluster { name: C, listen: '127.0.0.1:-1', routes: ['nats://127.0.0.1:" + other.getLocalPort() + "'] }")) {
+server.plugin("cluster", ClusterPlugin::new).plugin("jetstream", JetStreamPlugin::new).start();
+try (Socket route = other.accept()) {
+route.setSoTimeout(30_000);
+route.getOutputStream().write("INFO {\"server_id\":\"X\",\"cluster\":\"C\",\"jetstream\":true}\r\n".getBytes(UTF_8));
+String said = new String(route.getInputStream().readAllBytes(), UTF_8);
+assertTrue(said.contains("-ERR 'Natrium and nats-server cannot both have JetStream"), said);
+}
+}
+}
 }

@@ -183,7 +183,7 @@ final class PeerEndpoints {
               call.advisories()
                   .tell("SERVER.META_RESCUE", "meta_rescue", quorum.andThen(own::identify));
               return quorum.andThen(
-                  out -> out.name("server").value(own.name()).name("server_id").value(own.run()));
+                  out -> out.name("server").value(own.name()).name("server_id").value(own.serverId()));
             });
   }
 }

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.cluster;
 
+import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.Versions;
@@ -50,6 +51,7 @@ public final class JetStreamCluster {
   private static final String DISCARD = "discard";
 
   private final ServerIdentity server;
+private final String run = Advisories.id();
   private final Supplier<ServerProfile> profile;
   private final InternalClient system;
   private final InternalClient replication;
@@ -160,7 +162,7 @@ public final class JetStreamCluster {
     String cluster = profile.get().cluster();
     return new Peer(
         server.name(),
-        server.id(),
+        server.id(), run,
         cluster.isEmpty() ? server.name() : cluster,
         profile.get().tags(),
         Versions.LEVEL,

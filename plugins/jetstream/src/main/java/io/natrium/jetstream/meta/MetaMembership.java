@@ -236,7 +236,8 @@ public final class MetaMembership {
     // Not awaited: a server that never catches up must not hold up the others.
     joined.stream().map(Peer::id).filter(id -> !votes.containsKey(id)).forEach(group::addMember);
     for (String id : votes.keySet()) {
-      if (mayGo(id) && joined.stream().noneMatch(peer -> peer.id().equals(id))) {
+      boolean hasGivenUp = !peers.isOnline(id) && (!votes.get(id) || state.server(id).isEmpty());
+if (hasGivenUp || (mayGo(id) && joined.stream().noneMatch(peer -> peer.id().equals(id)))) {
         return Optional.of(group.removeMember(id));
       }
     }

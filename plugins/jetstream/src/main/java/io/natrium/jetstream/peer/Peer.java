@@ -11,7 +11,8 @@ import java.util.Locale;
  * A server with JetStream, as its heartbeat describes it. Immutable.
  *
  * @param name its {@code server_name}
- * @param run its server id, which is new at each start
+ * @param serverId its server id
+ * @param run new at each start of JetStream, also in a server that goes on running
  * @param cluster name of its cluster
  * @param tags its {@code server_tags} in lower case
  * @param level its level of the API
@@ -22,7 +23,7 @@ import java.util.Locale;
  */
 public record Peer(
     String name,
-    String run,
+    String serverId, String run,
     String cluster,
     List<String> tags,
     int level,
@@ -73,12 +74,13 @@ public record Peer(
 
   /** Writes the fields by which advisories name a server. */
   public void identify(JsonOut out) {
-    out.name("server").value(name).name("server_id").value(run).name("cluster").value(cluster);
+    out.name("server").value(name).name("server_id").value(serverId).name("cluster").value(cluster);
   }
 
   byte[] heartbeat() {
     JsonOut out = new JsonOut().beginObject().name("name").value(name).name("run").value(run);
-    out.name("cluster").value(cluster).optional("tags", tags).name("level").value(level);
+    out.name("server_id").value(serverId);
+out.name("cluster").value(cluster).optional("tags", tags).name("level").value(level);
     out.name("max_memory").value(memory.most()).name("memory").value(memory.used());
     out.name("max_storage").value(storage.most()).name("storage").value(storage.used());
     out.optional("group", meta.group()).optional("may_found", meta.mayFound());
@@ -89,7 +91,7 @@ public record Peer(
   static Peer read(JsonObject beat) {
     return new Peer(
         beat.text("name"),
-        beat.text("run"),
+        beat.text("server_id"), beat.text("run"),
         beat.text("cluster"),
         beat.texts("tags"),
         (int) beat.number("level"),

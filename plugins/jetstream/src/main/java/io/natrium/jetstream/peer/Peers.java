@@ -84,7 +84,7 @@ public final class Peers {
     }
     String id = peer.id();
     if (id.equals(self)) {
-      if (!peer.run().equals(own().run())) {
+      if (!peer.serverId().equals(own().serverId())) {
         LOG.error(
             "Another server with JetStream has the name {}: change one server_name", peer.name());
       }
