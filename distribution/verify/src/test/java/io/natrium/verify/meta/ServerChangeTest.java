@@ -1,9 +1,5 @@
 package io.natrium.verify.meta;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import static io.natrium.verify.meta.ClusterApi.code;
 import static io.natrium.verify.meta.ClusterApi.ok;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -11,12 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.cluster.ClusterPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.junit.ServerUnderTest;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.verify.client.Await;
-import io.natrium.cluster.ClusterPlugin;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -155,20 +155,30 @@ class ServerChangeTest {
   }
 
   @Test
-void shouldJoinGroupsThatWereFoundedApart(@TempDir Path folder) {
-IntFunction<String> config = number -> "jetstream { " + ClusterApi.SHORT_TIMERS + ", store_dir: '" + folder.resolve("s" + number) + "' }";
-try (ClusterApi api = ClusterApi.start(2, config)) {
-ok(api.create(0, "KEPT", "'num_replicas':2"));
-api.publish(0, "KEPT");
-}
-ClusterApi.start(2, number -> "server_name: test-" + (number + 2) + '\n' + config.apply(number + 2)).close();
-try (ClusterApi api = ClusterApi.start(4, config)) {
-Await.until("all are one group", () -> api.document(3, "JSZ").object("meta_cluster").number("cluster_size") == 4);
-assertEquals(1, ok(api.info(3, "KEPT")).object("state").number("messages"));
-}
-}
+  void shouldJoinGroupsThatWereFoundedApart(@TempDir Path folder) {
+    IntFunction<String> config =
+        number ->
+            "jetstream { "
+                + ClusterApi.SHORT_TIMERS
+                + ", store_dir: '"
+                + folder.resolve("s" + number)
+                + "' }";
+    try (ClusterApi api = ClusterApi.start(2, config)) {
+      ok(api.create(0, "KEPT", "'num_replicas':2"));
+      api.publish(0, "KEPT");
+    }
+    ClusterApi.start(
+            2, number -> "server_name: test-" + (number + 2) + '\n' + config.apply(number + 2))
+        .close();
+    try (ClusterApi api = ClusterApi.start(4, config)) {
+      Await.until(
+          "all are one group",
+          () -> api.document(3, "JSZ").object("meta_cluster").number("cluster_size") == 4);
+      assertEquals(1, ok(api.info(3, "KEPT")).object("state").number("messages"));
+    }
+  }
 
-@Test
+  @Test
   void shouldHoldTheLimitsOfAnAccountWhoseClientIsAtAServerWithoutJetStream() {
     IntFunction<String> config =
         number ->
@@ -194,18 +204,29 @@ assertEquals(1, ok(api.info(3, "KEPT")).object("state").number("messages"));
     }
   }
 
-@Test
-void shouldRefuseTheRouteOfANatsServerWithJetStream() throws IOException {
-try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-ServerUnderTest server = ServerUnderTest.with("server_name: a\njetstream { store_dir: '${SERVER_DIR}' }\n"
-+ "cluster { name: C, listen: '127.0.0.1:-1', routes: ['nats://127.0.0.1:" + other.getLocalPort() + "'] }")) {
-server.plugin("cluster", ClusterPlugin::new).plugin("jetstream", JetStreamPlugin::new).start();
-try (Socket route = other.accept()) {
-route.setSoTimeout(30_000);
-route.getOutputStream().write("INFO {\"server_id\":\"X\",\"cluster\":\"C\",\"jetstream\":true}\r\n".getBytes(UTF_8));
-String said = new String(route.getInputStream().readAllBytes(), UTF_8);
-assertTrue(said.contains("-ERR 'Natrium and nats-server cannot both have JetStream"), said);
-}
-}
-}
+  @Test
+  void shouldRefuseTheRouteOfANatsServerWithJetStream() throws IOException {
+    try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ServerUnderTest server =
+            ServerUnderTest.with(
+                "server_name: a\njetstream { store_dir: '${SERVER_DIR}' }\n"
+                    + "cluster { name: C, listen: '127.0.0.1:-1', routes: ['nats://127.0.0.1:"
+                    + other.getLocalPort()
+                    + "'] }")) {
+      server
+          .plugin("cluster", ClusterPlugin::new)
+          .plugin("jetstream", JetStreamPlugin::new)
+          .start();
+      try (Socket route = other.accept()) {
+        route.setSoTimeout(30_000);
+        route
+            .getOutputStream()
+            .write(
+                "INFO {\"server_id\":\"X\",\"cluster\":\"C\",\"jetstream\":true}\r\n"
+                    .getBytes(UTF_8));
+        String said = new String(route.getInputStream().readAllBytes(), UTF_8);
+        assertTrue(said.contains("-ERR 'Natrium and nats-server cannot both have JetStream"), said);
+      }
+    }
+  }
 }

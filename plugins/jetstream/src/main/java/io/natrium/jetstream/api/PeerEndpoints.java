@@ -183,7 +183,8 @@ final class PeerEndpoints {
               call.advisories()
                   .tell("SERVER.META_RESCUE", "meta_rescue", quorum.andThen(own::identify));
               return quorum.andThen(
-                  out -> out.name("server").value(own.name()).name("server_id").value(own.serverId()));
+                  out ->
+                      out.name("server").value(own.name()).name("server_id").value(own.serverId()));
             });
   }
 }

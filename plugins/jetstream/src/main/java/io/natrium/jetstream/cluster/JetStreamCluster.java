@@ -51,7 +51,7 @@ public final class JetStreamCluster {
   private static final String DISCARD = "discard";
 
   private final ServerIdentity server;
-private final String run = Advisories.id();
+  private final String run = Advisories.id();
   private final Supplier<ServerProfile> profile;
   private final InternalClient system;
   private final InternalClient replication;
@@ -162,7 +162,8 @@ private final String run = Advisories.id();
     String cluster = profile.get().cluster();
     return new Peer(
         server.name(),
-        server.id(), run,
+        server.id(),
+        run,
         cluster.isEmpty() ? server.name() : cluster,
         profile.get().tags(),
         Versions.LEVEL,

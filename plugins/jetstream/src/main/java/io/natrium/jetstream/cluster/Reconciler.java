@@ -253,17 +253,25 @@ final class Reconciler {
       case HAND_OVER -> Optional.of(() -> group.transferLeadership(next.peer()));
       case REMOVE -> Optional.of(() -> group.removeMember(next.peer()));
       case AWAIT_CATCHUP, AWAIT_QUORUM -> Optional.empty();
-      case SETTLE -> settle(stream).map(step -> () -> dismissOthers(stream, group).thenCompose(gone -> step.take()));
+      case SETTLE ->
+          settle(stream)
+              .map(step -> () -> dismissOthers(stream, group).thenCompose(gone -> step.take()));
     };
   }
 
-  /** Revokes additions that still wait, so that no server becomes a voter and then deletes its replica. */
-private static CompletionStage<Void> dismissOthers(Assignment stream, ConsensusGroup group) {
-return CompletableFuture.allOf(stream.peers().stream().filter(peer -> !stream.target().peers().contains(peer))
-.map(peer -> group.removeMember(peer).toCompletableFuture()).toArray(CompletableFuture[]::new));
-}
+  /**
+   * Revokes additions that still wait, so that no server becomes a voter and then deletes its
+   * replica.
+   */
+  private static CompletionStage<Void> dismissOthers(Assignment stream, ConsensusGroup group) {
+    return CompletableFuture.allOf(
+        stream.peers().stream()
+            .filter(peer -> !stream.target().peers().contains(peer))
+            .map(peer -> group.removeMember(peer).toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
+  }
 
-private Optional<Step> settle(Assignment stream) {
+  private Optional<Step> settle(Assignment stream) {
     return stream.change().map(change -> () -> ask(Decision.SETTLE, stream));
   }
 

@@ -79,6 +79,10 @@ public final class MetaGroup {
     return hasSynced;
   }
 
+  boolean hasStreamsHere() {
+    return !replicas.all().isEmpty();
+  }
+
   boolean isStored() {
     return replicas.hasMeta();
   }

@@ -179,7 +179,7 @@ public final class MetaMembership {
     Optional<Peer> rival = bestOther(group.name());
     boolean isBlank =
         !state.isUsed()
-            && status.applied() >= status.last()
+            && (status.applied() >= status.last() || !meta.hasStreamsHere())
             && state.fault().isEmpty()
             && peers.online().stream()
                 .map(Peer::meta)
@@ -237,7 +237,7 @@ public final class MetaMembership {
     joined.stream().map(Peer::id).filter(id -> !votes.containsKey(id)).forEach(group::addMember);
     for (String id : votes.keySet()) {
       boolean hasGivenUp = !peers.isOnline(id) && (!votes.get(id) || state.server(id).isEmpty());
-if (hasGivenUp || (mayGo(id) && joined.stream().noneMatch(peer -> peer.id().equals(id)))) {
+      if (hasGivenUp || (mayGo(id) && joined.stream().noneMatch(peer -> peer.id().equals(id)))) {
         return Optional.of(group.removeMember(id));
       }
     }

@@ -23,7 +23,8 @@ import java.util.Locale;
  */
 public record Peer(
     String name,
-    String serverId, String run,
+    String serverId,
+    String run,
     String cluster,
     List<String> tags,
     int level,
@@ -80,7 +81,7 @@ public record Peer(
   byte[] heartbeat() {
     JsonOut out = new JsonOut().beginObject().name("name").value(name).name("run").value(run);
     out.name("server_id").value(serverId);
-out.name("cluster").value(cluster).optional("tags", tags).name("level").value(level);
+    out.name("cluster").value(cluster).optional("tags", tags).name("level").value(level);
     out.name("max_memory").value(memory.most()).name("memory").value(memory.used());
     out.name("max_storage").value(storage.most()).name("storage").value(storage.used());
     out.optional("group", meta.group()).optional("may_found", meta.mayFound());
@@ -91,7 +92,8 @@ out.name("cluster").value(cluster).optional("tags", tags).name("level").value(le
   static Peer read(JsonObject beat) {
     return new Peer(
         beat.text("name"),
-        beat.text("server_id"), beat.text("run"),
+        beat.text("server_id"),
+        beat.text("run"),
         beat.text("cluster"),
         beat.texts("tags"),
         (int) beat.number("level"),
