@@ -54,7 +54,7 @@ class SectionRegistryTest {
   @ParameterizedTest
   @CsvSource({
     "jetstream, jetstream",
-    "Default_JS_Domain, jetstream",
+    "Default_JS_Domain, leafnode",
     "websocket, websocket",
     "ws, websocket",
     "mqtt, mqtt",

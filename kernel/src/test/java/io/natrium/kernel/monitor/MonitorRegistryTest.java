@@ -81,7 +81,8 @@ class MonitorRegistryTest {
     assertTrue(
         details.startsWith(
             "{\"status\":\"error\",\"status_code\":503,"
-                + "\"errors\":[{\"type\":\"STORE\",\"error\":\"the disk is full\",\"since\":\"20"),
+                + "\"errors\":[{\"type\":\"CONNECTION\",\"error\":\"the disk is full\","
+                + "\"part\":\"store\",\"since\":\"20"),
         details);
     assertTrue(details.endsWith("Z\",\"remedy\":\"free space\"}]}"), details);
     assertEquals(details, health(true), "since the first time");

@@ -1,8 +1,12 @@
 package io.natrium.kernel.plugin.execution;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -19,10 +23,10 @@ import org.slf4j.LoggerFactory;
  * caller leaves a mark while it does, at which this looks ten times a second.
  *
  * <p>A thread that waits or sleeps inside a plugin for longer than 100 ms is a fault of the plugin,
- * which is then taken out of service. A thread that computes gets a second, because on a busy
- * machine it may only be waiting for a processor. So does one that stands before a lock, whose
- * owner may wait for one. Nobody is blamed while the whole process stood still, as in a long
- * collection.
+ * which is then taken out of service. A thread that computes gets a second of processor time. Any
+ * other gets ten seconds, because on a busy machine or in a small container it may only be waiting
+ * for a processor, or for a lock whose owner does. Nobody is blamed while the whole process stood
+ * still, as in a long collection.
  *
  * <p>Thread: one of its own, of normal priority, that exists while there is something to look at.
  */
@@ -32,6 +36,7 @@ public final class LoopWatch implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(LoopWatch.class);
   private static final long BUSY_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long STARVED_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final int STACK_LINES = 12;
@@ -42,6 +47,10 @@ public final class LoopWatch implements AutoCloseable {
   private final List<InlineCalls> watched = new CopyOnWriteArrayList<>();
   private final Queue<Returned> returns = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waitingReturns = new AtomicInteger();
+
+  /** Processor time of threads when their calls were first found to be late. */
+  private final Map<Thread, Long> firstSeen = new WeakHashMap<>();
+
   private boolean looking;
   private long due;
   private long lastPause = System.nanoTime();
@@ -117,6 +126,7 @@ public final class LoopWatch implements AutoCloseable {
 
   private void held(InlineCalls calls, Thread thread, long nanos, boolean first) {
     if (first) {
+      firstSeen.put(thread, processorTime(thread));
       LOG.warn(
           "Plugin {} holds thread {} in {}; it stands at\n{}",
           calls.pluginId(),
@@ -124,7 +134,9 @@ public final class LoopWatch implements AutoCloseable {
           calls.what(),
           Failures.stack(thread, STACK_LINES));
     }
-    if ((waits(thread) || nanos > BUSY_LIMIT_NANOS) && !calls.isRevoked()) {
+    boolean computes =
+        processorTime(thread) - firstSeen.getOrDefault(thread, 0L) > BUSY_LIMIT_NANOS;
+    if ((waits(thread) || computes || nanos > STARVED_LIMIT_NANOS) && !calls.isRevoked()) {
       calls.meter().heldLoop();
       calls.revoke();
       String reason =
@@ -136,6 +148,12 @@ public final class LoopWatch implements AutoCloseable {
               + " ms; inline code must not block";
       blame.accept(calls.pluginId(), reason);
     }
+  }
+
+  /** Nanoseconds; always the same where the JVM does not measure them. */
+  private static long processorTime(Thread thread) {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    return threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.getId()) : 0;
   }
 
   /** Whether a thread sleeps, or waits for anything but a lock. */
