@@ -70,7 +70,7 @@ public final class TcpPlugin implements ServerPlugin {
                 this::abandonStapling,
                 (tls, problems) ->
                     TlsContexts.test(
-                        TlsOptions.read(tls, new Problems(), true), tls.keyPosition(), problems)));
+                        TlsOptions.read(tls, new Problems(), false), tls.keyPosition(), problems)));
     cache = declaration.section(new CacheSection(this::planCache));
     declaration.uses(ServerProfile.class, false);
     declaration.uses(ServerControl.class, false);

@@ -240,8 +240,9 @@ public final class ClusterMesh implements Mesh {
     RouteInfo info = route.info();
     boolean isNew = !table.knows(info.id());
     Admission admission = table.enter(route, rule());
-    if (admission instanceof Admission.Admitted) {
-      if (isNew || !route.account().isEmpty()) {
+    if (admission instanceof Admission.Admitted admitted) {
+// The route of an account may come first, and nats-server then opens no pool for it.
+      if (isNew || admitted.poolIndex() == 0) {
         passOn(route);
       }
       if (isNew) {

@@ -202,7 +202,7 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
           "Cluster Name Conflict");
       return;
     }
-    state = State.IDENTIFYING;
+    state = State.IDENTIFYING; bePatient(mesh.pings());
   }
 
   private void info(RouteInfo told) {
