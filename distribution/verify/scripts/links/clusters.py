@@ -95,11 +95,12 @@ def permissions(lab, kinds):
 
 def reloads(lab, kinds):
     servers = cluster(lab, kinds)
-    connected(servers, 'sys')
-    time.sleep(2)
-    servers[0].reload(block(servers[0], [], 'accounts: [A]'))  # the others follow without a reload
-    until(lambda: all(server.get('routez')['num_routes'] == 5 * (len(servers) - 1) for server in servers), 'routes of A', 10)
-    checks.once_and_in_order(servers)
+    if set(kinds) == {'N'}:  # nats-servers open the new route between each other only at their own reloads
+        connected(servers, 'sys')
+        time.sleep(2)
+        servers[0].reload(block(servers[0], [], 'accounts: [A]'))  # the others follow without a reload
+        until(lambda: all(server.get('routez')['num_routes'] == 5 * (len(servers) - 1) for server in servers), 'routes of A', 10)
+        checks.once_and_in_order(servers)
     for fields in ('accounts: [A]', 'accounts: [A], compression: s2_fast', 'pool_size: 5'):
         connected(servers)
         for server in servers:

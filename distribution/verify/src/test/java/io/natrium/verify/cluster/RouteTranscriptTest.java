@@ -203,18 +203,20 @@ class RouteTranscriptTest {
     }
   }
 
-@Test void shouldKeepWhatIsNotExportedFromInterestWithWildcards() throws IOException {
- try (EmbeddedServer server = start(", permissions { export { deny: secret } }")) {
-  Peer route = connect(server, "cluster");
-  route.send(CONNECT + INFO + "RS+ $G *\r\n");
-  route.untilPong();
-  Peer client = connect(server, "");
-  client.send("CONNECT {}\r\nPUB secret 0\r\n\r\nSUB back 1\r\nPUB open back 0\r\n\r\n");
-  client.untilPong();
-  assertEquals(List.of("RS+ $G back", "RMSG $G open back 0 | "), route.untilPong());
-  client.socket().close(); route.socket().close();
- }
-}
+  @Test
+  void shouldKeepWhatIsNotExportedFromInterestWithWildcards() throws IOException {
+    try (EmbeddedServer server = start(", permissions { export { deny: secret } }")) {
+      Peer route = connect(server, "cluster");
+      route.send(CONNECT + INFO + "RS+ $G *\r\n");
+      route.untilPong();
+      Peer client = connect(server, "");
+      client.send("CONNECT {}\r\nPUB secret 0\r\n\r\nSUB back 1\r\nPUB open back 0\r\n\r\n");
+      client.untilPong();
+      assertEquals(List.of("RS+ $G back", "RMSG $G open back 0 | "), route.untilPong());
+      client.socket().close();
+      route.socket().close();
+    }
+  }
 
   private static boolean isClosed(Peer peer) {
     try {

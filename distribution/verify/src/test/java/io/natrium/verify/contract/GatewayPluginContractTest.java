@@ -1,12 +1,12 @@
 package io.natrium.verify.contract;
 
-import io.natrium.junit.contract.PluginJar;
-import io.natrium.verify.client.RawClient;
 import io.natrium.gateway.GatewayPlugin;
 import io.natrium.junit.contract.ConfigCase;
 import io.natrium.junit.contract.PluginContractTest;
+import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -15,32 +15,68 @@ import java.util.List;
 
 class GatewayPluginContractTest extends PluginContractTest {
 
-private static final String BLOCK = "listen: \"127.0.0.1:-1\", name: EAST";
+  private static final String BLOCK = "listen: \"127.0.0.1:-1\", name: EAST";
 
-@Override protected Path jar() throws IOException { return PluginJar.of("gateway", GatewayPlugin.class).manifest("Plugin-Dependencies", "tcp").libraries("natrium-link", "natrium-s2").write(folder(), "gateway.jar"); }
+  @Override
+  protected Path jar() throws IOException {
+    return PluginJar.of("gateway", GatewayPlugin.class)
+        .manifest("Plugin-Dependencies", "tcp")
+        .libraries("natrium-link", "natrium-s2")
+        .write(folder(), "gateway.jar");
+  }
 
-@Override protected String configuration() { return block(BLOCK); }
+  @Override
+  protected String configuration() {
+    return block(BLOCK);
+  }
 
-private static String block(String fields) { return "gateway { " + fields + " }\n"; }
+  private static String block(String fields) {
+    return "gateway { " + fields + " }\n";
+  }
 
-@Override protected NatsServer.Builder prepare(NatsServer.Builder builder) { return builder.plugin("tcp", new TcpPlugin()).withoutListener(); }
+  @Override
+  protected NatsServer.Builder prepare(NatsServer.Builder builder) {
+    return builder.plugin("tcp", new TcpPlugin()).withoutListener();
+  }
 
-@Override protected List<ConfigCase> configurations() {
- return List.of(ConfigCase.accepted(block(BLOCK + ", gateways: [{name: B, urls: [\"nats://u:p@nats_1:7222\", \"[::1]:7222\"]}]")),
-  ConfigCase.refused(block("port: -1"), "gateway has no name"),
-  ConfigCase.refused(block("name: A"), "has no port specified"),
-  ConfigCase.refused(block("name: \"_\", port: -1"), "cluster name is reserved"),
-  ConfigCase.refused(block(BLOCK + ", gateways: [{name: B}]"), "gateway \"B\" has no URL"),
-  ConfigCase.refused(block(BLOCK + ", gateways: [{name: B, url: \"nats://u:p@host\"}]"), "nats://[REDACTED]@host"),
-  ConfigCase.refused(block(BLOCK + ", authorization { token: t }"), "does not support tokens"));
-}
+  @Override
+  protected List<ConfigCase> configurations() {
+    return List.of(
+        ConfigCase.accepted(
+            block(
+                BLOCK
+                    + ", gateways: [{name: B, urls: [\"nats://u:p@nats_1:7222\", \"[::1]:7222\"]}]")),
+        ConfigCase.refused(
+            block("port: -1"), "1:9: gateway has no name: give it the name of the cluster"),
+        ConfigCase.refused(
+            block("name: A"),
+            "1:10: gateway \"A\" has no port specified (select -1 for random port)"),
+        ConfigCase.refused(block("name: \"_\", port: -1"), "1:10: cluster name is reserved"),
+        ConfigCase.refused(
+            block(BLOCK + ", gateways: [{name: B}]"), "1:58: gateway \"B\" has no URL"),
+        ConfigCase.refused(
+            block(BLOCK + ", gateways: [{name: B, url: \"nats://u:p@host\"}]"),
+            "1:58: gateway \"B\" has no URL\n1:67: error parsing gateway url [\"nats://[REDACTED]@host\"]: write nats://host:port"),
+        ConfigCase.refused(
+            block(BLOCK + ", authorization { token: t }"),
+            "1:62: Gateway authorization does not support tokens"));
+  }
 
-@Override protected List<String> refusedReloads() { return List.of("", block("listen: \"127.0.0.1:-1\", name: WEST")); }
+  @Override
+  protected List<String> refusedReloads() {
+    return List.of("", block("listen: \"127.0.0.1:-1\", name: WEST"));
+  }
 
-/** A gateway of another cluster, which stays connected. */
-@Override protected void use(NatsServer server) throws Exception {
- RawClient gateway = RawClient.open(InetAddress.getLoopbackAddress(), URI.create(server.ports().of("gateway").get(0)).getPort(), 0);
- gateway.send("CONNECT {\"gateway\":\"WEST\"}\r\nINFO {\"gateway\":\"WEST\"}\r\nRMSG $G orders 0\r\n\r\n");
- gateway.flush();
-}
+  /** A gateway of another cluster, which stays connected. */
+  @Override
+  protected void use(NatsServer server) throws Exception {
+    RawClient gateway =
+        RawClient.open(
+            InetAddress.getLoopbackAddress(),
+            URI.create(server.ports().of("gateway").get(0)).getPort(),
+            0);
+    gateway.send(
+        "CONNECT {\"gateway\":\"WEST\"}\r\nINFO {\"gateway\":\"WEST\"}\r\nRMSG $G orders 0\r\n\r\n");
+    gateway.flush();
+  }
 }

@@ -26,66 +26,100 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class SuperclusterTest {
 
-private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-private final Deque<AutoCloseable> open = new ArrayDeque<>();
+  private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
-@AfterEach void stop() throws Exception { for (AutoCloseable each : open) { each.close(); } }
-
-private EmbeddedServer start(String name, String gateway, String more) {
- String block = "gateway { name: %s, listen: \"127.0.0.1:-1\", authorization { user: g, password: secret, timeout: 30 }, %s }\n";
- EmbeddedServer server = EmbeddedServer.start("port: -1\n" + block.formatted(name, gateway) + more, builder -> builder.plugin("cluster", new ClusterPlugin()).plugin("gateway", new GatewayPlugin()));
- open.push(server);
- return server;
-}
-
-private static String url(EmbeddedServer server, String kind) { return server.server().ports().of(kind).get(0); }
-
-private Connection connect(EmbeddedServer server) throws Exception {
- Connection client = Nats.connect(new Options.Builder().server(server.url()).connectionTimeout(PATIENCE).oldRequestStyle().noReconnect().build());
- open.push(client);
- return client;
-}
-
-private static void awaitReach(EmbeddedServer from, EmbeddedServer to) {
- String subject = UUID.randomUUID().toString();
- try (InternalClient here = from.server().client(); InternalClient there = to.server().client()) {
-  there.subscribe(subject, null, message -> {});
-  Await.until("interest crosses", () -> here.hasInterest(subject));
- }
-}
-
-private void assertAnswers(EmbeddedServer asking, EmbeddedServer answering) throws Exception {
- String subject = UUID.randomUUID().toString();
- Connection responder = connect(answering);
- responder.createDispatcher(request -> responder.publish(request.getReplyTo(), request.getData())).subscribe(subject, "q");
- responder.flush(PATIENCE);
- awaitReach(asking, answering);
- awaitReach(answering, asking);
- Connection requester = connect(asking);
- for (int i = 0; i < 20; i++) { assertNotNull(requester.request(subject, new byte[1], PATIENCE)); }
-}
-
-@Test void shouldFindAllClustersFromOneAddressAndOutliveIt() throws Exception {
- EmbeddedServer seed = start("A", "", "cluster { listen: \"127.0.0.1:-1\" }");
- EmbeddedServer second = start("A", "", "cluster { listen: \"127.0.0.1:-1\", routes: [\"" + url(seed, "cluster") + "\"] }");
- awaitReach(seed, second);
- String toSeed = "gateways: [{name: A, url: \"" + url(seed, "gateway") + "\"}]";
- EmbeddedServer b = start("B", toSeed, "");
- EmbeddedServer c = start("C", toSeed, "");
- assertAnswers(b, c);
- assertAnswers(second, b);
- seed.close();
- assertAnswers(b, second);
-}
-
-@Test void shouldRefuseWrongPasswordsAndUnknownClusters() throws Exception {
- URI url = URI.create(url(start("A", "reject_unknown_cluster: true", ""), "gateway"));
- for (Map.Entry<String, String> refusal : Map.of("wrong", "Authorization Violation", "secret", "Connection to gateway \"A\" rejected").entrySet()) {
-  try (ScriptedPeer peer = new ScriptedPeer(new Socket(url.getHost(), url.getPort()))) {
-   peer.send("CONNECT {'gateway':'B','user':'g','pass':'" + refusal.getKey() + "'}");
-   assertEquals("-ERR '" + refusal.getValue() + "'", peer.untilEnd().get(1));
+  @AfterEach
+  void stop() throws Exception {
+    for (AutoCloseable each : open) {
+      each.close();
+    }
   }
- }
-}
+
+  private EmbeddedServer start(String name, String gateway, String more) {
+    String block =
+        "gateway { name: %s, listen: \"127.0.0.1:-1\", authorization { user: g, password: secret, timeout: 30 }, %s }\n";
+    EmbeddedServer server =
+        EmbeddedServer.start(
+            "port: -1\n" + block.formatted(name, gateway) + more,
+            builder ->
+                builder
+                    .plugin("cluster", new ClusterPlugin())
+                    .plugin("gateway", new GatewayPlugin()));
+    open.push(server);
+    return server;
+  }
+
+  private static String url(EmbeddedServer server, String kind) {
+    return server.server().ports().of(kind).get(0);
+  }
+
+  private Connection connect(EmbeddedServer server) throws Exception {
+    Connection client =
+        Nats.connect(
+            new Options.Builder()
+                .server(server.url())
+                .connectionTimeout(PATIENCE)
+                .oldRequestStyle()
+                .noReconnect()
+                .build());
+    open.push(client);
+    return client;
+  }
+
+  private static void awaitReach(EmbeddedServer from, EmbeddedServer to) {
+    String subject = UUID.randomUUID().toString();
+    try (InternalClient here = from.server().client();
+        InternalClient there = to.server().client()) {
+      there.subscribe(subject, null, message -> {});
+      Await.until("interest crosses", () -> here.hasInterest(subject));
+    }
+  }
+
+  private void assertAnswers(EmbeddedServer asking, EmbeddedServer answering) throws Exception {
+    String subject = UUID.randomUUID().toString();
+    Connection responder = connect(answering);
+    responder
+        .createDispatcher(request -> responder.publish(request.getReplyTo(), request.getData()))
+        .subscribe(subject, "q");
+    responder.flush(PATIENCE);
+    awaitReach(asking, answering);
+    awaitReach(answering, asking);
+    Connection requester = connect(asking);
+    for (int i = 0; i < 20; i++) {
+      assertNotNull(requester.request(subject, new byte[1], PATIENCE));
+    }
+  }
+
+  @Test
+  void shouldFindAllClustersFromOneAddressAndOutliveIt() throws Exception {
+    EmbeddedServer seed = start("A", "", "cluster { listen: \"127.0.0.1:-1\" }");
+    EmbeddedServer second =
+        start(
+            "A",
+            "",
+            "cluster { listen: \"127.0.0.1:-1\", routes: [\"" + url(seed, "cluster") + "\"] }");
+    awaitReach(seed, second);
+    String toSeed = "gateways: [{name: A, url: \"" + url(seed, "gateway") + "\"}]";
+    EmbeddedServer b = start("B", toSeed, "");
+    EmbeddedServer c = start("C", toSeed, "");
+    assertAnswers(b, c);
+    assertAnswers(second, b);
+    seed.close();
+    assertAnswers(b, second);
+  }
+
+  @Test
+  void shouldRefuseWrongPasswordsAndUnknownClusters() throws Exception {
+    URI url = URI.create(url(start("A", "reject_unknown_cluster: true", ""), "gateway"));
+    for (Map.Entry<String, String> refusal :
+        Map.of("wrong", "Authorization Violation", "secret", "Connection to gateway \"A\" rejected")
+            .entrySet()) {
+      try (ScriptedPeer peer = new ScriptedPeer(new Socket(url.getHost(), url.getPort()))) {
+        peer.send("CONNECT {'gateway':'B','user':'g','pass':'" + refusal.getKey() + "'}");
+        assertEquals("-ERR '" + refusal.getValue() + "'", peer.untilEnd().get(1));
+      }
+    }
+  }
 }

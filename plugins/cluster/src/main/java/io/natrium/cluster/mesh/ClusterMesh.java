@@ -241,7 +241,7 @@ public final class ClusterMesh implements Mesh {
     boolean isNew = !table.knows(info.id());
     Admission admission = table.enter(route, rule());
     if (admission instanceof Admission.Admitted admitted) {
-// The route of an account may come first, and nats-server then opens no pool for it.
+      // The route of an account may come first, and nats-server then opens no pool for it.
       if (isNew || admitted.poolIndex() == 0) {
         passOn(route);
       }

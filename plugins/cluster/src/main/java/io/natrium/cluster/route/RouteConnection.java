@@ -202,7 +202,8 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
           "Cluster Name Conflict");
       return;
     }
-    state = State.IDENTIFYING; bePatient(mesh.pings());
+    state = State.IDENTIFYING;
+    bePatient(mesh.pings());
   }
 
   private void info(RouteInfo told) {

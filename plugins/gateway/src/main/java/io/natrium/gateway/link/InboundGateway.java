@@ -91,7 +91,8 @@ final class InboundGateway extends GatewayConnection {
       LOG.error("{} - Rejecting connection from gateway \"{}\"", label(), cluster);
       refuse("Connection to gateway \"" + options.name() + "\" rejected", "Wrong Gateway");
     } else {
-      admitted = cluster; bePatient(supercluster.pings());
+      admitted = cluster;
+      bePatient(supercluster.pings());
     }
   }
 

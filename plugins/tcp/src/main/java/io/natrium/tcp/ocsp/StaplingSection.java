@@ -39,14 +39,18 @@ public final class StaplingSection implements ConfigSection<StaplingOptions> {
   }
 
   /**
-   * Tests the certificates of the listeners for clients, routes and gateways, whose status this section is about and which
-   * the server leaves to the transport.
+   * Tests the certificates of the listeners for clients, routes and gateways, whose status this
+   * section is about and which the server leaves to the transport.
    */
   @Override
   public void test(StaplingOptions own, ConfigView all, Problems problems) {
     all.root().find("tls").ifPresent(block -> testing.accept(block, problems));
-ConfigFields root = ConfigFields.of(all.root(), new Problems());
-for (String link : List.of("cluster", "gateway")) { root.fields(link).flatMap(block -> block.entry("tls")).ifPresent(block -> testing.accept(block, problems)); }
+    ConfigFields root = ConfigFields.of(all.root(), new Problems());
+    for (String link : List.of("cluster", "gateway")) {
+      root.fields(link)
+          .flatMap(block -> block.entry("tls"))
+          .ifPresent(block -> testing.accept(block, problems));
+    }
   }
 
   @Override

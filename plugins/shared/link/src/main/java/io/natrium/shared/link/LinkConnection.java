@@ -170,8 +170,10 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
     handshake = channel.loop().schedule(step, timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-/** Gives a server that has signed in as long as a ping may take. */
-protected final void bePatient(PingRule rule) { expireAfter(rule.interval().multipliedBy(rule.most()), () -> fail("Stale Connection")); }
+  /** Gives a server that has signed in as long as a ping may take. */
+  protected final void bePatient(PingRule rule) {
+    expireAfter(rule.interval().multipliedBy(rule.most()), () -> fail("Stale Connection"));
+  }
 
   /** Makes the TLS handshake, if there are options for one, and goes on with {@code then}. */
   protected final void secure(Optional<TlsOptions> tls, boolean asClient, Runnable then) {
