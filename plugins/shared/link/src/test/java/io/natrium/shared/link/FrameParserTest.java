@@ -51,7 +51,7 @@ class FrameParserTest {
     }
 
     @Override
-    public LinkAccount rowsOf(String account) {
+    public LinkAccount rowsOf(String account, Message first) {
       return this;
     }
 
