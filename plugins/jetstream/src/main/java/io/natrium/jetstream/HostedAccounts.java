@@ -1,6 +1,7 @@
 package io.natrium.jetstream;
 
 import io.natrium.jetstream.api.JetStreamAccount;
+import io.natrium.jetstream.api.JetStreamApi;
 import io.natrium.jetstream.api.StoreDisk;
 import io.natrium.jetstream.cluster.LocalAccounts;
 import io.natrium.jetstream.config.AccountLimits;
@@ -23,10 +24,15 @@ record HostedAccounts(
     StreamHost host,
     ConsumerDirectory directory,
     StoreDisk disk)
-    implements LocalAccounts {
+    implements LocalAccounts, JetStreamApi.Hosted {
 
-  /** Empty if the account may not use JetStream. */
-  Optional<JetStreamAccount> served(String account) {
+  @Override
+  public JetStreamAccount stored(String account) {
+    return new JetStreamAccount(streams(account), consumers(account), AccountLimits.UNSET);
+  }
+
+  @Override
+  public Optional<JetStreamAccount> served(String account) {
     return limits(account)
         .map(limits -> new JetStreamAccount(streams(account), consumers(account), limits));
   }

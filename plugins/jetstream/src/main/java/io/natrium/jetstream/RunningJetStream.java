@@ -115,7 +115,7 @@ final class RunningJetStream {
             context.executors().pool("api", 1),
             new BackupWorkers(context.executors().pool("backup", BACKUPS), directory.getParent()),
             options,
-            accounts::served,
+            accounts,
             consumers.problems(),
             cluster);
     cluster.ifPresent(JetStreamCluster::start);

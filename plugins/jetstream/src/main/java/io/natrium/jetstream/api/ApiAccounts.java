@@ -57,6 +57,10 @@ final class ApiAccounts implements ToLongFunction<Storage> {
     return Optional.ofNullable(accounts.get(system));
   }
 
+  boolean isSystem(ApiAccount account) {
+    return account.name().equals(system);
+  }
+
   /** Every account. */
   Collection<ApiAccount> all() {
     return accounts.values();

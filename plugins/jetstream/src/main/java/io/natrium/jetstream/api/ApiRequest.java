@@ -35,6 +35,18 @@ record ApiRequest(String subject, String reply, String headers, String body) {
     return headers.isEmpty() ? null : HeaderBlock.value(headers, name);
   }
 
+  /** Whether the request has come into an account through the import of another one. */
+  boolean isForeignTo(String account) {
+    String origin = origin();
+    return !origin.isEmpty() && !origin.equals(account);
+  }
+
+  /** The account that has sent or last passed on the request; empty if no header says it. */
+  String origin() {
+    JsonObject client = client();
+    return client.text("svc", client.text("acc"));
+  }
+
   /** What the server of the client says about the client; no fields if it says nothing valid. */
   JsonObject client() {
     try {

@@ -8,7 +8,6 @@ import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
-import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
@@ -23,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +31,16 @@ import org.slf4j.LoggerFactory;
  * and are answered on an executor. Thread: any.
  */
 public final class JetStreamApi {
+
+  /** What accounts have on this server. Thread: any. */
+  public interface Hosted {
+
+    /** Empty if the account may not use JetStream. */
+    Optional<JetStreamAccount> served(String account);
+
+    /** What the store has of an account, also of one that was removed. It has no limits. */
+    JetStreamAccount stored(String account);
+  }
 
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamApi.class);
 
@@ -53,7 +61,7 @@ public final class JetStreamApi {
    * @param executor runs what takes no longer than writing an answer; ends with the API
    * @param backups runs backups and restores of streams, which block
    * @param options in force; the domain stays the same
-   * @param served gives an account's streams and consumers, empty if it may not use JetStream
+   * @param hosted gives an account's streams and consumers
    * @param troubled what is wrong with consumers at each moment
    * @param cluster empty for a server that stands alone
    */
@@ -63,7 +71,7 @@ public final class JetStreamApi {
       ExecutorService executor,
       BackupWorkers backups,
       Supplier<JetStreamOptions> options,
-      Function<String, Optional<JetStreamAccount>> served,
+      Hosted hosted,
       Map<Address, String> troubled,
       Optional<JetStreamCluster> cluster) {
     this.groups = cluster.map(JetStreamCluster::json);
@@ -73,7 +81,7 @@ public final class JetStreamApi {
     this.executor = executor;
     this.backups = backups;
     this.options = options;
-    this.accounts = new ApiAccounts(served);
+    this.accounts = new ApiAccounts(hosted::served);
     this.queue = new ApiQueue(executor);
     executor.execute(() -> {}); // starts its thread, for which the loop of a request must not wait
     List<Endpoint> all = new ArrayList<>(AccountEndpoints.all());
@@ -84,9 +92,12 @@ public final class JetStreamApi {
     all.addAll(new BackupEndpoints(streams, ofStreams::rules, backups).all());
     all.addAll(MessageEndpoints.all());
     all.addAll(new ConsumerEndpoints(new ConsumerInfoJson(server, groups)).all());
-    LocalResponder alone = new LocalResponder(new Endpoints(all), served, options, executor);
+    LocalResponder alone =
+        new LocalResponder(new Endpoints(all), hosted::served, options, executor);
     this.responder =
-        cluster.isEmpty() ? alone : new ClusterResponder(cluster.get(), accounts, alone, streams);
+        cluster.isEmpty()
+            ? new StandaloneResponder(accounts, hosted::stored, alone)
+            : new ClusterResponder(cluster.get(), accounts, alone, streams);
   }
 
   /**
@@ -140,10 +151,8 @@ public final class JetStreamApi {
   /** A server without JetStream passes the requests of its clients on in the system account. */
   private void takeLent(ClusterResponder clustered, ApiAccount system, Message message) {
     ApiRequest request = ApiRequest.of(message, ApiSubjects.PREFIX.length());
-    JsonObject client = request.client();
-    String name = client.text("svc", client.text("acc"));
-    if (!name.isEmpty() && !name.equals(system.name())) {
-      clustered.resolve(name).thenAccept(account -> take(account, request, system));
+    if (request.isForeignTo(system.name())) {
+      clustered.resolve(request.origin()).thenAccept(account -> take(account, request, system));
     }
   }
 
@@ -171,6 +180,9 @@ public final class JetStreamApi {
 
   /** Queues a request whose reply subject is one of the account {@code via}. */
   private void take(ApiAccount account, ApiRequest request, ApiAccount via) {
+    if (accounts.isSystem(account) && request.isForeignTo(account.name())) {
+      return; // an import of the API does not give the rights of the system account
+    }
     Optional<Endpoints.Match> match = responder.find(account, request.subject());
     if (match.isEmpty()) {
       return; // an import of another service may have put the same message on its way

@@ -17,6 +17,7 @@ import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +44,8 @@ class ApiInAccountsTest {
         TIERED { jetstream: { tiers: { R1: { max_streams: 1 }, R3: { max_streams: 9 } } } }
         CLUSTERED { jetstream: { tiers: { R3: { max_streams: 9 } } } }
         PLAIN {}
-        OWN {}
+        TENANT { imports: [{ service: { account: OWN, subject: "$JS.API.>" } }] }
+        OWN { exports: [{ service: "$JS.API.>" }] }
       }
       system_account: OWN
       jetstream { domain: HUB, store_dir: "%s" }
@@ -56,9 +58,13 @@ class ApiInAccountsTest {
 
   @BeforeEach
   void start() {
+    start(CONFIG);
+  }
+
+  private void start(String config) {
     server =
         NatsServer.builder()
-            .configText(CONFIG.formatted(directory))
+            .configText(config.formatted(directory))
             .withoutListener()
             .plugin("jetstream", new JetStreamPlugin())
             .build()
@@ -105,6 +111,35 @@ class ApiInAccountsTest {
     assertEquals("404 Message Not Found", directGet("VISITOR", "js.DIRECT.GET.S"));
     ask("SELLER", "$JS.API.STREAM.CREATE.B", "{\"name\":\"B\",\"subjects\":[\"$KV.B.>\"]}");
     assertEquals(1, ask("VISITOR", "js.$KV.B.key", "value").number("seq"));
+  }
+
+  @Test
+  void shouldPurgeAnAccountOnlyForTheSystemAccount() throws Exception {
+    String purge = "$JS.API.ACCOUNT.PURGE.SELLER";
+    ask("SELLER", "$JS.API.STREAM.CREATE.S", "{\"name\":\"S\"}");
+    ask("TIERED", "$JS.API.STREAM.CREATE.S", "{\"name\":\"S\"}");
+    for (String account : List.of("SELLER", "TIERED", "TENANT")) {
+      try (InternalClient client = server.client(account)) {
+        client.publish(Message.of(purge, "inbox", null, new byte[0]));
+      }
+    }
+    // This change would wait for a purge.
+    ask("SELLER", "$JS.API.STREAM.CREATE.M", "{\"name\":\"M\",\"storage\":\"memory\"}");
+    assertEquals(2, ask("SELLER", "$JS.API.INFO", "").number("streams"));
+    assertTrue(ask("OWN", purge, "").flag("initiated"));
+    assertEquals(0, ask("SELLER", "$JS.API.INFO", "").number("streams"));
+    assertEquals(1, ask("TIERED", "$JS.API.INFO", "").number("streams"));
+  }
+
+  @Test
+  void shouldPurgeAnAccountThatWasRemoved() throws Exception {
+    assertEquals(0, error("TIERED", "$JS.API.STREAM.CREATE.S", "{\"name\":\"S\"}"));
+    stop();
+    start(CONFIG.replace("TIERED", "OTHER"));
+    assertTrue(ask("OWN", "$JS.API.ACCOUNT.PURGE.TIERED", "").flag("initiated"));
+    stop();
+    start();
+    assertEquals(10059, error("TIERED", "$JS.API.STREAM.INFO.S", ""));
   }
 
   private String directGet(String account, String subject) throws Exception {
