@@ -129,8 +129,8 @@ final class LeafAccount implements LinkAccount {
     byte[] buffer = message.buffer();
     int start = message.subjectOffset();
     int end = start + message.subjectLength();
-    if (ReplyPrefix.begins(buffer, start, end - start)) {
-      start += ReplyPrefix.LENGTH;
+    while (ReplyPrefix.begins(buffer, start, end - start)) {
+      start += ReplyPrefix.LENGTH; // each further server may take one off
     }
     return begins(buffer, start, end, SERVICE_REPLY)
         || guard.judge(buffer, start, end - start) != PublishGuard.DENIED;

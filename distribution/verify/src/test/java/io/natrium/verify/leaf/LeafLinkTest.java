@@ -108,6 +108,23 @@ class LeafLinkTest {
   }
 
   @Test
+  void shouldRefuseInterestWithTooManyTokens() throws IOException {
+    EmbeddedServer hub = servers.start("", LISTEN);
+    try (Socket leaf = new Socket("127.0.0.1", port(hub, "leafnodes"))) {
+      leaf.setSoTimeout(60_000);
+      leaf.getOutputStream()
+          .write(("CONNECT {}\r\nLS+ " + "a.".repeat(2048) + "*\r\nPING\r\n").getBytes(UTF_8));
+      assertEquals(
+          List.of("-ERR 'Invalid Subscription'"),
+          new BufferedReader(new InputStreamReader(leaf.getInputStream(), UTF_8))
+              .lines()
+              .takeWhile(line -> !line.equals("PONG"))
+              .filter(line -> line.startsWith("-ERR"))
+              .toList());
+    }
+  }
+
+  @Test
   void shouldSignTheNonceWithItsSeed() throws Exception {
     NKey key = NKey.createUser(null);
     EmbeddedServer hub =

@@ -146,7 +146,7 @@ final class AcceptedConnection extends LeafConnection {
     if (state == State.GREETED) {
       state = State.NEGOTIATED;
       if (agree(offered(options.compression()), info.text("compression"))) {
-        compress();
+        compressForStranger();
         sendChallenge(agreedMode());
       }
     }

@@ -84,12 +84,12 @@ public final class Border {
 
   /** True if a message may cross. A reply over gateways counts without its prefix (LEAF-17). */
   boolean allows(byte[] buffer, int offset, int length) {
-    int skipped =
-        length > GATEWAY_PREFIX && begins(buffer, offset, length, GATEWAY_REPLY)
-            ? GATEWAY_PREFIX
-            : 0;
-    int start = offset + skipped;
-    int rest = length - skipped;
+    int start = offset;
+    int rest = length;
+    while (rest > GATEWAY_PREFIX && begins(buffer, start, rest, GATEWAY_REPLY)) {
+      start += GATEWAY_PREFIX;
+      rest -= GATEWAY_PREFIX;
+    }
     return (allow == null || matches(allow, buffer, start, rest))
         && !matches(deny, buffer, start, rest);
   }

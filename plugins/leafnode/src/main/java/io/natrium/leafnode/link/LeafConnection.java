@@ -50,6 +50,12 @@ public abstract class LeafConnection extends LinkConnection {
   private static final Duration PENALTY = Duration.ofSeconds(30);
   private static final Duration VERSION_PENALTY = Duration.ofSeconds(5);
 
+  /**
+   * The index recurses once for each token of a subject with wildcards. A client's default control
+   * line has room for so many.
+   */
+  private static final int MOST_TOKENS = 2048;
+
   /** The queue group in which the servers of a leaf cluster ask for the API of their domain. */
   private static final byte[] API_GROUP = "_jsapi".getBytes(UTF_8);
 
@@ -244,7 +250,7 @@ public abstract class LeafConnection extends LinkConnection {
   @Override
   public final void interest(InterestLine told) {
     byte[] subject = told.subject();
-    if (!Subjects.isValid(subject, 0, subject.length)) {
+    if (!Subjects.isValid(subject, 0, subject.length) || isTooDeep(subject)) {
       send("-ERR 'Invalid Subscription'\r\n".getBytes(UTF_8));
     } else if (told.weight() > 0 && Arrays.equals(subject, loopProbe)) {
       penalty = PENALTY;
@@ -259,6 +265,11 @@ public abstract class LeafConnection extends LinkConnection {
         && !permitted.allowsSome(subject, null)) {
       violation("Subscription", Quoted.of(subject));
     }
+  }
+
+  private static boolean isTooDeep(byte[] subject) {
+    return Subjects.tokens(subject, 0, subject.length) > MOST_TOKENS
+        && Subjects.hasWildcard(subject, 0, subject.length);
   }
 
   @Override

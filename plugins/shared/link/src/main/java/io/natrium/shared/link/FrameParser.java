@@ -51,6 +51,10 @@ public final class FrameParser {
   private static final int INCOMPLETE = -1;
   private static final int LONGEST_GREETING = 1 << 16;
   private static final int LONGEST_LINE = 1 << 20;
+
+  /** Leaves room for the account and the origin, which a route adds to the line of a leaf node. */
+  private static final int LONGEST_LEAF_LINE = LONGEST_LINE / 4;
+
   private static final int LARGEST_BODY = 65 << 20;
   private static final int KEPT = 1 << 17;
 
@@ -131,7 +135,10 @@ public final class FrameParser {
   }
 
   private void checkLine(int length) {
-    int longest = dialect == null ? LONGEST_GREETING : LONGEST_LINE;
+    int longest =
+        dialect == null
+            ? LONGEST_GREETING
+            : dialect == Dialect.LEAF ? LONGEST_LEAF_LINE : LONGEST_LINE;
     if (length > longest) {
       throw new ProtocolException("a control line is longer than " + longest + " bytes");
     }

@@ -47,6 +47,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   private static final byte[] PONG = "PONG\r\n".getBytes(UTF_8);
   private static final byte[] NOTHING = {};
   private static final int MOST_HELD = 4 << 20;
+  private static final int MOST_OF_STRANGER = 128 << 10;
 
   private final String kind;
   private final Instant started = Instant.now();
@@ -58,6 +59,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   private FrameDecoder decoder;
   private CompressionOptions levels;
   private Registration handshake = () -> {};
+  private int mostHeld = MOST_HELD;
   private boolean holding;
   private boolean ended;
 
@@ -230,10 +232,23 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
     parser.pause();
   }
 
+  /**
+   * Like {@link #compress}, for a peer that has not signed in. A few compressed bytes may stand for
+   * megabytes, so the peer gets little memory until {@link #establish}.
+   */
+  protected final void compressForStranger() {
+    compress();
+    decoder = new FrameDecoder(MOST_OF_STRANGER);
+    mostHeld = MOST_OF_STRANGER;
+  }
+
   /** Ends the handshake: messages and interest may come, and pings begin. */
   protected final void establish(Dialect dialect, PingRule rule) {
     handshake.close();
     parser.accept(dialect);
+    if (decoder != null) {
+      decoder.liftLimit();
+    }
     pings =
         new LinkPings(
             channel.loop(),
@@ -334,7 +349,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
       return parser.parse(buffer, from, to);
     }
     int length = held.length;
-    if (length + to - from > MOST_HELD) {
+    if (length + to - from > mostHeld) {
       throw new ProtocolException("too much came before the handshake was over");
     }
     held = Arrays.copyOf(held, length + to - from);

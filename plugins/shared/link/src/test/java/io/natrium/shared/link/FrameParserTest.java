@@ -115,6 +115,15 @@ class FrameParserTest {
   }
 
   @Test
+  void shouldTakeShorterLinesFromALeafNodeThanFromARoute() {
+    byte[] unfinished = new byte[300_000];
+    assertEquals(List.of(), parse(unfinished, Dialect.ALL_ACCOUNTS, 10_000));
+    assertEquals(
+        List.of("a control line is longer than 262144 bytes"),
+        parse(unfinished, Dialect.LEAF, 10_000));
+  }
+
+  @Test
   void shouldKeepLittleBeforeTheHandshake() {
     assertEquals(
         List.of("a control line is longer than 65536 bytes"), parse(new byte[70_000], null, 1000));

@@ -20,7 +20,7 @@ public final class FrameDecoder {
     void accept(byte[] bytes, int from, int to) throws S2Exception;
   }
 
-  private final int maxBlock;
+  private int maxBlock;
   private final CRC32C crc = new CRC32C();
 
   /** A frame whose end has not come, header included. */
@@ -46,6 +46,11 @@ public final class FrameDecoder {
   /** Makes a decoder for everything that S2 allows. */
   public FrameDecoder() {
     this(Frames.S2_BLOCK);
+  }
+
+  /** Takes all blocks that S2 allows from the next frame on. */
+  public void liftLimit() {
+    maxBlock = Frames.S2_BLOCK;
   }
 
   /** Whether the stream may end here. */
