@@ -48,6 +48,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <tests.excluded>long</tests.excluded>
     <compiler.warnings.fail>true</compiler.warnings.fail>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -314,6 +315,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
+            <excludedGroups>${tests.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
@@ -456,6 +458,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>long</id>
+      <properties>
+        <tests.excluded/>
+      </properties>
+    </profile>
     <!--
       1.28.0 is the last formatter for 17, 1.30.0 the first for 25. Both format alike (compared over some 800 files
       of other projects); do not raise one without comparing again.

@@ -18,7 +18,6 @@
     <natrium.soak.seconds>15</natrium.soak.seconds>
     <natrium.stress.seconds>2</natrium.stress.seconds>
     <natrium.soak.seed>4711</natrium.soak.seed>
-    <tests.excluded>long</tests.excluded>
   </properties>
 
   <dependencies>
@@ -172,7 +171,9 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <excludedGroups>${tests.excluded}</excludedGroups>
+          <!-- These tests mostly wait, and end before the optimizing compiler would pay. -->
+          <forkCount>2</forkCount>
+          <argLine>-XX:TieredStopAtLevel=1</argLine>
           <systemPropertyVariables>
             <natrium.fuzz.seconds>${natrium.fuzz.seconds}</natrium.fuzz.seconds>
             <natrium.fuzz.seed>${natrium.fuzz.seed}</natrium.fuzz.seed>
@@ -186,6 +187,7 @@
             <id>default-test</id>
             <configuration>
               <excludes>
+                <exclude>**/allocation/**</exclude>
                 <exclude>**/contract/**</exclude>
                 <exclude>**/plugins/**</exclude>
               </excludes>
@@ -207,6 +209,21 @@
               </includes>
             </configuration>
           </execution>
+          <execution>
+            <!-- Counts what the server allocates once it is fully compiled. -->
+            <id>allocation</id>
+            <phase>test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <forkCount>1</forkCount>
+              <argLine>-XX:TieredStopAtLevel=4</argLine>
+              <includes>
+                <include>**/allocation/*Test.java</include>
+              </includes>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
@@ -217,7 +234,6 @@
       <!-- mvn verify -Plong -pl distribution/verify -am -->
       <id>long</id>
       <properties>
-        <tests.excluded/>
         <natrium.fuzz.seconds>600</natrium.fuzz.seconds>
         <natrium.soak.seconds>600</natrium.soak.seconds>
         <natrium.stress.seconds>60</natrium.stress.seconds>
