@@ -26,7 +26,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -202,8 +201,7 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
     CompletableFuture<Message> answer = waiting.remove(message.subject());
     if (answer != null) {
       Message copy = message.copy();
-      // On two processors, the default executor of JDK 17 starts a thread for each task.
-      answer.completeAsync(() -> copy, ForkJoinPool.commonPool());
+      answer.completeAsync(() -> copy);
     }
   }
 
