@@ -1,6 +1,7 @@
 package io.natrium.kernel.link;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.MappingTable;
@@ -11,10 +12,12 @@ import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.session.Session;
 import io.natrium.kernel.session.Shadows;
+import io.natrium.kernel.trace.TraceRequest;
 import io.natrium.spi.link.LeafTerms;
 import io.natrium.spi.link.LinkAccount;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
+import io.natrium.spi.subject.Subjects;
 import java.util.Arrays;
 import java.util.List;
 
@@ -89,6 +92,10 @@ final class LeafAccount implements LinkAccount {
     if (guard != null && !mayPublish(message)) {
       return PublishResult.DENIED;
     }
+    if (guard != null && !mayTrace(message)) {
+      // DENIED would let any client of the other server close the connection.
+      return PublishResult.NO_INTEREST;
+    }
     MappingTable mappings = account.mappings();
     byte[] subject =
         mappings == null
@@ -117,7 +124,8 @@ final class LeafAccount implements LinkAccount {
   public void publishRow(Message first, int times, int stride) {
     if (account.mappings() == null
         && (guard == null
-            || guard.allows(first.buffer(), first.subjectOffset(), first.subjectLength()))) {
+            || (first.headerLength() == 0
+                && guard.allows(first.buffer(), first.subjectOffset(), first.subjectLength())))) {
       linked.publishRow(first, times, stride);
     } else {
       LinkAccount.super.publishRow(first, times, stride);
@@ -134,6 +142,24 @@ final class LeafAccount implements LinkAccount {
     }
     return begins(buffer, start, end, SERVICE_REPLY)
         || guard.judge(buffer, start, end - start) != PublishGuard.DENIED;
+  }
+
+  /** The server publishes a trace for the other server, so its permissions apply. */
+  private boolean mayTrace(Message message) {
+    byte[] buffer = message.buffer();
+    int start = message.headerOffset();
+    int length = message.headerLength();
+    if (length == 0
+        || TraceRequest.glance(buffer, start, length) != TraceRequest.Glance.DESTINATION) {
+      return true;
+    }
+    TraceRequest request = TraceRequest.in(buffer, start, length);
+    if (request == null || request.external()) {
+      return true;
+    }
+    byte[] destination = request.destination().getBytes(UTF_8);
+    return !Subjects.isValidLiteral(destination, 0, destination.length)
+        || guard.allows(destination, 0, destination.length);
   }
 
   private static boolean begins(byte[] buffer, int start, int end, byte[] prefix) {
