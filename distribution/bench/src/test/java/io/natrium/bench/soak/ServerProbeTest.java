@@ -62,7 +62,8 @@ class ServerProbeTest {
           new Load(url, new ServerProcess(server.pid()), 0, .5, 1).run(new Churn(4, 40));
       assertEquals(0, Json.number(results, "bad"), results::toString);
       double connections = Json.number(results, "published");
-      double most = Json.number(results, "secs") * 40 + 1;
+      // The meter may begin after the half second that the rate counts from.
+      double most = Math.max(.5, Json.number(results, "secs")) * 40 + 1;
       assertTrue(connections > 0 && connections <= most, results::toString);
     }
   }

@@ -70,6 +70,23 @@ class HubRulesTest {
   }
 
   @Test
+  void shouldPublishTracesOnlyWhereTheLeafNodeMayPublish() throws IOException {
+    EmbeddedServer hub = servers.start(ACCOUNTS, LISTEN);
+    try (RawClient client = hub.open()) {
+      client.frame();
+      client.send("CONNECT {\"user\":\"c\",\"pass\":\"c\",\"verbose\":false}\r\n");
+      client.subscribe("secret", "1");
+      client.subscribe("public", "2");
+      client.flush();
+      RawClient leaf = servers.rawLeaf(hub, LOGIN + ",'headers':true");
+      for (String destination : List.of("secret", "public")) {
+        leaf.send("HMSG a 37 37\r\nNATS/1.0\r\nNats-Trace-Dest: " + destination + "\r\n\r\n\r\n");
+      }
+      assertTrue(client.message().line().startsWith("MSG public "));
+    }
+  }
+
+  @Test
   void shouldCloseAConnectionThatSaysNothing() throws IOException {
     assertEndsWith(
         "Authentication Timeout", servers.rawLeaf(servers.start("", LISTEN.replace("30", "0.05"))));

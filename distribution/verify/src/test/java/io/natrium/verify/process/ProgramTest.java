@@ -287,16 +287,15 @@ class ProgramTest {
 
   /** What the child process does that makes the class archive, without making one. */
   @Test
-  void trainsWithClientsAndWithAConfiguration() throws Exception {
+  void trainsWithClientsAConfigurationAndAStream() throws Exception {
     ServerUnderTest training =
         new ServerUnderTest(folder, "-Dnatrium.train=true", List.of("-a", LOCAL, "-p", "-1"));
     started.add(training);
     assertEquals(0, training.awaitEnd(), () -> "" + training.log());
     List<String> log = training.log();
     assertEquals(
-        2, log.stream().filter(line -> line.contains("Server is ready")).count(), "" + log);
-    assertTrue(log.stream().noneMatch(line -> line.contains("No client could be")), "" + log);
-    assertTrue(log.stream().noneMatch(line -> line.contains("No server could be")), "" + log);
+        3, log.stream().filter(line -> line.contains("Server is ready")).count(), "" + log);
+    assertTrue(log.stream().noneMatch(line -> line.contains("will be incomplete")), "" + log);
   }
 
   private ServerUnderTest run(String... arguments) throws Exception {

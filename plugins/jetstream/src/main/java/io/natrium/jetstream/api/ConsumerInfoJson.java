@@ -43,15 +43,21 @@ final class ConsumerInfoJson {
 
   /** Writes the fields of a consumer, and what it waits for. */
   void write(ConsumerInfo info, JsonOut out) {
-    write(info, shown(Versions.withWaitsFor(info.config().metadata(), info.waitsFor())), out);
+    write(info, shown(withWaitsFor(info)), out);
   }
 
   /** Writes a consumer as an element of a list. */
   void writeElement(ConsumerInfo info, boolean configured, JsonOut out) {
     out.beginObject();
-    Map<String, String> metadata = Versions.withWaitsFor(info.config().metadata(), info.waitsFor());
+    Map<String, String> metadata = withWaitsFor(info);
     write(info, configured ? metadata : null, out);
     out.endObject();
+  }
+
+  /** A consumer without messages needs no reason, and clients compare it with what they created. */
+  private static Map<String, String> withWaitsFor(ConsumerInfo info) {
+    boolean hasMessages = info.pending() > 0 || info.ackPending() > 0;
+    return Versions.withWaitsFor(info.config().metadata(), hasMessages ? info.waitsFor() : "");
   }
 
   private Map<String, String> shown(Map<String, String> metadata) {

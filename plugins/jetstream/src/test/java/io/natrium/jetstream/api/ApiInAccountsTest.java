@@ -213,8 +213,9 @@ class ApiInAccountsTest {
     ask("SELLER", "$JS.API.STREAM.CREATE.DEAD", "{\"name\":\"DEAD\",\"storage\":\"memory\"}");
     assertEquals("", waitsFor(ask("SELLER", create, consumer)));
     String info = "$JS.API.CONSUMER.INFO.S.C";
-    assertEquals("a pull request", waitsFor(ask("SELLER", info, "")));
+    assertEquals("", waitsFor(ask("SELLER", info, "")));
     ask("SELLER", "s", "message");
+    assertEquals("a pull request", waitsFor(ask("SELLER", info, "")));
     try (InternalClient client = server.client("SELLER")) {
       BlockingQueue<String> replies = new ArrayBlockingQueue<>(1);
       client.subscribe("inbox", null, message -> replies.add(message.reply()));
