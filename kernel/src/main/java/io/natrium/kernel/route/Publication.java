@@ -2,6 +2,7 @@ package io.natrium.kernel.route;
 
 import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Wire;
+import java.util.Arrays;
 
 /**
  * A message on its way through the router, with the range of its tail: what follows the sid in the
@@ -127,7 +128,8 @@ public final class Publication {
     int subject = from.subjectLength();
     System.arraycopy(source, from.subjectOffset(), own, start, subject);
     shownLength = 0;
-    if (to != null) {
+    // A message to its own subject is an ordinary one, which an import may rename.
+    if (to != null && !Arrays.equals(to, 0, to.length, own, start, start + subject)) {
       shown = own;
       shownOffset = start;
       shownLength = subject;

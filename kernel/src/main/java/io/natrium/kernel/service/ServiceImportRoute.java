@@ -113,13 +113,16 @@ final class ServiceImportRoute extends ImportRoute {
     }
     int start = message.replyOffset();
     byte[] original = Arrays.copyOfRange(message.buffer(), start, start + length);
-    if (length > ACKNOWLEDGEMENT.length
-        && Arrays.equals(
-            original, 0, ACKNOWLEDGEMENT.length, ACKNOWLEDGEMENT, 0, ACKNOWLEDGEMENT.length)) {
+    if (isAcknowledgement(original)) {
       return original;
     }
     ServiceReplyRoute.subscribe(to, gate);
     return to.replies().await(from, original, service.response(), service.thresholdNanos(), timing);
+  }
+
+  /** Such a reply subject crosses accounts unchanged, because clients read it (JS-030). */
+  static boolean isAcknowledgement(byte[] reply) {
+    return Arrays.mismatch(reply, ACKNOWLEDGEMENT) == ACKNOWLEDGEMENT.length;
   }
 
   private byte[] headers(FanOut via, Publisher publisher, Message message) {

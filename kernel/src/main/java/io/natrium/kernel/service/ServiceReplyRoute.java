@@ -105,6 +105,9 @@ final class ServiceReplyRoute extends ImportRoute {
     }
     int start = message.replyOffset();
     byte[] original = Arrays.copyOfRange(message.buffer(), start, start + length);
+    if (ServiceImportRoute.isAcknowledgement(original)) {
+      return original;
+    }
     subscribe(route.requester(), gate);
     return route
         .requester()

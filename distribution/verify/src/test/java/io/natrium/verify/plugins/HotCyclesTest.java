@@ -77,10 +77,10 @@ class HotCyclesTest {
           loaders.addAll(cycle(server, client, jars));
           awaitMore(traffic, seen);
           if (cycle == WARM_UP) {
-            before = Footprint.now();
+            before = footprintAtRest();
           }
         }
-        Footprint after = Footprint.now();
+        Footprint after = footprintAtRest();
         assertEquals(List.of(), traffic.finish());
         assertEquals(CLIENTS, server.connections());
         assertEquals(0, Loaders.left(loaders), "class loaders of unloaded plugins are left");
@@ -122,6 +122,16 @@ class HotCyclesTest {
       TimeUnit.MILLISECONDS.sleep(1);
     }
     assertTrue(traffic.received() > seen, "the traffic stands still");
+  }
+
+  /** The threads of plugin operations stay for a second, so their number depends on the pace. */
+  private static Footprint footprintAtRest() throws InterruptedException {
+    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+      if (thread.getName().startsWith("natrium-plugin-operation")) {
+        thread.join(10_000);
+      }
+    }
+    return Footprint.now();
   }
 
   private static void assertFlat(Footprint before, Footprint after) {

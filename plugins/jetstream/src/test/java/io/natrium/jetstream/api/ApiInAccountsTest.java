@@ -114,6 +114,43 @@ class ApiInAccountsTest {
   }
 
   @Test
+  void shouldLetAnotherAccountPullAndAcknowledge() throws Exception {
+    server.close();
+    start(
+        """
+        accounts {
+          SELLER { jetstream: enabled, exports: [{ service: "$JS.>", response_type: stream }] }
+          VISITOR {
+            imports: [
+              { service: { account: SELLER, subject: "$JS.API.>" }, to: "js.>" }
+              { service: { account: SELLER, subject: "$JS.ACK.>" } }
+            ]
+          }
+        }
+        jetstream { store_dir: "%s" }
+        """);
+    ask("SELLER", "$JS.API.STREAM.CREATE.S", "{\"name\":\"S\"}");
+    ask("SELLER", "S", "message");
+    ask(
+        "VISITOR",
+        "js.CONSUMER.CREATE.S.C",
+        "{\"stream_name\":\"S\",\"config\":{\"name\":\"C\",\"ack_policy\":\"explicit\"}}");
+    try (InternalClient client = server.client("VISITOR")) {
+      BlockingQueue<Message> inbox = new ArrayBlockingQueue<>(1);
+      client.subscribe("inbox", null, message -> inbox.add(message.copy()));
+      String next = "js.CONSUMER.MSG.NEXT.S.C";
+      client.publish(Message.of(next, "inbox", null, new byte[0]));
+      Message pulled = inbox.poll(10, TimeUnit.SECONDS);
+      assertEquals("S", pulled.subject());
+      assertTrue(pulled.reply().startsWith("$JS.ACK."), pulled.reply());
+      client.publish(Message.of(pulled.reply(), "inbox", null, "+ACK".getBytes(UTF_8)));
+      assertEquals("inbox", inbox.poll(10, TimeUnit.SECONDS).subject());
+      client.publish(Message.of(next, "inbox", null, "{\"no_wait\":true}".getBytes(UTF_8)));
+      assertEquals("inbox", inbox.poll(10, TimeUnit.SECONDS).subject());
+    }
+  }
+
+  @Test
   void shouldPurgeAnAccountOnlyForTheSystemAccount() throws Exception {
     String purge = "$JS.API.ACCOUNT.PURGE.SELLER";
     ask("SELLER", "$JS.API.STREAM.CREATE.S", "{\"name\":\"S\"}");
