@@ -23,6 +23,8 @@ public final class LogLines implements AutoCloseable {
 
   private LogLines(Path folder, boolean all) {
     file = folder.resolve("server.log");
+    // A log that nobody has configured yet still holds the lines of earlier tests.
+    log.flush();
     showAll(all);
   }
 
