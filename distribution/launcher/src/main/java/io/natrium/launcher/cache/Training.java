@@ -20,6 +20,7 @@ public final class Training {
 
   private static final int CLIENTS = 1_000;
   private static final int BATCHES = 200;
+  private static final int REQUESTS = 400;
 
   private final Function<Path, NatsServer> servers;
   private final Path folder;
@@ -87,14 +88,19 @@ public final class Training {
         TrainingClient client = connect(server)) {
       client.exchangeMessages(0);
       client.request("$JS.API.INFO", "");
-      client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"allow_direct\":true}");
-      client.request("S", "hello");
+      client.request(
+          "$JS.API.STREAM.CREATE.S",
+          "{\"name\":\"S\",\"subjects\":[\"S.*\"],\"allow_direct\":true}");
       client.request("$JS.API.STREAM.INFO.S", "");
-      client.request("$JS.API.DIRECT.GET.S", "{\"seq\":1}");
       client.request(
           "$JS.API.CONSUMER.CREATE.S.C",
           "{\"stream_name\":\"S\",\"config\":{\"name\":\"C\",\"ack_policy\":\"explicit\"}}");
-      client.request("$JS.API.CONSUMER.MSG.NEXT.S.C", "{\"batch\":1}");
+      for (int i = 1; i <= REQUESTS; i++) {
+        client.request("S." + i, "hello");
+        client.request("$JS.API.DIRECT.GET.S", "{\"seq\":" + i + "}");
+        client.request("$JS.API.DIRECT.GET.S.S." + i, "");
+        client.request("$JS.API.CONSUMER.MSG.NEXT.S.C", "{\"batch\":1}");
+      }
     }
   }
 

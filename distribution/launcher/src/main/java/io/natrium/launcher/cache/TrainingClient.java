@@ -20,6 +20,7 @@ final class TrainingClient implements AutoCloseable {
 
   private final Socket socket;
   private final BufferedReader in;
+  private int requests;
 
   TrainingClient(String url) throws IOException {
     URI address = URI.create(url);
@@ -48,7 +49,7 @@ final class TrainingClient implements AutoCloseable {
 
   /** Sends a request after {@link #exchangeMessages}, and waits for any reply. */
   void request(String subject, String payload) throws IOException {
-    send("PUB " + subject + " _INBOX.a " + payload.length() + "\r\n" + payload);
+    send("PUB " + subject + " _INBOX." + ++requests + " " + payload.length() + "\r\n" + payload);
     await("MSG ");
   }
 
