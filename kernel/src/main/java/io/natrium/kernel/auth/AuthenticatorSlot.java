@@ -201,9 +201,11 @@ final class AuthenticatorSlot implements Authenticator {
     }
     Question question = new Question(asking, withoutAnswer, new CompletableFuture<>());
     open.put(question.verdict, question);
-    question.verdict.whenComplete((decision, failure) -> open.remove(question.verdict));
     put(question);
-    if (!question.verdict.isDone()) {
+    if (question.verdict.isDone()) {
+      open.remove(question.verdict);
+    } else {
+      question.verdict.whenComplete((decision, failure) -> open.remove(question.verdict));
       question.verdict.completeOnTimeout(UNANSWERED, LONGEST_SECONDS, TimeUnit.SECONDS);
     }
     return question.verdict;

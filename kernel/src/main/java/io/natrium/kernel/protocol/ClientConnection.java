@@ -41,7 +41,7 @@ final class ClientConnection implements StreamHandler {
   private static final int LINE_ROOM = 1 << 16;
 
   private final SessionEnvironment environment;
-  private final Supplier<ServerInfo> info;
+  private final Supplier<InfoDocument> info;
   private final Supplier<ListenerTls> tls;
   private final ClientParser parser = new ClientParser(this);
   private CarryOver carry;
@@ -60,7 +60,7 @@ final class ClientConnection implements StreamHandler {
   private boolean active;
 
   ClientConnection(
-      SessionEnvironment environment, Supplier<ServerInfo> info, Supplier<ListenerTls> tls) {
+      SessionEnvironment environment, Supplier<InfoDocument> info, Supplier<ListenerTls> tls) {
     this.environment = environment;
     this.info = info;
     this.tls = tls;
@@ -91,7 +91,7 @@ final class ClientConnection implements StreamHandler {
 
   private void greet(ListenerTls terms) {
     authentication.begin(terms.spec());
-    session.send(InfoDocument.write(serverInfo(), facts(false)));
+    session.send(infoDocument().write(facts(false)));
     session.endBatch(0, 0, false);
     if (!authentication.isAwaited()) {
       authentication.admitOpen();
@@ -103,9 +103,11 @@ final class ClientConnection implements StreamHandler {
     authentication.startClock();
   }
 
-  private ServerInfo serverInfo() {
+  private InfoDocument infoDocument() {
     Optional<Endpoint> endpoint = session.channel().peer().endpoint();
-    return endpoint.isPresent() ? info.get().at(endpoint.get()) : info.get();
+    return endpoint.isPresent()
+        ? new InfoDocument(info.get().server().at(endpoint.get()))
+        : info.get();
   }
 
   private ConnectionFacts facts(boolean connectInfo) {
@@ -456,9 +458,11 @@ final class ClientConnection implements StreamHandler {
 
   private void tellInfo() {
     if (options.protocol >= 1) {
-      ServerInfo now =
-          session.announcements().isLeaving() ? serverInfo().asLameDuck() : serverInfo();
-      session.send(InfoDocument.write(now, facts(false)));
+      InfoDocument now = infoDocument();
+      if (session.announcements().isLeaving()) {
+        now = new InfoDocument(now.server().asLameDuck());
+      }
+      session.send(now.write(facts(false)));
     }
   }
 
@@ -485,7 +489,7 @@ final class ClientConnection implements StreamHandler {
     if (connectReceived && !firstPongSent) {
       firstPongSent = true;
       if (options.protocol >= 1) {
-        session.send(InfoDocument.write(serverInfo(), facts(true)));
+        session.send(infoDocument().write(facts(true)));
       }
     }
   }

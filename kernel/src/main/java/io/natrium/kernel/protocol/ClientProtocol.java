@@ -14,6 +14,8 @@ public final class ClientProtocol implements ProtocolProvider {
 
   private final SessionEnvironment environment;
   private final Supplier<ServerInfo> info;
+  private final Supplier<InfoDocument> documents = this::document;
+  private volatile InfoDocument document;
   private volatile boolean open;
 
   public ClientProtocol(SessionEnvironment environment, Supplier<ServerInfo> info) {
@@ -59,6 +61,16 @@ public final class ClientProtocol implements ProtocolProvider {
     if (environment.pendingLogins().isOverfull()) {
       return null;
     }
-    return new ClientConnection(environment, info, tls);
+    return new ClientConnection(environment, documents, tls);
+  }
+
+  private InfoDocument document() {
+    ServerInfo now = info.get();
+    InfoDocument known = document;
+    if (known == null || known.server() != now) {
+      known = new InfoDocument(now);
+      document = known;
+    }
+    return known;
   }
 }

@@ -4,14 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.json.JsonOut;
 
-/** Writes INFO, its fields in the reference's order. Made once or twice per connection. Pure. */
+/**
+ * Writes INFO, its fields in the reference's order. What all clients get is written once.
+ * Immutable.
+ */
 final class InfoDocument {
 
   private static final int API_LEVEL = 5;
 
-  private InfoDocument() {}
+  private final ServerInfo server;
+  private final String head;
+  private final String tail;
 
-  static byte[] write(ServerInfo server, ConnectionFacts about) {
+  InfoDocument(ServerInfo server) {
+    this.server = server;
     JsonOut info = new JsonOut().beginObject();
     info.name("server_id").value(server.id());
     info.name("server_name").value(server.name());
@@ -21,6 +27,20 @@ final class InfoDocument {
     info.name("host").value(server.host());
     info.name("port").value(server.port());
     info.name("headers").value(server.headers());
+    head = "INFO {" + fields(info) + ',';
+    info = new JsonOut().beginObject();
+    info.name("api_lvl").value(API_LEVEL);
+    info.name("xkey").value(server.curveKey());
+    info.name("natrium").value(server.build());
+    tail = ',' + fields(info) + "} \r\n";
+  }
+
+  ServerInfo server() {
+    return server;
+  }
+
+  byte[] write(ConnectionFacts about) {
+    JsonOut info = new JsonOut().beginObject();
     info.optional("auth_required", about.authRequired());
     info.optional("tls_required", about.tlsRequired());
     info.optional("tls_verify", about.tlsVerify());
@@ -37,10 +57,11 @@ final class InfoDocument {
     info.optional("connect_info", about.connectInfo());
     info.optional("remote_account", about.account());
     info.optional("acc_is_sys", about.systemAccount());
-    info.name("api_lvl").value(API_LEVEL);
-    info.name("xkey").value(server.curveKey());
-    info.name("natrium").value(server.build());
-    return ("INFO " + info.endObject().text() + " \r\n").getBytes(UTF_8);
+    return (head + fields(info) + tail).getBytes(UTF_8);
+  }
+
+  private static String fields(JsonOut openObject) {
+    return openObject.toString().substring(1);
   }
 
   /** The fields of INFO that differ by connection; empty text is left out. */

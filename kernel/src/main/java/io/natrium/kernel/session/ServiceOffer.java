@@ -52,10 +52,16 @@ public final class ServiceOffer implements Accounts.Listener {
   }
 
   private static DeliveryFilter except(List<byte[]> patterns) {
-    return patterns.isEmpty()
-        ? null
-        : (told, queue) ->
-            patterns.stream().anyMatch(one -> Subjects.matches(one, told, 0, told.length));
+    return patterns.isEmpty() ? null : (told, queue) -> matchesAny(patterns, told);
+  }
+
+  private static boolean matchesAny(List<byte[]> patterns, byte[] subject) {
+    for (int i = 0; i < patterns.size(); i++) {
+      if (Subjects.matches(patterns.get(i), subject, 0, subject.length)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override
