@@ -42,7 +42,11 @@ final class ChronicleSegment {
   /** What the library may write by itself between two batches. */
   private static final int OWN = 1 << 20;
 
+  private static final int PAGE = 4 << 10;
   private static final int SLICE = 256 << 10;
+
+  /** Pieces of zeros that one append writes ahead at most. */
+  private static final long PIECES = 256;
 
   private final ByteBuffer zeros = ByteBuffer.allocateDirect(SLICE);
   private final Path directory;
@@ -117,7 +121,7 @@ final class ChronicleSegment {
       }
       throw new IOException("Cannot begin the segment " + file, e);
     }
-    filled = end + 4095 & -4096;
+    filled = end + PAGE - 1 & -PAGE;
   }
 
   /** Fails on a full disk, before anything is mapped. */
@@ -155,7 +159,7 @@ final class ChronicleSegment {
 
   /** Appends a batch and returns its offset. */
   long append(ByteBuffer batch) throws IOException {
-    fill(end + batch.remaining() + OWN);
+    fill(end + batch.remaining() + OWN, batch.remaining());
     try {
       return write(batch);
     } catch (RuntimeException | InternalError e) {
@@ -163,14 +167,20 @@ final class ChronicleSegment {
     }
   }
 
-  private void fill(long until) throws IOException {
+  /**
+   * Writes zeros in pieces as large as the batch. Linux keeps each piece as one unit of its cache,
+   * and forces all of a unit that was changed through a mapping.
+   */
+  private void fill(long until, int batch) throws IOException {
     if (until <= filled) {
       return;
     }
     // On a disk that is nearly full, the rest is for the records that free space.
-    long most = file.toFile().getUsableSpace() < 8L * AHEAD ? until : until + AHEAD;
+    int piece = Math.min(SLICE, Integer.highestOneBit(batch | PAGE));
+    long ahead = Math.min(AHEAD, PIECES * piece);
+    long most = file.toFile().getUsableSpace() < 8L * AHEAD ? until : until + ahead;
     while (filled < most) {
-      zeros.clear();
+      zeros.clear().limit(piece - (int) (filled % piece));
       filled += channel.write(zeros, filled);
     }
   }
