@@ -9,11 +9,14 @@ final class BatchPool {
   private static final int MOST = 6;
 
   /** A larger one is not kept. */
-  private static final int LARGEST = 4 << 20;
+  private static final int LARGEST = 8 << 20;
 
   private final ArrayDeque<Batch> spare = new ArrayDeque<>(MOST);
 
+  private boolean isUsed;
+
   Batch take() {
+    isUsed = true;
     return spare.isEmpty() ? new Batch() : spare.pop();
   }
 
@@ -24,8 +27,13 @@ final class BatchPool {
     }
   }
 
-  /** Frees the memory, since there is little to do. */
-  void trim() {
+  /** Frees the memory unless a batch was taken since the last call; gives whether it did. */
+  boolean trim() {
+    if (isUsed) {
+      isUsed = false;
+      return false;
+    }
     spare.clear();
+    return true;
   }
 }

@@ -398,6 +398,10 @@ public final class JournalLog implements RecordLog {
       force();
     }
     proceed();
+    idleLater();
+  }
+
+  private void idleLater() {
     if (!isIdleScheduled) {
       isIdleScheduled = true;
       later(IDLE_MILLIS, this::idle);
@@ -502,7 +506,9 @@ public final class JournalLog implements RecordLog {
     if (flight != null || isWanted || writer.failure() != null) {
       return;
     }
-    pool.trim();
+    if (!pool.trim()) {
+      idleLater();
+    }
     if (checkpoints.isWorthwhile()) {
       writeCheckpoint();
     }
@@ -525,6 +531,11 @@ public final class JournalLog implements RecordLog {
   public void read(long position, Record into) throws IOException {
     reader.read(position, into);
     decoder.decode(into, true);
+  }
+
+  @Override
+  public boolean isCached(long position) {
+    return reader.isCached(position);
   }
 
   @Override

@@ -135,6 +135,11 @@ public interface RecordLog extends AutoCloseable {
    */
   void read(long position, Record into) throws IOException;
 
+  /** True if the next {@link #read} of a message is sure not to wait for a disk. */
+  default boolean isCached(long position) {
+    return false;
+  }
+
   /**
    * Says that a message is gone, so that its space can be used. Only while a record is applied or
    * restored, so that a recovery comes to the same.

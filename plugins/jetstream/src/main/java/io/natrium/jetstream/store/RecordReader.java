@@ -13,6 +13,7 @@ final class RecordReader {
   private final StoreFiles files;
   private final Segments segments;
   private final CRC32C crc = new CRC32C();
+  private final RecentRecords recent = new RecentRecords();
   private final int key;
   private byte[] bytes = new byte[LEAST];
   private Segment segment;
@@ -28,9 +29,21 @@ final class RecordReader {
 
   /** Forgets what was read of a segment, which is deleted or changed. */
   void forget(Segment changed) {
+    recent.forget(changed);
     if (segment == changed) {
       segment = null;
     }
+  }
+
+  /** Whether {@link #read} needs no file for a record. */
+  boolean isCached(long position) {
+    Segment wanted = segments.at(Position.slot(position));
+    return has(wanted, Position.offset(position), Position.size(position))
+        || recent.find(wanted, position) != null;
+  }
+
+  private boolean has(Segment wanted, long offset, int length) {
+    return wanted == segment && offset >= from && offset + length <= from + filled;
   }
 
   /** Reads a record as it is stored. */
@@ -38,17 +51,27 @@ final class RecordReader {
     Segment wanted = segments.at(Position.slot(position));
     long offset = Position.offset(position);
     int size = Position.size(position);
-    boolean isThere =
-        wanted == segment && offset >= from && offset + RecordFormat.HEADER <= from + filled;
+    byte[] copy = has(wanted, offset, size) ? null : recent.find(wanted, position);
+    if (copy != null) {
+      RecordFormat.read(copy, 0, RecordFormat.getInt(copy, 0), into);
+      return;
+    }
+    boolean isThere = has(wanted, offset, RecordFormat.HEADER);
     int at = isThere ? (int) (offset - from) : fill(wanted, offset, size);
     int length = RecordFormat.getInt(bytes, at);
-    if (RecordFormat.isLength(length) && at + length > filled && at > 0) {
+    if (RecordFormat.isLength(length)
+        && at + length > filled
+        && !has(wanted, offset, size)
+        && at > 0) {
       at = fill(wanted, offset, size);
     }
     if (!RecordFormat.isLength(length)
         || at + length > filled
         || !RecordFormat.isSound(bytes, at, length, key, crc)) {
       throw new IOException("The record at " + offset + " of segment " + wanted + " is damaged");
+    }
+    if (!isThere) {
+      recent.keep(wanted, position, bytes, at, length);
     }
     RecordFormat.read(bytes, at, length, into);
   }

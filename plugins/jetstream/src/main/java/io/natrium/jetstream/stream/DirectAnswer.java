@@ -29,12 +29,12 @@ final class DirectAnswer {
   private int end;
 
   /** Begins an answer to a reply subject. */
-  private void begin(byte[] reply, long room) {
-    if (bytes.length < reply.length + room) {
-      bytes = new byte[(int) (reply.length + room) * 5 / 4];
+  private void begin(byte[] reply, int offset, int length, long room) {
+    if (bytes.length < length + room) {
+      bytes = new byte[(int) (length + room) * 5 / 4];
     }
     end = 0;
-    put(reply, 0, reply.length);
+    put(reply, offset, length);
   }
 
   private DirectAnswer put(byte[] from, int offset, int length) {
@@ -64,14 +64,14 @@ final class DirectAnswer {
   /** A status without a payload, such as {@code 404 Message Not Found}. */
   Message status(byte[] reply, String status) {
     byte[] block = ("NATS/1.0 " + status + "\r\n\r\n").getBytes(UTF_8);
-    begin(reply, block.length);
+    begin(reply, 0, reply.length, block.length);
     put(block);
     return finish(reply.length, block.length, null);
   }
 
   /** The payload of a message alone. */
   Message payload(byte[] reply, Record stored) {
-    begin(reply, stored.message().payloadLength());
+    begin(reply, 0, reply.length, stored.message().payloadLength());
     return finish(reply.length, 0, stored.message());
   }
 
@@ -82,9 +82,29 @@ final class DirectAnswer {
    * @param last the message before it
    */
   Message message(byte[] reply, byte[] stream, Record stored, long pending, long last) {
+    begin(reply, 0, reply.length, room(stream, stored.message()));
+    return describe(stream, stored, pending, last);
+  }
+
+  /** The one message that a request asked for. */
+  Message message(Message request, byte[] stream, Record stored) {
+    long room = room(stream, stored.message());
+    begin(request.buffer(), request.replyOffset(), request.replyLength(), room);
+    return describe(stream, stored, -1, 0);
+  }
+
+  private static long room(byte[] stream, Message of) {
+    return (long) ROOM
+        + stream.length
+        + of.subjectLength()
+        + of.headerLength()
+        + of.payloadLength();
+  }
+
+  private Message describe(byte[] stream, Record stored, long pending, long last) {
+    int reply = end;
     Message of = stored.message();
     int known = of.headerLength();
-    begin(reply, (long) ROOM + stream.length + of.subjectLength() + known + of.payloadLength());
     if (known == 0) {
       put(VERSION);
     } else {
@@ -98,7 +118,7 @@ final class DirectAnswer {
       put(PENDING).put(pending).put(LAST).put(last);
     }
     put(END);
-    return finish(reply.length, end - reply.length, of);
+    return finish(reply, end - reply, of);
   }
 
   /** The reply subject of a request. */

@@ -7,6 +7,7 @@ import io.natrium.jetstream.store.Record;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.Subjects;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -55,6 +56,9 @@ final class DirectGets implements Receiver {
       stream.replica().turnAway(request);
       return;
     }
+    if (sendPlain(plainSequence(request), request)) {
+      return;
+    }
     byte[] reply = DirectAnswer.reply(request);
     String problem =
         Versions.suffice(HeaderBlock.of(request))
@@ -63,6 +67,38 @@ final class DirectGets implements Receiver {
     if (problem != null && mayAnswer()) { // "not found" may come from damage to this replica
       stream.outbox().send(answer.status(reply, problem));
     }
+  }
+
+  @Override
+  public boolean tryAnswer(Message request) {
+    long sequence = request.replyLength() > 0 && mayAnswer() ? plainSequence(request) : 0;
+    return sequence != 0 && messages.isCached(sequence) && sendPlain(sequence, request);
+  }
+
+  /**
+   * The message that a request names by a sequence or a literal subject alone, as nearly all do; 0
+   * for other requests. Allocates nothing.
+   */
+  private long plainSequence(Message request) {
+    if (request.headerLength() > 0) {
+      return 0;
+    }
+    int at = subjectOffset(request);
+    int length = request.subjectOffset() + request.subjectLength() - at;
+    if (length <= 0) {
+      return DirectRequest.sequenceAlone(request);
+    }
+    return request.payloadLength() > 0 || Subjects.hasWildcard(request.buffer(), at, length)
+        ? 0
+        : messages.last(request.buffer(), at, length);
+  }
+
+  private boolean sendPlain(long sequence, Message request) {
+    if (sequence == 0 || !messages.read(sequence, record)) {
+      return false;
+    }
+    stream.outbox().send(answer.message(request, name, record));
+    return true;
   }
 
   private boolean mayAnswer() {
@@ -99,6 +135,12 @@ final class DirectGets implements Receiver {
 
   /** The subject of the wanted message at the end of that of the request, null if it has none. */
   private static String subject(Message request) {
+    int at = subjectOffset(request);
+    int end = request.subjectOffset() + request.subjectLength();
+    return at >= end ? null : new String(request.buffer(), at, end - at, UTF_8);
+  }
+
+  private static int subjectOffset(Message request) {
     int at = request.subjectOffset();
     int end = at + request.subjectLength();
     for (int token = 0; token < SUBJECT_TOKEN; token++) {
@@ -107,7 +149,7 @@ final class DirectGets implements Receiver {
       }
       at++;
     }
-    return at >= end ? null : new String(request.buffer(), at, end - at, UTF_8);
+    return at;
   }
 
   private String get(DirectRequest request, byte[] reply) {

@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.JsonFields;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,6 +37,31 @@ record DirectRequest(
     boolean noHeaders) {
 
   private static final Optional<Instant> ANY_TIME = Optional.empty();
+
+  private static final byte[] SEQUENCE = "{\"seq\":".getBytes(UTF_8);
+  private static final int MOST_DIGITS = 18;
+
+  /** The sequence of a request that is just <code>{"seq":123}</code>, else 0. */
+  static long sequenceAlone(Message message) {
+    byte[] bytes = message.buffer();
+    int from = message.payloadOffset() + SEQUENCE.length;
+    int end = message.payloadOffset() + message.payloadLength() - 1;
+    if (end <= from
+        || end - from > MOST_DIGITS
+        || bytes[from] == '0'
+        || bytes[end] != '}'
+        || !Arrays.equals(bytes, message.payloadOffset(), from, SEQUENCE, 0, SEQUENCE.length)) {
+      return 0;
+    }
+    long sequence = 0;
+    for (int at = from; at < end; at++) {
+      if (bytes[at] < '0' || bytes[at] > '9') {
+        return 0;
+      }
+      sequence = sequence * 10 + bytes[at] - '0';
+    }
+    return sequence;
+  }
 
   /** Reads a request; throws a JsonException if it is none. */
   static DirectRequest read(Message message) {

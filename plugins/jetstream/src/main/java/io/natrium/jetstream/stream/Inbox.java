@@ -15,14 +15,16 @@ final class Inbox {
   final class Entrance implements MessageSink {
 
     private final Receiver receiver;
+    private final Runnable wake;
     private final int mostMessages;
     private final long mostBytes;
     private int messages;
     private long bytes;
     private long since;
 
-    private Entrance(Receiver receiver, int mostMessages, long mostBytes) {
+    private Entrance(Receiver receiver, Runnable wake, int mostMessages, long mostBytes) {
       this.receiver = receiver;
+      this.wake = wake;
       this.mostMessages = mostMessages;
       this.mostBytes = mostBytes;
     }
@@ -61,7 +63,6 @@ final class Inbox {
   /** Bytes of reply subjects of those who are told that too much waits. */
   private static final long MOST_REFUSED = 4 << 20;
 
-  private final Runnable wake;
   private final List<Runnable> publishers = new ArrayList<>();
   private Parcel first;
   private Parcel last;
@@ -71,22 +72,14 @@ final class Inbox {
   private volatile long waiting;
 
   /**
-   * An empty inbox.
-   *
-   * @param wake called on the threads of publishers behind the messages of a read
-   */
-  Inbox(Runnable wake) {
-    this.wake = wake;
-  }
-
-  /**
    * Makes an entrance.
    *
+   * @param wake called on the threads of publishers behind the messages of a read
    * @param mostMessages how many may wait at most
    * @param mostBytes bytes that may wait at most, and never more than an eighth of the heap
    */
-  Entrance entrance(Receiver receiver, int mostMessages, long mostBytes) {
-    return new Entrance(receiver, mostMessages, Math.min(mostBytes, ROOM));
+  Entrance entrance(Receiver receiver, Runnable wake, int mostMessages, long mostBytes) {
+    return new Entrance(receiver, wake, mostMessages, Math.min(mostBytes, ROOM));
   }
 
   private synchronized void add(Entrance entrance, Message message) {

@@ -67,6 +67,12 @@ final class Parcel {
     }
   }
 
+  /** See {@link Receiver#tryAnswer}. */
+  boolean tryAnswer(int number, Message message) {
+    get(number, message);
+    return heads[number * HEAD + 4] != REFUSED && receivers[number].tryAnswer(message);
+  }
+
   /** Copies a message for a receiver. */
   void add(Receiver receiver, Message message) {
     int reply = message.replyLength();

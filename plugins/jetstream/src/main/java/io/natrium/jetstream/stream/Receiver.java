@@ -15,6 +15,17 @@ public interface Receiver {
   void receive(Message message, long now);
 
   /**
+   * Answers a message if that changes nothing and needs no disk. On the publisher's thread, which
+   * has the turn of the shard.
+   *
+   * @param message borrowed for the call
+   * @return false if it did nothing, and the message has to be received
+   */
+  default boolean tryAnswer(Message message) {
+    return false;
+  }
+
+  /**
    * Learns of a message that was dropped because too many wait.
    *
    * @param message has its reply subject only, borrowed for the call

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A log of records, the streams in it, and their consumers. One thread at a time works here, so
  * nothing in them has a lock. It is the shard's own thread; where the log never waits for a disk,
- * also that of a publisher who finds the shard idle, which saves two changes of threads.
+ * also that of a publisher who finds the shard idle, which saves two changes of threads. Where it
+ * may wait, such a guest only answers gets of cached messages.
  */
 public final class Shard implements Executor {
 
@@ -71,6 +72,12 @@ public final class Shard implements Executor {
   /** Bytes that a publisher's thread deals with at most. */
   private static final long GUEST_BYTES = 1 << 20;
 
+  /** Gets that a requester's thread answers at most. */
+  private static final int GUEST_GETS = 64;
+
+  /** Bytes that may wait for a receiver other than a stream. */
+  private static final long REQUEST_BYTES = 64 << 20;
+
   /** For so long a settled message may have no record. */
   private static final long SETTLED_DELAY = 100_000_000;
 
@@ -81,7 +88,8 @@ public final class Shard implements Executor {
   private final Setting setting;
   private final boolean takesGuests;
   private final Thread thread;
-  private final Inbox inbox = new Inbox(this::wake);
+  private final Inbox inbox = new Inbox();
+  private final Runnable wake = this::wake;
   private final Tasks tasks = new Tasks();
   private final Followers followers = new Followers();
 
@@ -226,7 +234,7 @@ public final class Shard implements Executor {
 
   /** Makes a sink whose messages come to the receiver on the thread of the shard. Thread: any. */
   public MessageSink sink(Receiver receiver) {
-    return sink(receiver, Integer.MAX_VALUE, 64 << 20);
+    return sink(receiver, Integer.MAX_VALUE, REQUEST_BYTES);
   }
 
   /** Makes what takes the publishes to a stream. */
@@ -236,7 +244,13 @@ public final class Shard implements Executor {
 
   /** Makes what takes the direct gets of a stream. */
   MessageSink directGets(Stream stream) {
-    return sink(new DirectGets(stream, this));
+    return readerSink(new DirectGets(stream, this));
+  }
+
+  /** Makes a sink for a receiver that {@linkplain Receiver#tryAnswer may answer} at once. */
+  MessageSink readerSink(Receiver receiver) {
+    Runnable reader = takesGuests || replicas != null ? wake : this::answerFromCache;
+    return inbox.entrance(receiver, reader, Integer.MAX_VALUE, REQUEST_BYTES);
   }
 
   private final class Intake implements Receiver {
@@ -278,7 +292,7 @@ public final class Shard implements Executor {
   }
 
   MessageSink sink(Receiver receiver, int mostMessages, long mostBytes) {
-    return inbox.entrance(receiver, mostMessages, mostBytes);
+    return inbox.entrance(receiver, wake, mostMessages, mostBytes);
   }
 
   /** Runs a task on the shard's own thread. Thread: any. */
@@ -311,6 +325,35 @@ public final class Shard implements Executor {
       return;
     }
     work(true);
+  }
+
+  /** Answers gets that need no disk, if the shard is idle. On the requester's thread. */
+  private void answerFromCache() {
+    if (asked.getAndIncrement() != 0) {
+      return;
+    }
+    boolean isDone = false;
+    try {
+      isDone = parcel == null && !hasRequests() && tryAnswerAll();
+    } finally {
+      if (!isDone || !asked.compareAndSet(1, 0)) {
+        hand();
+      }
+    }
+  }
+
+  /** False if a message is left for the shard's own thread. */
+  private boolean tryAnswerAll() {
+    take();
+    int most = GUEST_GETS;
+    while (parcel != null && most-- > 0 && parcel.tryAnswer(nextMessage, message)) {
+      if (++nextMessage == parcel.count()) {
+        parcel = inbox.recycle(parcel);
+        nextMessage = 0;
+      }
+    }
+    flush();
+    return parcel == null;
   }
 
   /** Has the shard's own thread go on. */
@@ -407,10 +450,14 @@ public final class Shard implements Executor {
       isMore = true;
     }
     answers.send();
+    flush();
+    return isMore || isBusy || replicas != null && !log.isEmpty() && replicas.log().delay() == 0;
+  }
+
+  private void flush() {
     for (int i = 0; i < allOutboxes.size(); i++) {
       allOutboxes.get(i).flush();
     }
-    return isMore || isBusy || replicas != null && !log.isEmpty() && replicas.log().delay() == 0;
   }
 
   /** Runs consumers and commits; gives whether they have more to do at once. */
@@ -439,9 +486,9 @@ public final class Shard implements Executor {
     if (log.waiting() >= MOST_IN_FLIGHT) {
       return waitsNot();
     }
-    if (parcel == null) {
-      parcel = inbox.take();
-      taken += parcel == null ? 0 : 1;
+    boolean isLeftOver = parcel != null;
+    if (!isLeftOver) {
+      take();
     }
     while (parcel != null) {
       while (nextMessage < parcel.count()) {
@@ -458,7 +505,13 @@ public final class Shard implements Executor {
         return waitsNot();
       }
     }
-    return false;
+    // What came behind a message that had to wait has woken the shard already.
+    return isLeftOver && inbox.waiting() > 0;
+  }
+
+  private void take() {
+    parcel = inbox.take();
+    taken += parcel == null ? 0 : 1;
   }
 
   private void pass() {

@@ -456,11 +456,21 @@ final class StreamMessages implements StoredMessages {
   long last(String subject) {
     byte[] text = subject.getBytes(UTF_8);
     if (!Subjects.hasWildcard(text, 0, text.length)) {
-      int number = subjects.find(text, 0, text.length);
-      return number == SubjectIndex.NONE ? 0 : subjects.last(number);
+      return last(text, 0, text.length);
     }
     long[] lasts = new SubjectFilter(subjects, List.of(subject)).lasts(0);
     return lasts.length == 0 ? 0 : lasts[lasts.length - 1];
+  }
+
+  /** The last message of a literal subject, 0 for none. */
+  long last(byte[] subject, int offset, int length) {
+    int number = subjects.find(subject, offset, length);
+    return number == SubjectIndex.NONE ? 0 : subjects.last(number);
+  }
+
+  /** Whether a message is there, and can be read without the disk. */
+  boolean isCached(long sequence) {
+    return index.get(sequence, entry) && log.isCached(entry.position);
   }
 
   /** The last message of each chosen subject, of those up to a sequence, ascending. */

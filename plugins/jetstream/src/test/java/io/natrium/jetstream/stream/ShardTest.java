@@ -12,9 +12,11 @@ import io.natrium.spi.session.MessageSink;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
@@ -134,6 +136,36 @@ class ShardTest {
       if (i % 7 == 0 || i == MESSAGES) {
         sink.onBatchEnd();
       }
+    }
+  }
+
+  @Test
+  void shouldKeepTheOrderWhenGuestsAnswerSomeRequests() throws Exception {
+    close();
+    open(false);
+    Thread guest = Thread.currentThread();
+    BlockingQueue<String> answered = new LinkedBlockingQueue<>();
+    MessageSink sink =
+        shard.readerSink(
+            new Receiver() {
+              @Override
+              public boolean tryAnswer(Message request) {
+                return request.subject().startsWith("cached") && answered.add(request.subject());
+              }
+
+              @Override
+              public void receive(Message request, long now) {
+                answered.add(
+                    Thread.currentThread() == guest ? "disk on a loop" : request.subject());
+              }
+            });
+    List<String> subjects = List.of("cached.1", "stored.2", "cached.3");
+    for (int round = 0; round < 1000; round++) {
+      for (String subject : subjects) {
+        sink.onMessage(Message.of(subject, null, null, new byte[0]));
+        sink.onBatchEnd();
+      }
+      assertEquals(subjects, List.of(answered.take(), answered.take(), answered.take()));
     }
   }
 
