@@ -168,7 +168,7 @@ final class ChronicleSegment {
   }
 
   /**
-   * Writes zeros in pieces as large as the batch. Linux keeps each piece as one unit of its cache,
+   * Writes zeros in pieces of two to four batches. Linux keeps each piece as one unit of its cache,
    * and forces all of a unit that was changed through a mapping.
    */
   private void fill(long until, int batch) throws IOException {
@@ -176,7 +176,7 @@ final class ChronicleSegment {
       return;
     }
     // On a disk that is nearly full, the rest is for the records that free space.
-    int piece = Math.min(SLICE, Integer.highestOneBit(batch | PAGE));
+    int piece = (int) Math.min(SLICE, Long.highestOneBit(4L * batch | PAGE));
     long ahead = Math.min(AHEAD, PIECES * piece);
     long most = file.toFile().getUsableSpace() < 8L * AHEAD ? until : until + ahead;
     while (filled < most) {
