@@ -1,5 +1,7 @@
 package io.natrium.launcher;
 
+import io.natrium.kernel.plugin.pf4j.JarSigners;
+import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.spi.plugin.OfflineCommand;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -47,7 +49,7 @@ final class OfflineCommands {
           }
         }
       }
-    } catch (IOException | ReflectiveOperationException e) {
+    } catch (IOException | ReflectiveOperationException | PluginRefused e) {
       err.println("natrium " + name + ": " + e);
       return OptionalInt.of(FAILED);
     }
@@ -63,7 +65,11 @@ final class OfflineCommands {
   }
 
   private int run(Path jar, String type, List<String> arguments)
-      throws IOException, ReflectiveOperationException {
+      throws IOException, ReflectiveOperationException, PluginRefused {
+    String signers = System.getProperty(JarSigners.PROPERTY);
+    if (signers != null) {
+      JarSigners.check(jar, signers);
+    }
     URL[] urls = {jar.toUri().toURL()};
     try (URLClassLoader loader = new URLClassLoader(urls, getClass().getClassLoader())) {
       OfflineCommand command =

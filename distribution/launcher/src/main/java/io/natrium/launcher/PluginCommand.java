@@ -2,26 +2,35 @@ package io.natrium.launcher;
 
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
 import io.natrium.kernel.plugin.pf4j.PluginCatalog;
+import io.natrium.launcher.plugins.MonitoredServer;
+import io.natrium.launcher.plugins.PluginChanges;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
- * {@code natrium plugin list|verify}: what plugin jars say of themselves and whether this server
- * would take them, without a running one. Used once, by the main thread.
+ * {@code natrium plugin}: shows, checks and changes the plugin jars. Used once, by the main thread.
  */
 final class PluginCommand {
   private static final int FAILED = 1;
   private static final int MISUSED = 2;
   private static final String USAGE =
-      "usage: natrium plugin list [DIRECTORY]\n"
-          + "       natrium plugin verify [DIRECTORY | JAR...]\n"
-          + "list shows what the manifests of the jars say. verify also reads every byte, loads"
-          + " each\n"
-          + "plugin and lets it declare its configuration keys and services, as -t does.\n";
+      """
+      usage: natrium plugin list [DIRECTORY]
+             natrium plugin verify [DIRECTORY | JAR...]
+             natrium plugin install JAR | ID [--monitor URL]
+             natrium plugin reload ID [--monitor URL]
+             natrium plugin remove ID [--monitor URL]
+      list shows what the manifests of the jars say. verify also reads every byte, loads each
+      plugin and lets it declare its configuration keys and services, as -t does.
+      install, reload and remove change the plugins directory, which a running server follows.
+      With --monitor, the URL of its monitoring port, they wait for the result.
+      """;
 
   private final Path standard;
   private final PrintStream out;
@@ -42,22 +51,42 @@ final class PluginCommand {
     String verb = arguments.isEmpty() ? "" : arguments.get(0);
     List<String> names = arguments.isEmpty() ? List.of() : arguments.subList(1, arguments.size());
     boolean verify = verb.equals("verify");
-    if (!verify && (!verb.equals("list") || names.size() > 1)) {
+    boolean changes = Set.of("install", "reload", "remove").contains(verb)
+        && (names.size() == 1 || (names.size() == 3 && names.get(1).equals("--monitor")));
+    if (!verify && !changes && (!verb.equals("list") || names.size() > 1)) {
       err.print(USAGE);
       return MISUSED;
     }
     try {
+      if (changes) {
+        out.println(change(verb, names));
+        return 0;
+      }
       List<Path> jars = jars(names, verify);
       Path directory = jars.isEmpty() ? Path.of("") : jars.get(0).toAbsolutePath().getParent();
       try (PluginCatalog catalog = new PluginCatalog(directory)) {
         return print(catalog.read(jars, verify));
       }
+    } catch (AccessDeniedException denied) {
+      err.println("natrium plugin: permission denied: " + denied.getFile());
     } catch (IOException failure) {
       err.println("natrium plugin: " + failure.getMessage());
     } catch (NoClassDefFoundError missing) {
       err.println("natrium plugin: this build has no PF4J; its plugins are the jars in lib");
     }
     return FAILED;
+  }
+
+  private String change(String verb, List<String> arguments) throws IOException {
+    if (standard == null || !Files.isDirectory(standard)) {
+      throw new IOException("there is no plugins directory " + standard);
+    }
+    PluginChanges changes = new PluginChanges(standard, arguments.size() > 1 ? new MonitoredServer(arguments.get(2)) : PluginChanges.UNSEEN);
+    return switch (verb) {
+      case "install" -> changes.install(arguments.get(0));
+      case "reload" -> changes.reload(arguments.get(0));
+      default -> changes.remove(arguments.get(0));
+    };
   }
 
   private List<Path> jars(List<String> names, boolean verify) throws IOException {

@@ -86,7 +86,7 @@ class PluginCommandTest {
 
   @Test
   void saysHowItIsUsed() {
-    assertEquals(2, run("remove", "x"));
+    assertEquals(2, run("remove"));
     assertTrue(err.toString(UTF_8).startsWith("usage: natrium plugin list"));
     assertEquals(1, run("list", folder.resolve("missing").toString()));
   }

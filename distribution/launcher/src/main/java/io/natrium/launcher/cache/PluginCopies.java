@@ -1,5 +1,6 @@
 package io.natrium.launcher.cache;
 
+import io.natrium.kernel.plugin.pf4j.JarSigners;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -49,7 +50,8 @@ final class PluginCopies {
     Files.createFile(aside.resolve(LOCK));
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(plugins, "*.jar")) {
       for (Path jar : jars) {
-        if (isPrepared(jar)) {
+        // Nobody checks the signatures of the class path.
+        if (System.getProperty(JarSigners.PROPERTY) == null && isPrepared(jar)) {
           Files.copy(jar, aside.resolve(jar.getFileName()));
         }
       }

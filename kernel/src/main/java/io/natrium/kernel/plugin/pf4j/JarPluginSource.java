@@ -38,6 +38,7 @@ public final class JarPluginSource implements PluginSource {
   private final Path directory;
   private final VersionRanges versions = new VersionRanges(new DefaultVersionManager());
   private final JarInspection inspection;
+  private final String signers = System.getProperty(JarSigners.PROPERTY);
   private final PrivateCopies copies = new PrivateCopies();
 
   public JarPluginSource(Path directory, String spiVersion) {
@@ -109,12 +110,16 @@ public final class JarPluginSource implements PluginSource {
     Path copy = jar;
     try {
       checkNotWritableByAll(jar);
-      Optional<Path> prepared = deep ? Optional.empty() : PreparedJars.copyOf(jar);
+      Optional<Path> prepared = deep || signers != null ? Optional.empty() : PreparedJars.copyOf(jar);
       if (prepared.isPresent()) {
         return new JarUnit(jar, prepared.get(), inspection.read(prepared.get()), true);
       }
       copy = copies.copyOrSame(jar);
-      return new JarUnit(jar, copy, inspection.inspect(copy, jar.toString(), deep), false);
+      JarDescriptor descriptor = inspection.inspect(copy, jar.toString(), deep);
+      if (signers != null) {
+        JarSigners.check(copy, signers);
+      }
+      return new JarUnit(jar, copy, descriptor, false);
     } catch (PluginRefused e) {
       copies.remove(copy);
       throw new PluginRefused(JarInspection.idOf(jar), e.getMessage());

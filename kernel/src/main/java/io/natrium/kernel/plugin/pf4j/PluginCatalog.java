@@ -31,6 +31,11 @@ public final class PluginCatalog implements AutoCloseable {
     source = new JarPluginSource(directory, Version.build());
   }
 
+  /** The plugin that a jar says it holds; empty for none. */
+  public static String idOf(Path jar) {
+    return JarInspection.idOf(jar);
+  }
+
   /**
    * Looks at jars that are meant to run together.
    *

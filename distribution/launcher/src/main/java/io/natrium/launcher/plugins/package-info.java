@@ -1,0 +1,2 @@
+/** Installs, reloads and removes the plugins of a running server. */
+package io.natrium.launcher.plugins;
