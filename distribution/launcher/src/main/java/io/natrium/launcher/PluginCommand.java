@@ -51,8 +51,9 @@ final class PluginCommand {
     String verb = arguments.isEmpty() ? "" : arguments.get(0);
     List<String> names = arguments.isEmpty() ? List.of() : arguments.subList(1, arguments.size());
     boolean verify = verb.equals("verify");
-    boolean changes = Set.of("install", "reload", "remove").contains(verb)
-        && (names.size() == 1 || (names.size() == 3 && names.get(1).equals("--monitor")));
+    boolean changes =
+        Set.of("install", "reload", "remove").contains(verb)
+            && (names.size() == 1 || (names.size() == 3 && names.get(1).equals("--monitor")));
     if (!verify && !changes && (!verb.equals("list") || names.size() > 1)) {
       err.print(USAGE);
       return MISUSED;
@@ -81,7 +82,10 @@ final class PluginCommand {
     if (standard == null || !Files.isDirectory(standard)) {
       throw new IOException("there is no plugins directory " + standard);
     }
-    PluginChanges changes = new PluginChanges(standard, arguments.size() > 1 ? new MonitoredServer(arguments.get(2)) : PluginChanges.UNSEEN);
+    PluginChanges changes =
+        new PluginChanges(
+            standard,
+            arguments.size() > 1 ? new MonitoredServer(arguments.get(2)) : PluginChanges.UNSEEN);
     return switch (verb) {
       case "install" -> changes.install(arguments.get(0));
       case "reload" -> changes.reload(arguments.get(0));

@@ -22,6 +22,7 @@ public final class Account {
   private final AtomicInteger connections = new AtomicInteger();
   private final AtomicInteger leafNodes = new AtomicInteger();
   private final Map<String, Connected> elsewhere;
+  private final PublishHooks hooks;
   private final PendingReplies replies = new PendingReplies(index);
   private final Traffic past = new Traffic();
   private volatile Instant updated = Instant.now();
@@ -32,11 +33,12 @@ public final class Account {
   private final List<Runnable> importers = new CopyOnWriteArrayList<>();
 
   public Account(String name) {
-    this(name, Map.of());
+    this(name, Map.of(), new PublishHooks());
   }
 
   /** Makes one whose clients at other servers are counted, by server, in a map. */
-  Account(String name, Map<String, Connected> elsewhere) {
+  Account(String name, Map<String, Connected> elsewhere, PublishHooks hooks) {
+    this.hooks = hooks;
     this.name = name;
     this.elsewhere = elsewhere;
     this.spec = AccountSpec.named(name);
@@ -44,6 +46,10 @@ public final class Account {
 
   public String name() {
     return name;
+  }
+
+  public PublishHooks hooks() {
+    return hooks;
   }
 
   public SubscriptionIndex index() {

@@ -46,6 +46,7 @@ public final class Accounts {
    */
   private final Map<String, WeakReference<Account>> removed = new HashMap<>();
 
+  private final PublishHooks hooks = new PublishHooks();
   private final Account global = create(Grant.GLOBAL_ACCOUNT);
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
@@ -63,7 +64,11 @@ public final class Accounts {
   }
 
   private Account create(String name) {
-    return new Account(name, connectionsElsewhere(name));
+    return new Account(name, connectionsElsewhere(name), hooks);
+  }
+
+  public PublishHooks hooks() {
+    return hooks;
   }
 
   private Map<String, Account.Connected> connectionsElsewhere(String name) {

@@ -2,6 +2,7 @@ package io.natrium.kernel.intercept;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Accounts;
+import io.natrium.kernel.account.PublishHooks;
 import io.natrium.spi.intercept.InterceptorSpec;
 import io.natrium.spi.intercept.MessageInterceptor;
 import io.natrium.spi.subject.Subjects;
@@ -100,6 +101,11 @@ public final class InterceptorRegistry implements InterceptorSlots {
   @Override
   public void free(String owner) {
     vacantOf(owner).forEach(Slot::close);
+  }
+
+  @Override
+  public PublishHooks hooks() {
+    return accounts.hooks();
   }
 
   @Override

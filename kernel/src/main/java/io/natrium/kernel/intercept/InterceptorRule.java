@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class InterceptorRule extends SubjectRule {
 
+  /** Stands for a message that an interceptor dropped. */
+  public static final Message DROPPED = new Message();
+
   private static final Logger LOG = LoggerFactory.getLogger(InterceptorRule.class);
   private static final Interception PASS = new Interception.Pass();
   private static final Interception FAILED = new Interception.Reject("the interceptor failed");
@@ -88,7 +91,8 @@ public final class InterceptorRule extends SubjectRule {
 
   /**
    * Has the interceptors of a subject judge a message, which is not borrowed. Completes with the
-   * message to route, or null for none; never fails. Inline interceptors run on the loop.
+   * message to route, null if it is rejected, or {@link #DROPPED}; never fails. Inline interceptors
+   * run on the loop.
    */
   public static CompletableFuture<Message> judge(
       SubjectRule[] rules, Message message, IoLoop loop) {
@@ -97,8 +101,8 @@ public final class InterceptorRule extends SubjectRule {
       judged =
           judged.thenCompose(
               next ->
-                  next == null
-                      ? CompletableFuture.completedFuture(null)
+                  next == null || next == DROPPED
+                      ? CompletableFuture.completedFuture(next)
                       : ((InterceptorRule) rule)
                           .judge(new Question(next, loop, System.nanoTime()))
                           .thenApply(verdict -> apply(verdict, next)));
@@ -110,6 +114,9 @@ public final class InterceptorRule extends SubjectRule {
     if (verdict instanceof Interception.Reject reject) {
       LOG.debug("A message on \"{}\" was rejected: {}", message.subject(), reject.reason());
       return null;
+    }
+    if (verdict instanceof Interception.Drop) {
+      return DROPPED;
     }
     return verdict instanceof Interception.Replace replace ? replace.message() : message;
   }

@@ -1,5 +1,6 @@
 package io.natrium.kernel.intercept;
 
+import io.natrium.kernel.account.PublishHooks;
 import io.natrium.spi.intercept.InterceptorSpec;
 import io.natrium.spi.intercept.MessageInterceptor;
 import java.util.Set;
@@ -28,4 +29,7 @@ public interface InterceptorSlots {
 
   /** Publishes that were denied because an interceptor was away. */
   long refused();
+
+  /** The places of the limiter and the trace observer. */
+  PublishHooks hooks();
 }

@@ -20,17 +20,16 @@ final class LinkTraces {
 
   /** Begins the trace of a message; null if it is not traced. */
   static MessageTrace begin(Message message, Account account, TracePeer from) {
-    byte[] buffer = message.buffer();
-    int start = message.headerOffset();
-    int length = message.headerLength();
-    boolean asked =
-        length > 0
-            && switch (TraceRequest.glance(buffer, start, length)) {
-              case NOTHING -> false;
-              case PARENT -> account.spec().trace().isPresent();
-              case DESTINATION -> true;
-            };
-    TraceRequest request = asked ? TraceRequest.in(buffer, start, length) : null;
+    TraceRequest.Glance glance = TraceRequest.glance(message);
+    if (glance == TraceRequest.Glance.NOTHING || from == null) {
+      return null;
+    }
+    int size = message.headerLength() + message.payloadLength();
+    if (glance == TraceRequest.Glance.PARENT && account.spec().trace().isEmpty()) {
+      return account.hooks().sample(from, message, size);
+    }
+    TraceRequest request =
+        TraceRequest.in(message.buffer(), message.headerOffset(), message.headerLength());
     if (request == null || !request.originAccount().isEmpty()) {
       return null;
     }
@@ -42,7 +41,6 @@ final class LinkTraces {
     if (!Subjects.isValidLiteral(subject, 0, subject.length)) {
       return null;
     }
-    int size = message.headerLength() + message.payloadLength();
     return new MessageTrace(request, destination, from, message.subject(), size);
   }
 }

@@ -133,14 +133,7 @@ final class TracedDelivery {
       return true;
     }
     String hop = trace.nextHop();
-    Message message = publication.message();
-    Publication marked = new Publication();
-    marked.replyPrefix(publication.replyPrefix());
-    marked.compose(
-        message.subject().getBytes(UTF_8),
-        message.replyLength() == 0 ? new byte[0] : message.reply().getBytes(UTF_8),
-        HeaderBlock.with(HeaderBlock.of(message), TraceRequest.HOP, hop),
-        message);
+    Publication marked = trace.isPublished() ? marked(publication, hop) : publication;
     MessageTrace former = swap(null);
     boolean sent;
     try {
@@ -158,6 +151,18 @@ final class TracedDelivery {
     return sent;
   }
 
+  private static Publication marked(Publication publication, String hop) {
+    Message message = publication.message();
+    Publication marked = new Publication();
+    marked.replyPrefix(publication.replyPrefix());
+    marked.compose(
+        message.subject().getBytes(UTF_8),
+        message.replyLength() == 0 ? new byte[0] : message.reply().getBytes(UTF_8),
+        HeaderBlock.with(HeaderBlock.of(message), TraceRequest.HOP, hop),
+        message);
+    return marked;
+  }
+
   private boolean deliverTo(
       MatchResult match, Target target, Publisher publisher, Publication publication) {
     SubscriptionEntry entry = target.entry();
@@ -169,7 +174,7 @@ final class TracedDelivery {
     boolean traced = peer != null;
     if (traced && entry.isShadow()) {
       trace.streamExport(peer.account(), new String(told, UTF_8));
-      traced = entry.allowsTrace();
+      traced = entry.allowsTrace() || !trace.isPublished();
       if (!traced && trace.only()) {
         return true;
       }

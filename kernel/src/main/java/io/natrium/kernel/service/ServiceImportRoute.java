@@ -68,9 +68,9 @@ final class ServiceImportRoute extends ImportRoute {
     boolean delivered;
     if (subject == MappingTable.DROPPED) {
       delivered = false; // whoever asks learns that nobody got it
-    } else if (trace == null) {
+    } else if (trace == null || !trace.isPublished()) {
       room.compose(subject, reply, headers, message);
-      delivered = via.passOn(to, publisher, room, null);
+      delivered = via.passOn(to, publisher, room, trace);
     } else {
       TracedImport traced = new TracedImport(via, publisher, trace, to, message, room);
       delivered =

@@ -76,9 +76,9 @@ final class ServiceReplyRoute extends ImportRoute {
     boolean delivered;
     if (subject == MappingTable.DROPPED) {
       delivered = false;
-    } else if (trace == null) {
+    } else if (trace == null || !trace.isPublished()) {
       room.compose(subject, reply, null, message);
-      delivered = via.passOn(route.requester(), publisher, room, null);
+      delivered = via.passOn(route.requester(), publisher, room, trace);
     } else {
       delivered =
           new TracedImport(via, publisher, trace, route.requester(), message, room)

@@ -5,13 +5,18 @@ import io.natrium.kernel.interest.SubjectRule;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 
-/** The publishes of one client that wait for interceptors, one batch at most. Owned by its loop. */
+/**
+ * The publishes of one client that wait for the limiter or interceptors, one batch at most. Owned
+ * by its loop.
+ */
 final class InterceptedPublishes {
 
-  private record Held(Message message, SubjectRule[] rules, MessageTrace trace) {}
+  /** A message that is not judged before {@code due}, a reading of {@link System#nanoTime}. */
+  private record Held(Message message, SubjectRule[] rules, MessageTrace trace, long due) {}
 
   private final Session session;
   private final PublishPipeline pipeline;
@@ -28,25 +33,28 @@ final class InterceptedPublishes {
     return waiting.isEmpty();
   }
 
-  /** Has a message judged after all that are held. The message is not borrowed. */
-  PublishResult judge(Message message, SubjectRule[] rules, MessageTrace trace) {
+  /**
+   * Has a message judged after a delay and after all that are held. The message is not borrowed.
+   */
+  PublishResult judge(Message message, SubjectRule[] rules, MessageTrace trace, Duration delay) {
+    Held held = new Held(message, rules, trace, System.nanoTime() + delay.toNanos());
     if (!waiting.isEmpty()) {
-      hold(message, rules, trace);
+      hold(held);
       return PublishResult.HELD;
     }
-    CompletableFuture<Message> verdict = verdict(message, rules);
+    CompletableFuture<Message> verdict = verdict(held);
     if (verdict.isDone() && !verdict.isCompletedExceptionally()) {
       return pipeline.settle(message, verdict.join(), trace);
     }
-    hold(message, rules, trace);
+    hold(held);
     session.pause();
     await(verdict);
     return PublishResult.HELD;
   }
 
-  private void hold(Message message, SubjectRule[] rules, MessageTrace trace) {
-    waiting.add(new Held(message, rules, trace));
-    session.input().judges(message.buffer().length);
+  private void hold(Held held) {
+    waiting.add(held);
+    session.input().judges(held.message().buffer().length);
   }
 
   private Held release() {
@@ -55,8 +63,14 @@ final class InterceptedPublishes {
     return held;
   }
 
-  private CompletableFuture<Message> verdict(Message message, SubjectRule[] rules) {
-    return InterceptorRule.judge(rules, message, session.channel().loop());
+  private CompletableFuture<Message> verdict(Held held) {
+    long left = held.due() - System.nanoTime();
+    if (left <= 0) {
+      return InterceptorRule.judge(held.rules(), held.message(), session.channel().loop());
+    }
+    CompletableFuture<Held> due = new CompletableFuture<>();
+    session.schedule(Duration.ofNanos(left), () -> due.complete(held));
+    return due.thenCompose(this::verdict);
   }
 
   /** Continues in a task of the loop, so that a queue of quick verdicts does not grow the stack. */
@@ -79,7 +93,7 @@ final class InterceptedPublishes {
       session.resume();
       peer.released();
     } else {
-      await(verdict(next.message(), next.rules()));
+      await(verdict(next));
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.natrium.kernel.session;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.MatchCache;
 import io.natrium.kernel.interest.MatchResult;
@@ -9,7 +11,10 @@ import io.natrium.kernel.route.FanOut;
 import io.natrium.kernel.route.LoopContext;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.route.Publisher;
+import io.natrium.kernel.trace.MessageTrace;
+import io.natrium.kernel.trace.PeerKind;
 import io.natrium.kernel.trace.TracePeer;
+import io.natrium.kernel.trace.TraceRequest;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessagePublisher;
 import io.natrium.spi.session.PublishResult;
@@ -64,6 +69,12 @@ final class InternalPublisher implements MessagePublisher, Publisher {
     if (closed) {
       return PublishResult.DENIED;
     }
+    if (message.headerLength() > 0
+        && to != null
+        && replyLength > 0
+        && account.hooks().isObserved()) {
+      traceConsumed(message, reply, replyOffset, replyLength);
+    }
     FanOut fanOut = context.fanOut();
     if (to != null && (mapped == null || account.mappings() == null)) {
       MatchResult match = match(to);
@@ -92,6 +103,19 @@ final class InternalPublisher implements MessagePublisher, Publisher {
       fanOut.endRun();
     }
     return delivered ? PublishResult.DELIVERED : PublishResult.NO_INTEREST;
+  }
+
+  private void traceConsumed(Message message, byte[] reply, int replyOffset, int replyLength) {
+    if (TraceRequest.glance(message) != TraceRequest.Glance.PARENT) {
+      return;
+    }
+    TracePeer server = new TracePeer(PeerKind.SYSTEM, 0, "", account.name());
+    MessageTrace trace =
+        account.hooks().sample(server, message, message.headerLength() + message.payloadLength());
+    if (trace != null) {
+      trace.consumed(new String(reply, replyOffset, replyLength, UTF_8));
+      account.hooks().traced(trace);
+    }
   }
 
   /** Messages to one subject mostly come one after another. */

@@ -1,24 +1,31 @@
 package io.natrium.kernel.session;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.kernel.account.PublishHooks;
+import io.natrium.kernel.intercept.InterceptorRule;
 import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.kernel.permission.ReservedSubjects;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.trace.MessageTrace;
+import io.natrium.spi.intercept.PublishLimiter;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.wire.Quoted;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The steps of every publish of a network client, in the reference's order: trace headers,
- * mappings, reserved subjects, permissions, interceptors, receivers. Owned by the connection's
- * loop; allocates nothing for an ordinary message.
+ * mappings, reserved subjects, permissions, the limiter, interceptors, receivers. Owned by the
+ * connection's loop; allocates nothing for an ordinary message.
  */
 public final class PublishPipeline {
 
   private static final Logger LOG = LoggerFactory.getLogger(PublishPipeline.class);
+  private static final String VIOLATION = "Permissions Violation for Publish to ";
 
   /** Tells the client, in its protocol, the results of publishes. Thread: the loop. */
   public interface Peer {
@@ -47,6 +54,8 @@ public final class PublishPipeline {
   private final TracedPublishes traces;
   private final MappedSubjects mapped = new MappedSubjects();
   private final InterceptedPublishes held;
+  private final PublishHooks hooks;
+  private ClientLimit limit;
   private MatchResult receivers;
   private long messages;
   private long bytes;
@@ -54,6 +63,7 @@ public final class PublishPipeline {
   public PublishPipeline(Session session, Peer peer) {
     this.session = session;
     this.peer = peer;
+    this.hooks = session.environment().accounts().hooks();
     this.traces = new TracedPublishes(session);
     this.held = new InterceptedPublishes(session, this, peer);
   }
@@ -84,20 +94,58 @@ public final class PublishPipeline {
     if (verdict == PublishGuard.DENIED) {
       return PublishResult.DENIED;
     }
+    boolean limited = isLimited();
+    if (limited) {
+      PublishLimiter.Verdict admitted = limit.admit(message);
+      if (admitted != PublishLimiter.Verdict.PASS) {
+        return restrain(message, admitted, traced);
+      }
+    }
     peer.accepted();
     MatchResult match =
         session.match(message.buffer(), message.subjectOffset(), message.subjectLength());
     if (match.rules().length > 0 || !held.isEmpty()) {
       session.endRun();
-      return held.judge(message.copy(), match.rules(), traced);
+      return held.judge(message.copy(), match.rules(), traced, Duration.ZERO);
     }
     PublishResult result = route(match, routed, traced);
     if (routed != given) {
       session.endRun();
-    } else if (verdict == PublishGuard.ALLOWED && traced == null && match.isLasting()) {
+    } else if (verdict == PublishGuard.ALLOWED && traced == null && match.isLasting() && !limited) {
       receivers = match;
     }
     return result;
+  }
+
+  private boolean isLimited() {
+    PublishLimiter limiter = hooks.limiter();
+    if (limiter == null) {
+      return false;
+    }
+    if (limit == null || !limit.isOf(limiter, session)) {
+      limit = ClientLimit.of(limiter, session);
+    }
+    return limit.applies();
+  }
+
+  private PublishResult restrain(
+      Message message, PublishLimiter.Verdict verdict, MessageTrace traced) {
+    if (!verdict.refusal().isEmpty()) {
+      // Clients close their connection for good at an error that begins otherwise.
+      byte[] reason = verdict.refusal().getBytes(UTF_8);
+      deny(
+          VIOLATION
+              + Quoted.of(message.subject())
+              + ": "
+              + Quoted.escaped(reason, 0, reason.length),
+          traced);
+      return PublishResult.OVER_QUOTA;
+    }
+    peer.accepted();
+    MatchResult match =
+        session.match(message.buffer(), message.subjectOffset(), message.subjectLength());
+    session.endRun();
+    return held.judge(message.copy(), match.rules(), traced, verdict.delay());
   }
 
   private int judge(Message message, MessageTrace traced) {
@@ -111,7 +159,7 @@ public final class PublishPipeline {
     if (verdict == PublishGuard.DENIED) {
       String subject = Quoted.of(buffer, offset, length);
       LOG.error("{} - Publish Violation - Subject {}", session.label(), subject);
-      deny("Permissions Violation for Publish to " + subject, traced);
+      deny(VIOLATION + subject, traced);
     } else if (message.replyLength() > 0
         && ReservedSubjects.refusesReply(buffer, message.replyOffset(), message.replyLength())) {
       String reply = Quoted.of(buffer, message.replyOffset(), message.replyLength());
@@ -148,8 +196,14 @@ public final class PublishPipeline {
   /** Routes a judged message in place of the published one; null if interceptors rejected it. */
   PublishResult settle(Message published, Message judged, MessageTrace traced) {
     if (judged == null) {
-      deny("Permissions Violation for Publish to " + Quoted.of(published.subject()), traced);
+      deny(VIOLATION + Quoted.of(published.subject()), traced);
       return PublishResult.DENIED;
+    }
+    if (judged == InterceptorRule.DROPPED) {
+      if (traced != null) {
+        traces.end(traced);
+      }
+      return PublishResult.DROPPED;
     }
     Publication released = new Publication();
     released.encode(judged);
@@ -170,7 +224,7 @@ public final class PublishPipeline {
    * their number. The stride is the distance from each message to the next.
    */
   public int publishAgain(MatchResult match, Publication publication, int times, int stride) {
-    int most = traces.untraced(publication.message(), times, stride);
+    int most = isLimited() ? 0 : traces.untraced(publication.message(), times, stride);
     if (most == 0) {
       return 0;
     }

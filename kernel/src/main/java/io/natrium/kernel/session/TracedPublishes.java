@@ -2,6 +2,7 @@ package io.natrium.kernel.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.kernel.account.Account;
 import io.natrium.kernel.permission.ReservedSubjects;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.trace.MessageTrace;
@@ -59,7 +60,8 @@ final class TracedPublishes {
     return switch (TraceRequest.glance(
         message.buffer(), message.headerOffset() + ahead, message.headerLength())) {
       case NOTHING -> false;
-      case PARENT -> session.account().spec().trace().isPresent();
+      case PARENT ->
+          session.account().spec().trace().isPresent() || session.account().hooks().isObserved();
       case DESTINATION -> true;
     };
   }
@@ -71,6 +73,11 @@ final class TracedPublishes {
 
   private Decision decide(Publication publication, int size) {
     Message message = publication.message();
+    Account account = session.account();
+    if (account.spec().trace().isEmpty()
+        && TraceRequest.glance(message) == TraceRequest.Glance.PARENT) {
+      return new Decision(publication, account.hooks().sample(session.peer(), message, size), null);
+    }
     TraceRequest request =
         TraceRequest.in(message.buffer(), message.headerOffset(), message.headerLength());
     if (request == null) {

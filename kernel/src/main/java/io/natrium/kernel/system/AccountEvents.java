@@ -118,7 +118,8 @@ public final class AccountEvents implements SessionEvents, SystemEvents {
 
   @Override
   public void traced(MessageTrace trace) {
-    if (accounts.hasSystem()) {
+    accounts.hooks().traced(trace);
+    if (trace.isPublished() && accounts.hasSystem()) {
       executor.execute(() -> traces.publish(trace));
     }
   }

@@ -74,6 +74,13 @@ public final class MessageTrace {
     return destination;
   }
 
+  /**
+   * False for a trace without a destination: only the observer gets it, and no header tells of it.
+   */
+  public boolean isPublished() {
+    return !destination.isEmpty();
+  }
+
   /** Changes the destination while the message is in another account. */
   public void destination(String subject) {
     destination = subject;
@@ -151,6 +158,11 @@ public final class MessageTrace {
           out.name("stream").value(stream).name("subject").value(subject);
           out.optional("error", why == null ? "" : why.text());
         });
+  }
+
+  /** A consumer sent the stored message; the subject for its acknowledgement names the consumer. */
+  public void consumed(String reply) {
+    add("co", out -> out.name("reply").value(reply));
   }
 
   /** Writes the document; {@code server} writes the field of that name. */

@@ -3,6 +3,7 @@ package io.natrium.kernel.trace;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.spi.session.Message;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -26,10 +27,11 @@ public final class TraceRequest {
   /** Tells apart the ways by which a message reaches servers: {@code 1}, {@code 1.2}. */
   public static final String HOP = "Nats-Trace-Hop";
 
+  public static final String PARENT = "traceparent";
+
   private static final String ONLY = "Nats-Trace-Only";
   private static final String ORIGIN_ACCOUNT = "Nats-Trace-Origin-Account";
   private static final String ENCODING = "Accept-Encoding";
-  private static final String PARENT = "traceparent";
   private static final byte[] VERSION = "NATS/1.0\r\n".getBytes(US_ASCII);
   private static final byte[] DESTINATION_LINE = (DESTINATION + ':').getBytes(US_ASCII);
   private static final byte[] PARENT_LINE = (PARENT + ':').getBytes(US_ASCII);
@@ -48,6 +50,10 @@ public final class TraceRequest {
     NOTHING,
     PARENT,
     DESTINATION
+  }
+
+  public static Glance glance(Message message) {
+    return glance(message.buffer(), message.headerOffset(), message.headerLength());
   }
 
   /**

@@ -11,6 +11,12 @@ public sealed interface Interception {
   /** The message goes on as it is. */
   record Pass() implements Interception {}
 
+  /**
+   * The message goes nowhere, and the publisher is not told. A request gets no answer, not even "no
+   * responders".
+   */
+  record Drop() implements Interception {}
+
   /** Another message goes on in its place, through the interceptors that follow. */
   record Replace(Message message) implements Interception {
 

@@ -15,4 +15,18 @@ public interface Interceptors {
    * @throws IllegalArgumentException if the subject is not valid
    */
   Registration register(InterceptorSpec spec, MessageInterceptor interceptor);
+
+  /**
+   * Sets the limiter of the server.
+   *
+   * @throws IllegalStateException if the server has one
+   */
+  Registration limit(PublishLimiter limiter);
+
+  /**
+   * Sets the observer of message traces.
+   *
+   * @throws IllegalStateException if the server has one
+   */
+  Registration observe(TraceObserver observer);
 }

@@ -2,6 +2,7 @@ package io.natrium.spi.plugin;
 
 import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Stable;
+import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -29,4 +30,17 @@ public interface PluginExecutors {
 
   /** For libraries that start threads by themselves. */
   ThreadFactory threads(String name);
+
+  /**
+   * The time of day. A test can replace it, together with {@link #nanoTime} and the timers of
+   * pools.
+   */
+  default InstantSource clock() {
+    return InstantSource.system();
+  }
+
+  /** Nanoseconds for measuring intervals, as {@link System#nanoTime}. */
+  default long nanoTime() {
+    return System.nanoTime();
+  }
 }

@@ -13,6 +13,13 @@ public enum PublishResult {
   DENIED,
   /** A limit forbids the message: size, subject, nesting. */
   OVER_LIMIT,
-  /** Interceptors judge it; {@link ClientSession#onJudged} tells what comes of it. */
-  HELD
+  /**
+   * It waits for the limiter or for interceptors; {@link ClientSession#onJudged} tells what comes
+   * of it.
+   */
+  HELD,
+  /** An interceptor dropped it; the publisher must not learn that. */
+  DROPPED,
+  /** The limiter refused it; the publisher may try again later. */
+  OVER_QUOTA
 }

@@ -11,6 +11,8 @@ import io.natrium.junit.UsePlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.config.ConfigRejectedException;
 import io.natrium.kernel.inproc.InProcessConnection;
+import io.natrium.spi.intercept.Interception;
+import io.natrium.spi.session.Message;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -70,9 +72,11 @@ class StampPluginTest {
   void replacesAStampThatThePublisherForged() {
     Stamp stamp = new Stamp("Seen", Clock.fixed(Instant.EPOCH, ZoneOffset.UTC));
     byte[] forged = "NATS/1.0\r\nA: 1\r\nseen: never\r\nB: 2\r\n\r\n".getBytes(US_ASCII);
+    Message message = Message.of("orders.new", null, forged, new byte[0]);
+    var verdict = (Interception.Replace) stamp.onPublish(message).toCompletableFuture().join();
     assertEquals(
-        "NATS/1.0\r\nA: 1\r\nB: 2\r\nSeen: now\r\n\r\n",
-        new String(stamp.stamped(forged, "now"), US_ASCII));
+        "NATS/1.0\r\nA: 1\r\nB: 2\r\nSeen: 1970-01-01T00:00:00Z\r\n\r\n",
+        new String(verdict.message().headers(), US_ASCII));
   }
 
   @Test

@@ -14,7 +14,9 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
-/** Follows the plugins of a server in its document {@code /pluginz}. Used once, by the main thread. */
+/**
+ * Follows the plugins of a server in its document {@code /pluginz}. Used once, by the main thread.
+ */
 public final class MonitoredServer implements PluginChanges.Follower {
 
   /** Covers the deadlines for the drain, the stop and the start of a plugin. */
@@ -33,7 +35,10 @@ public final class MonitoredServer implements PluginChanges.Follower {
    */
   public MonitoredServer(String address) throws IOException {
     try {
-      url = new URI((address.matches("https?://.*") ? "" : "http://") + address.replaceFirst("/?$", "/pluginz"));
+      url =
+          new URI(
+              (address.matches("https?://.*") ? "" : "http://")
+                  + address.replaceFirst("/?$", "/pluginz"));
     } catch (URISyntaxException e) {
       throw new IOException("--monitor takes a URL such as http://localhost:8222", e);
     }
@@ -53,12 +58,16 @@ public final class MonitoredServer implements PluginChanges.Follower {
         continue;
       }
       JsonObject plugin = entry(now, "plugins", id);
-      state = "the server reports it as " + plugin.text("state", "unloaded") + (plugin.has("reason") ? ": " + plugin.text("reason") : "");
+      state =
+          "the server reports it as "
+              + plugin.text("state", "unloaded")
+              + (plugin.has("reason") ? ": " + plugin.text("reason") : "");
       if (checksum.isEmpty() ? !plugin.has("id") : runs(id, checksum, now)) {
         return state;
       }
     }
-    throw new IOException("the server did not follow; does it watch this directory? Last seen: " + state);
+    throw new IOException(
+        "the server did not follow; does it watch this directory? Last seen: " + state);
   }
 
   private boolean runs(String id, String checksum, JsonObject now) throws IOException {
@@ -83,7 +92,10 @@ public final class MonitoredServer implements PluginChanges.Follower {
   }
 
   private static JsonObject entry(JsonObject document, String list, String id) {
-    return document.objects(list).stream().filter(each -> each.text("id").equals(id)).findFirst().orElse(new JsonObject(Map.of()));
+    return document.objects(list).stream()
+        .filter(each -> each.text("id").equals(id))
+        .findFirst()
+        .orElse(new JsonObject(Map.of()));
   }
 
   private JsonObject read() throws IOException {
@@ -93,7 +105,11 @@ public final class MonitoredServer implements PluginChanges.Follower {
       http.setReadTimeout(TIMEOUT_MILLIS);
       String login = url.getUserInfo();
       if (login != null) {
-        http.setRequestProperty("Authorization", login.contains(":") ? "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)) : "Bearer " + login);
+        http.setRequestProperty(
+            "Authorization",
+            login.contains(":")
+                ? "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8))
+                : "Bearer " + login);
       }
       if (http.getResponseCode() != HttpURLConnection.HTTP_OK) {
         throw new IOException("HTTP status " + http.getResponseCode());

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Changes a plugins directory so that the server never sees half a jar. Each method gives a line for
- * the operator. Used once, by the main thread.
+ * Changes a plugins directory so that the server never sees half a jar. Each method gives a line
+ * for the operator. Used once, by the main thread.
  */
 public final class PluginChanges {
 
@@ -32,7 +32,8 @@ public final class PluginChanges {
   }
 
   /** A server that cannot be asked, or none. */
-  public static final Follower UNSEEN = (id, checksum) -> "a running server follows within seconds and logs the result";
+  public static final Follower UNSEEN =
+      (id, checksum) -> "a running server follows within seconds and logs the result";
 
   private final Path directory;
   private final Follower server;
@@ -47,7 +48,10 @@ public final class PluginChanges {
     Path source = Path.of(name);
     if (!Files.isRegularFile(source)) {
       Path optional = directory.resolveSibling("optional-plugins");
-      source = find(optional, name).orElseThrow(() -> new IOException(name + " is neither a file nor a plugin in " + optional));
+      source =
+          find(optional, name)
+              .orElseThrow(
+                  () -> new IOException(name + " is neither a file nor a plugin in " + optional));
     }
     String id = PluginCatalog.idOf(source);
     if (id.isEmpty()) {
@@ -80,7 +84,8 @@ public final class PluginChanges {
   }
 
   /** A jar that fails now would keep the server from its next start. */
-  private String awaitOrUndo(String id, String checksum, Path target, Path kept) throws IOException {
+  private String awaitOrUndo(String id, String checksum, Path target, Path kept)
+      throws IOException {
     try {
       return server.await(id, checksum);
     } catch (IOException failure) {
@@ -107,12 +112,16 @@ public final class PluginChanges {
     try (PluginCatalog catalog = new PluginCatalog(directory)) {
       for (PluginCatalog.Entry other : catalog.read(JarPluginSource.jars(directory), false)) {
         if (other.needs().contains(id)) {
-          throw new IOException(other.attribute("Plugin-Id") + " needs " + id + "; remove it first");
+          throw new IOException(
+              other.attribute("Plugin-Id") + " needs " + id + "; remove it first");
         }
       }
     }
     Files.delete(jar);
-    return id + " is removed; " + server.await(id, "") + ". Remove its keys from the configuration.";
+    return id
+        + " is removed; "
+        + server.await(id, "")
+        + ". Remove its keys from the configuration.";
   }
 
   /** Checks a jar in the place of another, and the plugins that need it; gives its checksum. */
@@ -124,8 +133,10 @@ public final class PluginChanges {
       List<PluginCatalog.Entry> entries = catalog.read(jars, true);
       Collections.reverse(entries);
       for (PluginCatalog.Entry entry : entries) {
-        if (!entry.problems().isEmpty() && (entry.jar().equals(jar) || entry.needs().contains(id))) {
-          throw new IOException(entry.attribute("Plugin-Id") + ": " + String.join("; ", entry.problems()));
+        if (!entry.problems().isEmpty()
+            && (entry.jar().equals(jar) || entry.needs().contains(id))) {
+          throw new IOException(
+              entry.attribute("Plugin-Id") + ": " + String.join("; ", entry.problems()));
         }
       }
       return entries.get(0).checksum();
@@ -133,12 +144,15 @@ public final class PluginChanges {
   }
 
   private Path installed(String id) throws IOException {
-    return find(directory, id).orElseThrow(() -> new IOException("there is no plugin " + id + " in " + directory));
+    return find(directory, id)
+        .orElseThrow(() -> new IOException("there is no plugin " + id + " in " + directory));
   }
 
   private static Optional<Path> find(Path folder, String id) throws IOException {
     return Files.isDirectory(folder) && !id.isEmpty()
-        ? JarPluginSource.jars(folder).stream().filter(jar -> PluginCatalog.idOf(jar).equals(id)).findFirst()
+        ? JarPluginSource.jars(folder).stream()
+            .filter(jar -> PluginCatalog.idOf(jar).equals(id))
+            .findFirst()
         : Optional.empty();
   }
 }

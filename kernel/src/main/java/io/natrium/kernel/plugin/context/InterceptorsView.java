@@ -10,6 +10,8 @@ import io.natrium.spi.intercept.Interception;
 import io.natrium.spi.intercept.InterceptorSpec;
 import io.natrium.spi.intercept.Interceptors;
 import io.natrium.spi.intercept.MessageInterceptor;
+import io.natrium.spi.intercept.PublishLimiter;
+import io.natrium.spi.intercept.TraceObserver;
 import io.natrium.spi.session.Message;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +52,61 @@ record InterceptorsView(InterceptorSlots registry, StartScope scope) implements 
             Kind.INTERCEPTOR,
             name,
             () -> new Place(registry.register(scope.pluginId(), spec, guarded), guarded));
+  }
+
+  @Override
+  public Registration limit(PublishLimiter limiter) {
+    GuardedLimiter guarded = new GuardedLimiter(scope, limiter);
+    return guarded.enter(Kind.INTERCEPTOR, "limiter", () -> registry.hooks().limit(guarded));
+  }
+
+  @Override
+  public Registration observe(TraceObserver observer) {
+    GuardedObserver guarded = new GuardedObserver(scope, observer);
+    return guarded.enter(Kind.INTERCEPTOR, "traces", () -> registry.hooks().observe(guarded));
+  }
+
+  private static final class GuardedLimiter extends PluginCode<PublishLimiter>
+      implements PublishLimiter {
+
+    GuardedLimiter(StartScope scope, PublishLimiter target) {
+      super(scope, scope.inline("its limiter"), target);
+    }
+
+    @Override
+    public boolean limits(Client client) {
+      return ask((limiter, who, none) -> limiter.limits(who), client, null, false);
+    }
+
+    @Override
+    public Verdict admit(Client client, Message message) {
+      return ask(PublishLimiter::admit, client, message, Verdict.PASS);
+    }
+  }
+
+  private static final class GuardedObserver extends PluginCode<TraceObserver>
+      implements TraceObserver {
+
+    GuardedObserver(StartScope scope, TraceObserver target) {
+      super(scope, scope.inline("its trace observer"), target);
+    }
+
+    @Override
+    public boolean samples(String account, String traceparent) {
+      return ask(TraceObserver::samples, account, traceparent, false);
+    }
+
+    @Override
+    public void onTrace(byte[] document) {
+      ask(
+          (observer, trace, none) -> {
+            observer.onTrace(trace);
+            return true;
+          },
+          document,
+          null,
+          false);
+    }
   }
 
   /** Its place among the interceptors, which may outlast it. */

@@ -4,6 +4,7 @@ import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.kernel.plugin.execution.Failures;
 import io.natrium.kernel.plugin.execution.InlineCalls;
 import io.natrium.spi.Registration;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,28 @@ class PluginCode<T> {
 
   public final void leave(long entered) {
     calls.leave(entered);
+  }
+
+  /** A call with two arguments, which a lambda would have to allocate for. */
+  interface Question<T, A, B, R> {
+    R put(T target, A first, B second);
+  }
+
+  /** Calls the plugin; gives {@code otherwise} if it is gone, throws or answers null. */
+  final <A, B, R> R ask(Question<T, A, B, R> question, A first, B second, R otherwise) {
+    T asked = target();
+    if (asked == null) {
+      return otherwise;
+    }
+    long entered = enter();
+    try {
+      return Objects.requireNonNull(question.put(asked, first, second), "no answer");
+    } catch (Throwable failure) { // code of a plugin: anything may come, and nothing may pass
+      failed(failure);
+      return otherwise;
+    } finally {
+      leave(entered);
+    }
   }
 
   final void failed(Throwable e) {

@@ -110,7 +110,8 @@ public final class JarPluginSource implements PluginSource {
     Path copy = jar;
     try {
       checkNotWritableByAll(jar);
-      Optional<Path> prepared = deep || signers != null ? Optional.empty() : PreparedJars.copyOf(jar);
+      Optional<Path> prepared =
+          deep || signers != null ? Optional.empty() : PreparedJars.copyOf(jar);
       if (prepared.isPresent()) {
         return new JarUnit(jar, prepared.get(), inspection.read(prepared.get()), true);
       }

@@ -27,14 +27,19 @@ import java.util.stream.Stream;
  */
 public final class JarSigners {
 
-  /** System property with the PEM file of the trusted certificates; without it no jar needs a signature. */
+  /**
+   * System property with the PEM file of the trusted certificates; without it no jar needs a
+   * signature.
+   */
   public static final String PROPERTY = "natrium.plugins.signers";
 
   private static final Pattern SIGNATURE_FILE = Pattern.compile("META-INF/[^/]+\\.(SF|RSA|DSA|EC)");
 
   private JarSigners() {}
 
-  /** Refuses a jar in which an entry was changed, added or removed, or that no trusted key signed. */
+  /**
+   * Refuses a jar in which an entry was changed, added or removed, or that no trusted key signed.
+   */
   public static void check(Path jar, String signers) throws PluginRefused {
     Collection<? extends Certificate> trusted = read(signers);
     try (JarFile file = new JarFile(jar.toFile(), true)) {
@@ -45,26 +50,40 @@ public final class JarSigners {
       Set<String> missing = new TreeSet<>(manifest.getEntries().keySet());
       for (JarEntry entry : Collections.list(file.entries())) {
         missing.remove(entry.getName());
-        boolean inert = entry.isDirectory() ? length(file, entry) == 0 : SIGNATURE_FILE.matcher(entry.getName()).matches();
+        boolean inert =
+            entry.isDirectory()
+                ? length(file, entry) == 0
+                : SIGNATURE_FILE.matcher(entry.getName()).matches();
         if (!inert && !isSigned(file, entry, trusted)) {
           throw new PluginRefused(
-              "no certificate of " + signers + " has signed " + Quoted.of(entry.getName()) + "; sign the jar with jarsigner");
+              "no certificate of "
+                  + signers
+                  + " has signed "
+                  + Quoted.of(entry.getName())
+                  + "; sign the jar with jarsigner");
         }
       }
-      missing.removeIf(name -> manifest.getAttributes(name).keySet().stream().noneMatch(key -> key.toString().endsWith("-Digest")));
+      missing.removeIf(
+          name ->
+              manifest.getAttributes(name).keySet().stream()
+                  .noneMatch(key -> key.toString().endsWith("-Digest")));
       if (!missing.isEmpty()) {
-        throw new PluginRefused("the jar was changed after it was signed: it lacks " + missing.iterator().next());
+        throw new PluginRefused(
+            "the jar was changed after it was signed: it lacks " + missing.iterator().next());
       }
     } catch (IOException | SecurityException e) {
       throw new PluginRefused("the jar was changed after it was signed: " + e.getMessage());
     }
   }
 
-  private static boolean isSigned(JarFile file, JarEntry entry, Collection<? extends Certificate> trusted) throws IOException {
+  private static boolean isSigned(
+      JarFile file, JarEntry entry, Collection<? extends Certificate> trusted) throws IOException {
     length(file, entry); // the JDK knows the signers only after the last byte
     CodeSigner[] signers = entry.getCodeSigners();
     return signers != null
-        && Stream.of(signers).anyMatch(signer -> trusted.contains(signer.getSignerCertPath().getCertificates().get(0)));
+        && Stream.of(signers)
+            .anyMatch(
+                signer -> trusted.contains(signer.getSignerCertPath().getCertificates().get(0)));
   }
 
   private static long length(JarFile file, JarEntry entry) throws IOException {

@@ -1,6 +1,7 @@
 package io.natrium.kernel.plugin.lifecycle;
 
 import io.natrium.kernel.Version;
+import io.natrium.kernel.account.PublishHooks;
 import io.natrium.kernel.intercept.InterceptorSlot;
 import io.natrium.kernel.intercept.InterceptorSlots;
 import io.natrium.kernel.monitor.MonitorRegistry;
@@ -85,6 +86,11 @@ public final class FakeKernel implements Sessions, InterceptorSlots {
     Client client = new Client();
     clients.add(client);
     return client;
+  }
+
+  @Override
+  public PublishHooks hooks() {
+    return new PublishHooks();
   }
 
   @Override

@@ -115,6 +115,7 @@ public final class MetricsPage {
 
     OwnMetrics natrium = new OwnMetrics(own, varz.text("server_id"));
     natrium.plugins(read("PLUGINZ", Map.of()));
+    natrium.quotas(read("QUOTAZ", Map.of()));
     natrium.loops(loops.get());
     natrium.journal(varz.object("journal"));
     own.addTo(all);

@@ -7,7 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.List;
 
-/** Plugins, loops and the journal, which nats-server does not have. Pure. */
+/** Plugins, quotas, loops and the journal, which nats-server does not have. Pure. */
 record OwnMetrics(Gauges gauges, String server) {
 
   private static final double NANO = 1e-9;
@@ -24,6 +24,20 @@ record OwnMetrics(Gauges gauges, String server) {
       gauges.add("plugin_seconds", labels, plugin.number("time") * NANO);
       gauges.add("plugin_longest_seconds", labels, plugin.number("longest") * NANO);
       gauges.add("plugin_loop_holds", labels, plugin.number("loop_holds"));
+    }
+  }
+
+  void quotas(JsonObject quotaz) {
+    for (JsonObject tenant : quotaz.objects("tenants")) {
+      Labels labels =
+          Labels.of("server_id", server, "kind", tenant.text("kind"))
+              .add("account", tenant.text("account"))
+              .add("name", tenant.text("name"));
+      for (var field : tenant.members().entrySet()) {
+        if (field.getValue() instanceof Long amount) {
+          gauges.add("quota_" + field.getKey(), labels, amount.longValue());
+        }
+      }
     }
   }
 

@@ -282,6 +282,8 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
       LOG.error("{} - {}", name(), cause.getMessage());
       tell(ReasonCode.NOT_AUTHORIZED, cause.getMessage());
       close(CloseReason.AUTHENTICATION_VIOLATION);
+    } else if (cause instanceof PacketException refused) {
+      refuse(refused);
     } else {
       fail("unable to keep the MQTT session in JetStream: " + cause.getMessage());
     }

@@ -158,8 +158,12 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     return answers.add(qos == 0 ? PublishAnswers.SILENT : type, id, sizeOf(live));
   }
 
-  private void route(Message live, int qos, int id, boolean retain) {
+  private void route(Message live, int qos, int id, boolean retain) throws PacketException {
     PublishResult result = session.publish(live);
+    if (result == PublishResult.OVER_QUOTA && qos > 0 && client.version() != 5) {
+      // MQTT 3.1.1 cannot refuse one message, and an acknowledgement would lose it.
+      throw new PacketException(ReasonCode.QUOTA_EXCEEDED, "quota exceeded");
+    }
     if (result == PublishResult.HELD) {
       int ticket = ticket(qos, id, live);
       Message copy = live.copy();
@@ -182,8 +186,12 @@ public final class ClientPublishes implements LoopPublisher.Listener {
         answers.addStep(ticket);
         client.connection().after(retained, stored -> answers.done(ticket));
       }
-    } else if (client.version() == 5) {
-      answers.reason(ticket, ReasonCode.NOT_AUTHORIZED);
+    } else if (client.version() == 5 && result != PublishResult.DROPPED) {
+      answers.reason(
+          ticket,
+          result == PublishResult.OVER_QUOTA
+              ? ReasonCode.QUOTA_EXCEEDED
+              : ReasonCode.NOT_AUTHORIZED);
       clearUnreleased(id);
     }
     answers.done(ticket);
@@ -243,6 +251,11 @@ public final class ClientPublishes implements LoopPublisher.Listener {
     PublishResult result = session.publish(live);
     if (result == PublishResult.HELD) {
       held.add(judged);
+    } else if (result == PublishResult.OVER_QUOTA) {
+      // The message has its PUBREC, so it stays stored until the client releases it again.
+      next.accept(
+          CompletableFuture.failedStage(
+              new PacketException(ReasonCode.QUOTA_EXCEEDED, "quota exceeded")));
     } else {
       judged.accept(result);
     }

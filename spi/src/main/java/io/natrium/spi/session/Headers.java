@@ -1,0 +1,114 @@
+package io.natrium.spi.session;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.spi.Stable;
+import io.natrium.spi.wire.Quoted;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The headers of a message. Names match in any case; values are UTF-8. A change keeps the status
+ * line and every byte of the other headers. Immutable; allocates.
+ */
+@Stable
+public final class Headers {
+
+  private static final String VERSION = "NATS/1.0";
+  private static final String LINE_END = "\r\n";
+
+  /** No header. */
+  public static final Headers NONE = new Headers(VERSION, List.of());
+
+  private final String statusLine;
+
+  /** In Latin-1, which keeps every byte. */
+  private final List<String> lines;
+
+  private Headers(String statusLine, List<String> lines) {
+    this.statusLine = statusLine;
+    this.lines = lines;
+  }
+
+  /** Copies the headers of a message. Lines without a colon are left out. */
+  public static Headers of(Message message) {
+    String[] all = HeaderBlock.of(message).split(LINE_END, -1);
+    return new Headers(
+        all[0].startsWith(VERSION) ? all[0] : VERSION,
+        Stream.of(all).skip(1).filter(line -> line.indexOf(':') > 0).toList());
+  }
+
+  /** The names as they are written, in order, each once. */
+  public List<String> names() {
+    return lines.stream().map(Headers::nameOf).distinct().toList();
+  }
+
+  /** The first value of a name. */
+  public Optional<String> first(String name) {
+    return all(name).stream().findFirst();
+  }
+
+  /** The values of a name, in order. */
+  public List<String> all(String name) {
+    return lines.stream()
+        .filter(line -> nameOf(line).equalsIgnoreCase(name))
+        .map(
+            line ->
+                new String(line.substring(name.length() + 1).getBytes(ISO_8859_1), UTF_8).strip())
+        .toList();
+  }
+
+  /**
+   * These headers with one more value.
+   *
+   * @throws IllegalArgumentException if the name is not printable ASCII without blank and colon, or
+   *     the value has a line end
+   */
+  public Headers plus(String name, String value) {
+    if (name.isEmpty() || name.chars().anyMatch(c -> c <= ' ' || c > '~' || c == ':')) {
+      throw new IllegalArgumentException(Quoted.of(name) + " is not a header name");
+    }
+    if (value.contains("\r") || value.contains("\n")) {
+      throw new IllegalArgumentException("the value of header " + name + " has a line end");
+    }
+    String line = name + ": " + new String(value.getBytes(UTF_8), ISO_8859_1);
+    return new Headers(statusLine, Stream.concat(lines.stream(), Stream.of(line)).toList());
+  }
+
+  /** These headers with one value in place of all values of the name; throws as {@link #plus}. */
+  public Headers with(String name, String value) {
+    return without(name).plus(name, value);
+  }
+
+  /** These headers without the values of a name. */
+  public Headers without(String name) {
+    return new Headers(
+        statusLine, lines.stream().filter(line -> !nameOf(line).equalsIgnoreCase(name)).toList());
+  }
+
+  /** The header block for {@link Message#of}; empty if there is neither a header nor a status. */
+  public byte[] bytes() {
+    return toString().getBytes(ISO_8859_1);
+  }
+
+  /** A copy of a message with these headers in place of its own. */
+  public Message applyTo(Message message) {
+    return Message.of(message.subject(), message.reply(), bytes(), message.payload());
+  }
+
+  private static String nameOf(String line) {
+    return line.substring(0, line.indexOf(':'));
+  }
+
+  @Override
+  public String toString() {
+    if (lines.isEmpty() && statusLine.equals(VERSION)) {
+      return "";
+    }
+    StringBuilder block = new StringBuilder(statusLine).append(LINE_END);
+    lines.forEach(line -> block.append(line).append(LINE_END));
+    return block.append(LINE_END).toString();
+  }
+}
