@@ -14,6 +14,7 @@ gets `sync_interval: always`. Needs Linux.
 """
 import argparse
 import asyncio
+import concurrent.futures
 import contextlib
 import json
 import multiprocessing
@@ -141,10 +142,11 @@ class Cluster:
         return ticks / os.sysconf('SC_CLK_TCK')
 
     def add_streams(self, count):
-        while self.streams < count:
-            config = {'name': f'S{self.streams}', 'num_replicas': 3}
+        def add(number):
+            config = {'name': f'S{number}', 'num_replicas': 3}
             until('a stream', lambda: request(self.ports[0], '$JS.API.STREAM.CREATE.' + config['name'], config))
-            self.streams += 1
+        with concurrent.futures.ThreadPoolExecutor(16) as pool:
+            self.streams += len(list(pool.map(add, range(self.streams, count))))
 
     def settled(self):
         """Waits until all replicas are current; returns the leader and the last sequence."""

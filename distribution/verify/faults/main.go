@@ -23,6 +23,8 @@ var (
 	rounds  = flag.Int("rounds", 1, "how often the fault is injected at least")
 	length  = flag.Duration("for", 0, "how long the fault is repeated at least")
 	seed    = flag.Int64("seed", time.Now().UnixNano()%1e6, "seed for the choice of faults")
+	rest    = flag.Duration("rest", 0, "time between two rounds")
+	slow    = flag.Int("slow", 1, "how many times slower the clients are, except as a round begins")
 	random  *rand.Rand
 )
 
@@ -30,7 +32,7 @@ func main() {
 	flag.Parse()
 	log.SetFlags(log.Ltime)
 	if *program == "" || *work == "" || flag.NArg() == 0 {
-		fmt.Println("usage: faults.sh -server EXECUTABLE [-rounds N] [-for 1h] [-seed N] ROW...")
+		fmt.Println("usage: faults.sh -server EXECUTABLE [-rounds N] [-for 1h] [-rest 10s] [-slow N] [-seed N] ROW...")
 		for _, r := range rows {
 			fmt.Printf("%10s  %s\n", r.name, r.title)
 		}
@@ -85,9 +87,13 @@ func run(r row) bool {
 			each(c.servers, func(s *server) { command("sync", "-f", s.store()) })
 		}
 		time.Sleep(2 * time.Second)
-		for round, began := 0, time.Now(); round < *rounds || time.Since(began) < *length; round++ {
+		round, began := 0, time.Now()
+		for ; round < *rounds || time.Since(began) < *length; round++ {
+			time.Sleep(*rest)
+			load.hurry()
 			r.inject(c, load)
 		}
+		fmt.Printf("  %d rounds in %s\n", round, time.Since(began).Round(time.Second))
 	})
 	sound := false
 	return load != nil && passes(func() { sound = load.check(c, recovered) }) && sound && recovered

@@ -62,7 +62,7 @@ var rows = []row{
 	{"22", "rolling restart to -other and back", nil, inTurn(roll(other), roll(program))},
 	{"23", "no file descriptors", nil, noDescriptors},
 	{"failover", "SIGKILL of the leader, with the time until writes go on", nil, failover},
-	{"scale", "replicas change during a partition and a kill", nil, rescale},
+	{"scale", "replicas change during a partition and a kill", nil, rescale(1)},
 	{"random", "a random fault in each round", disks, anyFault},
 }
 
@@ -76,9 +76,10 @@ func inTurn(faults ...fault) fault {
 	}
 }
 
+// anyFault never scales to one replica, whose only copy of a message may have a flipped bit.
 func anyFault(c *cluster, load *workloads) {
 	faults := slices.Concat(pauses, partitions, []fault{killAll, failover, powerLossOfOne,
-		powerLossOfAll, damaged(element, flipBit), damaged(element, truncate), wipe, rescale})
+		powerLossOfAll, damaged(element, flipBit), damaged(element, truncate), wipe, rescale(2)})
 	chosen := random.Intn(len(faults))
 	log.Printf("fault %d", chosen)
 	faults[chosen](c, load)
@@ -157,7 +158,10 @@ func fullDisks(c *cluster, _ *workloads) {
 	each(c.servers, (*server).fill)
 	flood(c, leader, 100)
 	time.Sleep(outage)
-	each(c.servers, (*server).unfill)
+	defer each(c.servers, (*server).unfill)
+	for _, step := range [][2]string{{"ballast", ""}, {"$JS.API.STREAM.MSG.GET.SET", `{"seq":1}`}, {"$JS.API.STREAM.PURGE.BALLAST", ""}} {
+		log.Printf("error of %s on full disks: %v", step[0], request(c.clients[0], step[0], step[1], &struct{}{}))
+	}
 }
 
 // failing expects that the other servers go on. The server whose disk failed is restarted.
@@ -265,15 +269,17 @@ func noDescriptors(c *cluster, load *workloads) {
 	load.awaitProgress()
 }
 
-func rescale(c *cluster, load *workloads) {
-	leader, first, second := c.roles()
-	load.set.scale(1)
-	c.network.separate(first, leader, second)
-	time.Sleep(time.Duration(random.Intn(2000)) * time.Millisecond)
-	c.heal()
-	load.set.scale(size)
-	time.Sleep(time.Duration(random.Intn(300)) * time.Millisecond)
-	c.servers[random.Intn(size)].kill()
-	c.heal()
-	each(c.servers, c.elect) // so each is a member again before the next fault
+func rescale(replicas int) fault {
+	return func(c *cluster, load *workloads) {
+		leader, first, second := c.roles()
+		load.set.scale(replicas)
+		c.network.separate(first, leader, second)
+		time.Sleep(time.Duration(random.Intn(2000)) * time.Millisecond)
+		c.heal()
+		load.set.scale(size)
+		time.Sleep(time.Duration(random.Intn(300)) * time.Millisecond)
+		c.servers[random.Intn(size)].kill()
+		c.heal()
+		each(c.servers, c.elect) // so each is a member again before the next fault
+	}
 }

@@ -22,6 +22,7 @@ type workloads struct {
 	failovers []time.Duration
 	successes []*atomic.Int64
 	stopped   atomic.Bool
+	hurried   atomic.Bool
 	clients   sync.WaitGroup
 }
 
@@ -57,8 +58,18 @@ func (w *workloads) repeat(pause time.Duration, operation func() error) {
 			if operation() == nil {
 				count.Add(1)
 			}
+			for left := *slow - 1; left > 0 && !w.hurried.Load(); left-- {
+				time.Sleep(pause)
+			}
 		}
 	})
+}
+
+// hurry lets the next fault meet slowed clients at their full rate.
+func (w *workloads) hurry() {
+	w.hurried.Store(true)
+	time.AfterFunc(time.Second, func() { w.hurried.Store(false) })
+	time.Sleep(time.Second / 2)
 }
 
 // awaitProgress waits until each client has had another success.

@@ -10,6 +10,7 @@ public final class ReservedSubjects {
   private static final byte[] GATEWAY_REPLY = "_GR_.".getBytes(US_ASCII);
   private static final byte[] OLD_GATEWAY_REPLY = "$GR.".getBytes(US_ASCII);
   private static final byte[] RAFT = "$NRG.".getBytes(US_ASCII);
+  private static final byte[] REPLICATION = "$JSC.NATRIUM.".getBytes(US_ASCII);
   private static final byte[] SERVICE_REPLY = "_R_.".getBytes(US_ASCII);
   private static final byte[] STREAMS = "$JS.".getBytes(US_ASCII);
   private static final byte[] SYSTEM_QUEUE = "_sys_".getBytes(US_ASCII);
@@ -24,6 +25,7 @@ public final class ReservedSubjects {
     return (first == '_' && startsWith(bytes, offset, length, GATEWAY_REPLY))
         || (first == '$'
             && (startsWith(bytes, offset, length, OLD_GATEWAY_REPLY)
+                || startsWith(bytes, offset, length, REPLICATION)
                 || (!system && startsWith(bytes, offset, length, RAFT))));
   }
 
@@ -32,6 +34,7 @@ public final class ReservedSubjects {
     byte first = length == 0 ? 0 : bytes[offset];
     if (first == '$') {
       return startsWith(bytes, offset, length, STREAMS)
+          || startsWith(bytes, offset, length, REPLICATION)
           || startsWith(bytes, offset, length, OLD_GATEWAY_REPLY);
     }
     return first == '_'

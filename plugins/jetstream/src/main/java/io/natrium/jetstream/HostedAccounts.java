@@ -68,4 +68,9 @@ record HostedAccounts(
       return Optional.empty();
     }
   }
+
+  @Override
+  public boolean carriesOwnTraffic(String account) {
+    return entitled.carriesOwnTraffic(account);
+  }
 }

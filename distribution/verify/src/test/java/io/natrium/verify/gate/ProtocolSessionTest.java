@@ -43,7 +43,7 @@ class ProtocolSessionTest {
       accounts {
         A {
           users: [ { user: a, password: a, permissions: {
-              publish: ["new.>", "$NRG.>"], subscribe: ["new.>", "one"] } } ]
+              publish: ["new.>", "$NRG.>", "$JSC.>"], subscribe: ["new.>", "one"] } } ]
           mappings { "old.*": "new.$1" }
           limits { max_connections: 1, max_subscriptions: 2 }
         }
@@ -260,6 +260,7 @@ class ProtocolSessionTest {
       assertEquals("denied", peer.ask("sub new.x"));
       assertEquals("in", peer.ask("in a a"));
       assertEquals("DENIED", peer.ask("pub $NRG.x"));
+      assertEquals("DENIED", peer.ask("pub $JSC.NATRIUM.x"));
       assertEquals("denied", peer.ask("sub other"));
       assertEquals("subscribed", peer.ask("sub new.a"));
       assertEquals("subscribed", peer.ask("sub one"));

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
@@ -226,6 +227,37 @@ class ServerChangeTest {
                     .getBytes(UTF_8));
         String said = new String(route.getInputStream().readAllBytes(), UTF_8);
         assertTrue(said.contains("-ERR 'Natrium and nats-server cannot both have JetStream"), said);
+      }
+    }
+  }
+
+  @Test
+  void shouldReplicateInTheOwnersAccountWithThePeersThatListenThere() {
+    String config = "jetstream { %s }\naccounts { A { jetstream { cluster_traffic: %s } } }";
+    try (ClusterApi api =
+            ClusterApi.start(
+                3,
+                number ->
+                    config.formatted(ClusterApi.SHORT_TIMERS, number < 2 ? "owner" : "system"));
+        InternalClient spy = api.cluster().server(0).server().client("A")) {
+      AtomicInteger frames = new AtomicInteger();
+      spy.subscribe("$JSC.>", null, frame -> frames.incrementAndGet());
+      ok(api.request(0, "A", "$JS.API.STREAM.CREATE.S", "", "{'name':'S','num_replicas':3}"));
+      Await.until(
+          "frames travel in the account",
+          () -> {
+            api.request(
+                0,
+                "A",
+                "$JS.API.STREAM.LEADER.STEPDOWN.S",
+                "",
+                "{'placement':{'preferred':'test-0'}}");
+            return frames.get() > 0;
+          });
+      ok(api.request(0, "A", "S", "NATS/1.0\r\nNats-Msg-Id: 1\r\n\r\n", "x"));
+      for (int server : List.of(0, 1, 2)) {
+        Await.until(
+            "the replica has it", () -> api.document(server, "JSZ").number("messages") == 1);
       }
     }
   }

@@ -170,6 +170,7 @@ public final class StreamBackup {
       }
       sequence = messages.next(sequence + 1, all);
     }
+    ErrorCode.CLUSTER_NOT_AVAILABLE.when(messages.awaitsRepair());
     return sequence > last ? 0 : sequence;
   }
 }

@@ -75,11 +75,16 @@ public final class GroupJson implements MonitorEndpoint {
     if (peers.size() > 1) {
       out.name("raft_group").value(assigned.orElseThrow().founding().group());
       leaderSince.apply(id).ifPresent(time -> out.name("leader_since").value(time.toString()));
-      out.name("system_account").value(true).name("traffic_account").value(system);
+      traffic(id.account(), out);
     }
     replicas(peers.stream().filter(peer -> !peer.equals(leader)).toList(), status, out);
     assigned.flatMap(Assignment::change).ifPresent(change -> desired(change, status, out));
     out.endObject();
+  }
+
+  private void traffic(String account, JsonOut out) {
+    boolean isOwn = node.local().carriesOwnTraffic(account);
+    out.optional("system_account", !isOwn).name("traffic_account").value(isOwn ? account : system);
   }
 
   /** If a stream has mirrors, writes it and them, those in the nearest cluster first (JSC-24). */
@@ -223,13 +228,13 @@ public final class GroupJson implements MonitorEndpoint {
     out.beginObject();
     if (!groups.isEmpty()) {
       out.name(account).beginObject();
-      groups.forEach((name, group) -> raft(group.status(), out.name(name)));
+      groups.forEach((name, group) -> raft(account, group.status(), out.name(name)));
       out.endObject();
     }
     out.endObject();
   }
 
-  private void raft(GroupStatus status, JsonOut out) {
+  private void raft(String account, GroupStatus status, JsonOut out) {
     int size = Reconciler.voters(status).size();
     out.beginObject()
         .name("id")
@@ -245,12 +250,8 @@ public final class GroupJson implements MonitorEndpoint {
         .value(status.term())
         .name("pindex")
         .value(status.last());
-    out.name("system_account")
-        .value(true)
-        .name("traffic_account")
-        .value(system)
-        .name("peers")
-        .beginObject();
+    traffic(account, out);
+    out.name("peers").beginObject();
     for (GroupStatus.Member member : status.members()) {
       if (!member.peer().equals(node.self())) {
         out.name(member.peer())

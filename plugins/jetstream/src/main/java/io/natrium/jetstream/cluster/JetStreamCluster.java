@@ -64,6 +64,7 @@ public final class JetStreamCluster {
   private final Leadership leadership;
   private final ClusterUsage usage;
   private final ClusterEvents events;
+  private final OwnerTraffic traffic;
   private Deadline nextBeat = Deadline.in(Duration.ZERO);
   private CompletableFuture<?> firstSync = CompletableFuture.completedFuture(null);
   private CompletableFuture<?> handover = CompletableFuture.completedFuture(null);
@@ -123,6 +124,7 @@ public final class JetStreamCluster {
     leadership = new Leadership(node);
     usage = new ClusterUsage(node);
     events = new ClusterEvents(node, system, account);
+    traffic = new OwnerTraffic(node);
     host.allow(usage::allowance);
     ClusterStreams.serve(node, leaders);
     calls.serve(DISCARD, this::discard);
@@ -193,6 +195,7 @@ public final class JetStreamCluster {
       nextBeat = Deadline.in(isJoining ? EAGER_BEAT : BEAT);
       node.peers().beat();
       usage.sample();
+      traffic.review();
       decisions.replenish();
       handOverIfLeaving(); // it may have been elected again
     }
@@ -323,6 +326,7 @@ public final class JetStreamCluster {
 
   /** Stops changing replicas and answering other servers, before the store closes. */
   public void stop() {
+    control.execute(traffic::close);
     control.execute(system::close);
     control.close();
   }

@@ -19,6 +19,9 @@ public interface LocalAccounts {
   /** What an account may use; empty if it is unknown or may not use JetStream. */
   Optional<AccountLimits> limits(String account);
 
+  /** Whether an account has {@code cluster_traffic: owner}. */
+  boolean carriesOwnTraffic(String account);
+
   /** The room of the server for all accounts. May ask the file system. */
   Peer.Room room(Storage kind);
 

@@ -2,6 +2,7 @@ package io.natrium.jetstream.consensus;
 
 import io.natrium.jetstream.consensus.PeerMessage.Fetch;
 import io.natrium.jetstream.consensus.PeerMessage.Piece;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +38,11 @@ final class CatchUp {
   }
 
   void take(Piece piece) {
-    if (piece.id() == id && piece.term() == term && !isWriting && piece.content().members != null) {
+    if (piece.id() == id
+        && piece.term() == term
+        && !isWriting
+        && piece.content().members != null
+        && group.journal().hasRoomFor(List.of(piece.content()))) {
       boolean isLost = log.promise().equals(LogPosition.UNKNOWN);
       group
           .journal()

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consensus;
 
 import io.natrium.jetstream.consensus.PeerMessage.Ballot;
+import io.natrium.jetstream.consensus.PeerMessage.Condition;
 import io.natrium.jetstream.consensus.PeerMessage.Probe;
 import java.util.Collections;
 import java.util.Comparator;
@@ -153,7 +154,17 @@ final class Election {
 
   private Probe own(long stamp, long echo) {
     return new Probe(
-        log.term(), log.canLead(), log.committed(), log.last(), group.members(), stamp, echo);
+        log.term(), condition(), log.committed(), log.last(), group.members(), stamp, echo);
+  }
+
+  private Condition condition() {
+    if (log.canLead()) {
+      return Condition.INTACT;
+    }
+    if (log.isUnfinished()) {
+      return Condition.UNFINISHED;
+    }
+    return log.last().reaches(log.promise()) ? Condition.REPAIRABLE : Condition.FORGETFUL;
   }
 
   /** Takes a probe while this member knows no leader. */
@@ -220,14 +231,18 @@ final class Election {
         && census.values().stream().filter(Probe::canLead).count() < members().majority();
   }
 
-  /** Of the voters that have all committed entries an intact one, and of those the longest log. */
+  /**
+   * The voter with the longest whole log. An intact voter with a shorter log will not do: only the
+   * lost leader may have known that the last entries were committed.
+   */
   private String best() {
     Map<String, Probe> all = new TreeMap<>(census);
     all.put(host.self(), own(0, 0));
     long committed = all.values().stream().mapToLong(Probe::committed).max().orElseThrow();
     Comparator<Probe> order =
-        Comparator.comparing((Probe each) -> each.canLead() && each.last().index() >= committed)
-            .thenComparing(Probe::last);
+        Comparator.comparing((Probe each) -> each.hasWholeLog() && each.last().index() >= committed)
+            .thenComparing(Probe::last)
+            .thenComparingInt(each -> each.condition().rank);
     return Collections.max(all.entrySet(), Map.Entry.comparingByValue(order)).getKey();
   }
 }

@@ -61,4 +61,13 @@ final class Entry {
   long size() {
     return (long) body.length + OVERHEAD;
   }
+
+  boolean hasMessages() {
+    for (Records.Cursor at = new Records.Cursor(body, 0); at.next(); ) {
+      if (at.isMessage()) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

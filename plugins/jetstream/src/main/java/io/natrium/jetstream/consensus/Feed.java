@@ -2,6 +2,7 @@ package io.natrium.jetstream.consensus;
 
 import io.natrium.jetstream.consensus.PeerMessage.Append;
 import io.natrium.jetstream.consensus.PeerMessage.Appended;
+import io.natrium.jetstream.consensus.PeerMessage.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,6 +25,7 @@ final class Feed {
   private final String peer;
 
   private boolean isMatched;
+  private boolean isLowOnSpace;
   private boolean isDue = true;
   private long sent;
   private long stored;
@@ -62,6 +64,11 @@ final class Feed {
         && host.now() - confirmedAt < 3 * host.heartbeat();
   }
 
+  /** Whether the disk of the follower was nearly full at its last answer. */
+  boolean isLowOnSpace() {
+    return isLowOnSpace;
+  }
+
   /** Sends a message at the next chance, even without entries. */
   void heartbeat() {
     isDue = true;
@@ -82,7 +89,8 @@ final class Feed {
     }
     long index = Math.min(answer.index(), entries.last().index());
     switch (answer.outcome()) {
-      case STORED -> {
+      case STORED, STORED_LOW_ON_SPACE -> {
+        isLowOnSpace = answer.outcome() == Outcome.STORED_LOW_ON_SPACE;
         stored = Math.max(stored, index);
         sent = Math.max(sent, stored);
         isMatched = true;

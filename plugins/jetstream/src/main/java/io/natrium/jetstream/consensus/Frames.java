@@ -17,14 +17,20 @@ final class Frames {
   /** A larger buffer is freed after use. */
   private static final int KEPT = 4 << 20;
 
+  private record Destination(String carrier, String peer) {}
+
   /** A frame behind its subject, since the parts of a message lie in one array. */
   private final class Frame {
+    private final String carrier;
+    private final String address;
     private final byte[] subject;
     private Packed packed = new Packed();
     private int payload;
 
-    Frame(String peer) {
-      subject = exchange.subject(peer).getBytes(UTF_8);
+    Frame(Destination to) {
+      carrier = to.carrier();
+      address = exchange.subject(to.peer());
+      subject = address.getBytes(UTF_8);
     }
 
     void add(String group, PeerMessage next) {
@@ -45,7 +51,7 @@ final class Frames {
     void send() {
       if (packed.position() > 0) {
         message.wrap(packed.bytes()).subject(payload - subject.length, subject.length);
-        exchange.local().system().publish(message.payload(payload, packed.position() - payload));
+        exchange.send(carrier, address, message.payload(payload, packed.position() - payload));
         packed = packed.bytes().length > KEPT ? new Packed() : packed;
         packed.clear();
       }
@@ -53,7 +59,7 @@ final class Frames {
   }
 
   private final PeerExchange exchange;
-  private final Map<String, Frame> byPeer = new HashMap<>();
+  private final Map<Destination, Frame> byDestination = new HashMap<>();
   private final ArrayDeque<Frame> begun = new ArrayDeque<>();
   private final Message message = new Message();
 
@@ -61,8 +67,10 @@ final class Frames {
     this.exchange = exchange;
   }
 
-  void add(String peer, String group, PeerMessage next) {
-    byPeer.computeIfAbsent(peer, Frame::new).add(group, next);
+  void add(String account, String peer, String group, PeerMessage next) {
+    byDestination
+        .computeIfAbsent(new Destination(exchange.carrier(account), peer), Frame::new)
+        .add(group, next);
   }
 
   void flush() {

@@ -42,6 +42,9 @@ public final class Group {
   private final ArrayDeque<Gated> gate = new ArrayDeque<>();
   private ReplicatedState state;
 
+  /** The account of the stream, empty for the meta group. */
+  private volatile String account = "";
+
   /** Null until the journal has stored all that the former engine wrote. */
   private RaftEngine engine;
 
@@ -85,6 +88,16 @@ public final class Group {
     return number;
   }
 
+  /** Names the account of the stream, in which the frames of the group may travel. */
+  public void account(String owner) {
+    account = owner;
+  }
+
+  /** Thread: any. */
+  String account() {
+    return account;
+  }
+
   /** Whether this member leads at this very moment, so that its state is the latest. */
   public boolean hasLease() {
     return isServing() && host.now() < leadership.deadline();
@@ -109,8 +122,13 @@ public final class Group {
 
   /** A part of the state cannot be read. The member stops leading and fetches a snapshot. */
   public void damaged() {
-    log.partial(true);
+    log.damaged();
     wake();
+  }
+
+  /** Whether the state lacks something that the member has yet to fetch. */
+  public boolean isDamaged() {
+    return log.isPartial();
   }
 
   /** Completes when the journal has stored what the member has written, and the member runs. */
@@ -200,7 +218,7 @@ public final class Group {
   }
 
   void send(String peer, PeerMessage message) {
-    host.frames().add(peer, name, message);
+    host.frames().add(account, peer, name, message);
   }
 
   void sendWhenStored(String peer, PeerMessage message) {
@@ -252,11 +270,15 @@ public final class Group {
   private Appended append(String leader, Append append) {
     if (catchUp != null || log.isPartial()) {
       engine.heartbeat(leader, append.term());
+    } else if (!journal.hasRoomFor(append.entries())) {
+      engine.heartbeat(leader, append.term());
+      return new Appended(append.term(), Outcome.BUSY, 0, append.stamp());
     } else {
       long matched = engine.append(leader, append);
       log.commit(engine.committed());
       if (matched >= 0) {
-        return new Appended(append.term(), Outcome.STORED, matched, append.stamp());
+        Outcome stored = host.isLowOnSpace() ? Outcome.STORED_LOW_ON_SPACE : Outcome.STORED;
+        return new Appended(append.term(), stored, matched, append.stamp());
       }
       if (!append.isOldest()) {
         long last = log.last().index();

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consensus;
 
 import io.natrium.jetstream.options.ClusterSettings;
+import io.natrium.jetstream.store.RecordLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,7 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,15 +27,16 @@ public final class GroupHost {
    *
    * @param retained bytes of entries on the heap over which applied ones are dropped; a follower
    *     that lacks those needs a snapshot
+   * @param backlog bytes from peers that may wait for the shard, and again for its disk
    * @param piece bytes at which a piece of a snapshot is full
    * @param metaEntries most applied entries that the meta group keeps, 0 for no limit of its own
    * @param metaBytes most bytes of these, 0 for no limit of its own
    */
-  public record Limits(long retained, int piece, long metaEntries, long metaBytes) {
+  public record Limits(long retained, long backlog, int piece, long metaEntries, long metaBytes) {
 
-    /** Limits without any for the meta group. */
+    /** Limits without any for the backlog and the meta group. */
     public Limits(long retained, int piece) {
-      this(retained, piece, 0, 0);
+      this(retained, Long.MAX_VALUE / 2, piece, 0, 0);
     }
 
     /**
@@ -47,6 +49,7 @@ public final class GroupHost {
       long piece = settings.maxCatchup() > 0 ? settings.maxCatchup() / MOST_FETCHES : 2 << 20;
       return new Limits(
           retained,
+          2 * retained,
           (int) Math.max(1, Math.min(piece, 8 << 20)),
           settings.metaCompact(),
           settings.metaCompactSize());
@@ -61,8 +64,11 @@ public final class GroupHost {
   /** Pieces of snapshots that may be on their way to the shard. */
   private static final int MOST_FETCHES = 4;
 
-  /** Messages that may wait for the shard; later ones are dropped. */
-  private static final int MOST_WAITING = 100_000;
+  /** What a message of a peer takes on the heap beside its bytes, roughly. */
+  private static final int OVERHEAD = 256;
+
+  /** Messages up to this size, such as heartbeats and votes, may use twice the backlog. */
+  private static final int SMALL = 256;
 
   private record Timer(Group group, Runnable task) {}
 
@@ -79,9 +85,11 @@ public final class GroupHost {
   private final ArrayDeque<Group> awake = new ArrayDeque<>();
   private final Set<Group> fetching = new HashSet<>();
   private final Set<Group> waitingToFetch = new LinkedHashSet<>();
-  private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicLong waiting = new AtomicLong();
   private long retained;
   private long proposed;
+  private long spaceDue;
+  private boolean isLowOnSpace;
 
   /**
    * Makes the host of a shard.
@@ -184,13 +192,30 @@ public final class GroupHost {
     }
   }
 
-  /** Passes a message to a group. Thread: any. */
-  void deliver(Group group, String sender, PeerMessage message) {
-    if (waiting.get() < MOST_WAITING) {
-      waiting.incrementAndGet();
+  /** Looks at the free space of the disk, at most once in a step of the grid. */
+  void watchSpace(RecordLog journal) {
+    if (now() >= spaceDue) {
+      spaceDue = now() + heartbeat / GRID;
+      boolean wasLow = isLowOnSpace;
+      isLowOnSpace = journal.isLowOnSpace();
+      if (isLowOnSpace && !wasLow) {
+        LOG.warn(
+            "The disk is nearly full. Replicated streams move their leaders or refuse messages");
+      }
+    }
+  }
+
+  boolean isLowOnSpace() {
+    return isLowOnSpace;
+  }
+
+  /** Passes a message to a group, or drops it if too much waits. Thread: any. */
+  void deliver(Group group, String sender, PeerMessage message, int bytes) {
+    if (waiting.get() < (bytes <= SMALL ? 2 : 1) * limits.backlog()) {
+      waiting.addAndGet(bytes + OVERHEAD);
       owner.execute(
           () -> {
-            waiting.decrementAndGet();
+            waiting.addAndGet(-bytes - OVERHEAD);
             guard(group, () -> group.receive(sender, message));
             wake(group);
           });

@@ -8,6 +8,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes a member's log to the journal of its shard, and takes the records when the journal has
@@ -20,6 +23,8 @@ final class GroupJournal {
 
   /** The version of these records. A server does not start on a later one. */
   static final int VERSION = 1;
+
+  private static final Logger LOG = LoggerFactory.getLogger(GroupJournal.class);
 
   /** What a record of a group says. The order is part of the file format: add at the end. */
   enum Kind {
@@ -94,6 +99,7 @@ final class GroupJournal {
     long lastSequence;
     long lastTime;
     boolean isBroken;
+    boolean hasFailed;
 
     /** Behind damage, records of a later entry may follow whose head is lost. */
     boolean has(Record record) {
@@ -136,6 +142,16 @@ final class GroupJournal {
   /** Whether the journal has the member. */
   boolean isFounded() {
     return isFounded;
+  }
+
+  /**
+   * Whether a follower may write entries or a piece now. A slow disk would fill the heap. A full
+   * one would reject a message together with the records of all other groups.
+   */
+  boolean hasRoomFor(List<Entry> entries) {
+    return entries.isEmpty()
+        || journal.waiting() < group.host().limits().backlog()
+            && (!journal.isFull() || entries.stream().noneMatch(Entry::hasMessages));
   }
 
   private Packed begin(Kind kind) {
@@ -303,7 +319,7 @@ final class GroupJournal {
       return;
     }
     if (to.entry == null) {
-      group.state().install(record, position);
+      install(record, position);
     } else if (isMessage) {
       to.entry.places[to.count] = position;
       to.entry.firstSequence = Math.min(to.entry.firstSequence, record.sequence());
@@ -316,6 +332,17 @@ final class GroupJournal {
     }
   }
 
+  /** A record that fails must not keep the journal from giving the other streams theirs. */
+  private void install(Record record, long position) {
+    try {
+      group.state().install(record, position);
+    } catch (RuntimeException e) {
+      LOG.error("Group {} cannot install a snapshot: {}", group.name(), e.toString());
+      arrival.hasFailed = true;
+      group.pause();
+    }
+  }
+
   /** Ends the entry or piece whose records came last. */
   void endArrival() {
     Arrival ended = arrival;
@@ -324,7 +351,7 @@ final class GroupJournal {
     }
     arrival = null;
     if (ended.entry == null) {
-      log.partial(!group.state().installed() || ended.isBroken);
+      log.endPiece(group.state().installed() && !ended.isBroken && !ended.hasFailed);
       hasMissed &= log.isPartial();
     } else {
       ended.entry.body = ended.body == null ? ended.entry.body : ended.body.take();

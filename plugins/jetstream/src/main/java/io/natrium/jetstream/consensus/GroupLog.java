@@ -30,6 +30,9 @@ final class GroupLog {
   /** Whether the state lacks something of the applied entries. */
   private boolean isPartial;
 
+  /** Whether the member has only the first pieces of a snapshot, so it may lack nearly all. */
+  private boolean isUnfinished;
+
   /**
    * The end of the longest log that this member may have confirmed to a leader and has dropped
    * since. It votes as if it still had that log.
@@ -65,6 +68,7 @@ final class GroupLog {
     to.putFlag(isPartial);
     promise.write(to);
     stored.write(to);
+    to.putFlag(isUnfinished);
   }
 
   void read(Packed from) {
@@ -74,6 +78,7 @@ final class GroupLog {
     isPartial = from.getFlag();
     promise = LogPosition.read(from);
     stored.read(from);
+    isUnfinished = from.getFlag();
     committed = applied.index();
   }
 
@@ -137,8 +142,13 @@ final class GroupLog {
     return isPartial;
   }
 
-  void partial(boolean newPartial) {
-    isPartial = newPartial;
+  /** The state lacks something of the applied entries. */
+  void damaged() {
+    isPartial = true;
+  }
+
+  boolean isUnfinished() {
+    return isUnfinished;
   }
 
   /** Whether the member has its whole state and all that it has ever confirmed. */
@@ -182,6 +192,7 @@ final class GroupLog {
       } catch (RuntimeException e) {
         LOG.error("Group {} cannot apply entry {}", group.name(), entry.index(), e);
         result = e;
+        group.damaged(); // the others may have applied it
       }
     }
     applied = entry.position;
@@ -197,7 +208,14 @@ final class GroupLog {
     members = piece.members;
     promise = newPromise;
     isPartial = true;
+    isUnfinished = true;
     reload();
+  }
+
+  /** Ends a piece of a snapshot or of a salvage. */
+  void endPiece(boolean isComplete) {
+    isPartial = !isComplete;
+    isUnfinished &= !isComplete;
   }
 
   /**
@@ -208,6 +226,7 @@ final class GroupLog {
   void rescue(Members forced) {
     stored.cutAtGap(applied.index());
     isPartial = false;
+    isUnfinished = false;
     promise = LogPosition.NONE;
     if (forced != null) {
       members = forced;

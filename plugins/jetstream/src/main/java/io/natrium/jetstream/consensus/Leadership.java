@@ -52,6 +52,7 @@ final class Leadership {
   private long everywhere;
   private long announced;
   private boolean isAnnouncing;
+  private boolean areFollowersLowOnSpace;
 
   /** The voters that may take over; the first one that has the whole log does. */
   private List<String> successors;
@@ -84,6 +85,22 @@ final class Leadership {
     return Math.min(leaseEnd, transferEnd);
   }
 
+  /**
+   * Whether the stream must refuse messages. It does so before the disks are full: an entry that no
+   * majority can store would hold up the purge behind it.
+   */
+  boolean isLowOnSpace() {
+    return areFollowersLowOnSpace || host.isLowOnSpace();
+  }
+
+  /** The current voters that have room for more messages. */
+  private List<String> followersWithSpace() {
+    return members.voters().stream()
+        .filter(feeds::containsKey)
+        .filter(peer -> feeds.get(peer).isCurrent() && !feeds.get(peer).isLowOnSpace())
+        .toList();
+  }
+
   /** The index up to which every member has stored the log. */
   long everywhere() {
     return everywhere;
@@ -112,7 +129,14 @@ final class Leadership {
         }
       }
       renewLease();
+      reviewSpace();
     }
+  }
+
+  private void reviewSpace() {
+    areFollowersLowOnSpace =
+        feeds.values().stream().anyMatch(Feed::isLowOnSpace)
+            && followersWithSpace().size() + 1 < members.majority();
   }
 
   private void renewLease() {
@@ -152,6 +176,9 @@ final class Leadership {
     } else if (message.term() == term() && message instanceof Appended answer) {
       feed.take(answer);
       feed.count(commitLimit(), true);
+      if (areFollowersLowOnSpace || feed.isLowOnSpace()) {
+        reviewSpace();
+      }
       renewLease();
     } else if (message.term() == term() && message instanceof Fetch fetch) {
       serve(sender, fetch);
@@ -179,6 +206,12 @@ final class Leadership {
     } else if (phase == Phase.SERVING && host.now() - progressAt > 2 * host.timeout()) {
       // Followers answer and store nothing. What piles up would stop all streams of the shard.
       end();
+    }
+    if (host.isLowOnSpace() && group.number() != ReplicatedLog.META) {
+      List<String> others = followersWithSpace();
+      if (others.size() >= members.majority()) {
+        transfer(others.get(host.random().nextInt(others.size())));
+      }
     }
   }
 

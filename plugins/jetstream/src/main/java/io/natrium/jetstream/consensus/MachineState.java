@@ -71,13 +71,6 @@ final class MachineState implements ReplicatedState {
   }
 
   @Override
-  public void changed(GroupStatus status) {
-    if (machine != null) {
-      machine.changed(status);
-    }
-  }
-
-  @Override
   public byte[] wish() {
     return Records.NONE;
   }

@@ -1,16 +1,20 @@
 package io.natrium.jetstream.consensus;
 
 import io.natrium.jetstream.store.Packed;
+import io.natrium.spi.Registration;
+import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries the frames of all groups of a server over one subject of the system account. Frames may
- * get lost or arrive out of order. Thread: any.
+ * Carries the frames of all groups of a server over one subject of the system account, or of the
+ * account of a stream if that asks for it (ACC-23). Frames may get lost or arrive out of order.
+ * Thread: any.
  */
 public final class PeerExchange {
 
@@ -20,12 +24,39 @@ public final class PeerExchange {
 
   private final LocalPeer local;
   private final Map<String, Group> groups = new ConcurrentHashMap<>();
+  private final Map<String, InternalClient> owners = new ConcurrentHashMap<>();
   private volatile long warned = System.nanoTime() - WARNING_INTERVAL;
 
   /** Subscribes. The subscription ends with the peer's client. */
   public PeerExchange(LocalPeer local) {
     this.local = local;
-    local.system().subscribe(subject(local.id()), null, this::receive);
+    local.system().subscribe(subject(local.id()), null, frame -> receive(Optional.empty(), frame));
+  }
+
+  /**
+   * Lets the groups of an account use that account.
+   *
+   * @param client of the account
+   * @return closes the client, and returns the groups to the system account
+   */
+  public Registration carryIn(String account, InternalClient client) {
+    client.subscribe(subject(local.id()), null, frame -> receive(Optional.of(account), frame));
+    owners.put(account, client);
+    return () -> {
+      owners.remove(account);
+      client.close();
+    };
+  }
+
+  /** The account in which the groups of an account send; empty for the system account. */
+  String carrier(String account) {
+    return owners.containsKey(account) ? account : "";
+  }
+
+  /** Sends a frame. A peer that does not listen in the carrier gets it in the system account. */
+  void send(String carrier, String subject, Message frame) {
+    InternalClient owner = owners.get(carrier);
+    (owner != null && owner.hasLiteralInterest(subject) ? owner : local.system()).publish(frame);
   }
 
   LocalPeer local() {
@@ -44,7 +75,11 @@ public final class PeerExchange {
     groups.remove(group.name(), group);
   }
 
-  private void receive(Message frame) {
+  private void receive(Optional<String> owner, Message frame) {
+    if (frame.headerLength() > 0 || frame.replyLength() > 0) {
+      warn("a stream or a consumer has sent it");
+      return;
+    }
     Packed from = new Packed(frame.buffer(), frame.payloadOffset(), frame.payloadLength());
     try {
       long version = from.get();
@@ -55,9 +90,10 @@ public final class PeerExchange {
       }
       while (from.hasMore()) {
         Group group = groups.get(from.getText());
+        int start = from.position();
         PeerMessage message = WireFormat.read(from);
-        if (group != null) {
-          group.host().deliver(group, sender, message);
+        if (group != null && (owner.isEmpty() || owner.get().equals(group.account()))) {
+          group.host().deliver(group, sender, message, from.position() - start);
         }
       }
     } catch (RuntimeException e) {

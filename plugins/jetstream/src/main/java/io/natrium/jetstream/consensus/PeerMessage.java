@@ -35,10 +35,12 @@ sealed interface PeerMessage {
     STORED,
     /** The previous entry is not there; the leader should try the one at the index. */
     MISMATCH,
-    /** The follower waits for its disk, and another answer follows. */
+    /** The follower waits for its disk. A later answer says what it has stored. */
     BUSY,
     /** The follower fetches a snapshot and takes no entries. */
-    CATCHING_UP
+    CATCHING_UP,
+    /** As {@link #STORED}, and the disk of the follower is nearly full. */
+    STORED_LOW_ON_SPACE
   }
 
   /**
@@ -73,13 +75,39 @@ sealed interface PeerMessage {
    */
   record Probe(
       int term,
-      boolean canLead,
+      Condition condition,
       long committed,
       LogPosition last,
       Members members,
       long stamp,
       long echo)
-      implements PeerMessage {}
+      implements PeerMessage {
+    boolean canLead() {
+      return condition == Condition.INTACT;
+    }
+
+    boolean hasWholeLog() {
+      return canLead() || condition == Condition.REPAIRABLE;
+    }
+  }
+
+  /** How much of its state a member has. The order is part of the wire format. */
+  enum Condition {
+    /** It lacks records and does not know which. */
+    FORGETFUL(1),
+    INTACT(3),
+    /** It has only the first pieces of a snapshot, though with the position of the whole. */
+    UNFINISHED(0),
+    /** It has its whole log, and lacks messages that others can supply. */
+    REPAIRABLE(2);
+
+    /** Of two members with equal logs, the one with the higher rank has more. */
+    final int rank;
+
+    Condition(int rank) {
+      this.rank = rank;
+    }
+  }
 
   /**
    * Asks the leader for the next piece of a snapshot.

@@ -138,6 +138,7 @@ public final class ReplicatedLog implements RecordLog {
 
   /** Deals with timers and with the messages of peers; called at the beginning of each round. */
   public void run() {
+    host.watchSpace(journal);
     host.fireTimers();
     host.run();
   }
@@ -158,7 +159,9 @@ public final class ReplicatedLog implements RecordLog {
     for (Group group : all()) {
       GroupLog log = group.log();
       group.journal().recovered();
-      log.partial(log.isPartial() || !group.state().isWhole());
+      if (!group.state().isWhole()) {
+        log.damaged();
+      }
       if (log.isPartial()) {
         LOG.warn(
             "Group {} is incomplete on this server and will fetch what it lacks", group.name());
@@ -190,6 +193,17 @@ public final class ReplicatedLog implements RecordLog {
   @Override
   public long waiting() {
     return Math.max(journal.waiting(), host.proposed());
+  }
+
+  @Override
+  public boolean isFull() {
+    return journal.isFull();
+  }
+
+  @Override
+  public boolean isFull(long stream) {
+    Group group = find(stream);
+    return isFull() || group != null && group.isServing() && group.leadership().isLowOnSpace();
   }
 
   @Override

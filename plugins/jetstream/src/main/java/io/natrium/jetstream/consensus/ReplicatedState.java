@@ -40,15 +40,19 @@ public interface ReplicatedState {
   default void follow() {}
 
   /** The leader or the members have changed, or this member has caught up. */
-  void changed(GroupStatus status);
+  default void changed(GroupStatus status) {}
 
   /** False if the recovery has found that parts of the state are missing. */
   default boolean isWhole() {
     return true;
   }
 
-  /** Says which parts damage has taken; empty if that is not known. */
-  default byte[] losses() {
+  /**
+   * Says which parts are missing; empty if that is not known.
+   *
+   * @param isUnfinished whether the member has only the first pieces of a snapshot
+   */
+  default byte[] losses(boolean isUnfinished) {
     return new byte[0];
   }
 

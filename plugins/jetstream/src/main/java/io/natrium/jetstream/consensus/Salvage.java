@@ -36,7 +36,7 @@ final class Salvage {
 
   /** Asks for more; returns true if there is nothing more to get. */
   boolean run() {
-    byte[] losses = group.state().losses();
+    byte[] losses = group.state().losses(group.log().isUnfinished());
     if (losses.length == 0 || peers.isEmpty()) {
       return true;
     }

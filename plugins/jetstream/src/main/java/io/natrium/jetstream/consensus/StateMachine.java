@@ -15,7 +15,4 @@ public interface StateMachine {
 
   /** Replaces the whole state by one that {@link #snapshot} wrote. */
   void restore(byte[] snapshot);
-
-  /** The leader or the members have changed, or this member has caught up. */
-  void changed(GroupStatus status);
 }

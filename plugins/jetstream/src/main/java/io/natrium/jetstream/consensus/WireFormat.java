@@ -3,6 +3,7 @@ package io.natrium.jetstream.consensus;
 import io.natrium.jetstream.consensus.PeerMessage.Append;
 import io.natrium.jetstream.consensus.PeerMessage.Appended;
 import io.natrium.jetstream.consensus.PeerMessage.Ballot;
+import io.natrium.jetstream.consensus.PeerMessage.Condition;
 import io.natrium.jetstream.consensus.PeerMessage.Fetch;
 import io.natrium.jetstream.consensus.PeerMessage.Outcome;
 import io.natrium.jetstream.consensus.PeerMessage.Piece;
@@ -34,6 +35,7 @@ final class WireFormat {
 
   private static final Outcome[] OUTCOMES = Outcome.values();
   private static final Step[] STEPS = Step.values();
+  private static final Condition[] CONDITIONS = Condition.values();
 
   private WireFormat() {}
 
@@ -59,7 +61,7 @@ final class WireFormat {
       to.putFlag(ballot.flag());
     } else if (message instanceof Probe probe) {
       begin(PROBE, message, to);
-      to.putFlag(probe.canLead());
+      to.put(probe.condition().ordinal());
       to.put(probe.committed());
       probe.last().write(to);
       probe.members().write(to);
@@ -109,7 +111,7 @@ final class WireFormat {
       case PROBE ->
           new Probe(
               term,
-              from.getFlag(),
+              CONDITIONS[from.getCount(CONDITIONS.length - 1)],
               from.get(),
               LogPosition.read(from),
               Members.read(from),

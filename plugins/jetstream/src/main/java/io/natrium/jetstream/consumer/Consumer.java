@@ -180,6 +180,9 @@ final class Consumer {
   }
 
   private Turn deliver(long now) {
+    if (messages.awaitsRepair()) {
+      return Turn.HELD;
+    }
     long again = redeliveries.first();
     if (again != 0) {
       return redeliver(again, now);

@@ -275,6 +275,19 @@ final class ConsumerState implements Progress.Player {
     }
   }
 
+  /** Shortens the waits that a clock has begun which was ahead, such as that of a former leader. */
+  void followClock(long now) {
+    long ahead = deliveredAt - now;
+    for (int slot = 0; ahead > 0 && slot < pending.slots(); slot++) {
+      if (!pending.isHole(slot) && pending.time(slot) > now) {
+        take(
+            Progress.Step.EXTENDED,
+            pending.sequence(slot),
+            Math.max(now, pending.time(slot) - ahead));
+      }
+    }
+  }
+
   /** Nothing is to be delivered before a sequence. Not recorded: it is found again. */
   void passTo(long sequence) {
     next = Math.max(next, sequence);

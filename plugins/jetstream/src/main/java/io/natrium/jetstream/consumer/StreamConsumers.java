@@ -283,6 +283,7 @@ final class StreamConsumers implements StreamListener {
   void restore(ConsumerRecord record, long now) {
     latest = now;
     record.state().rollBack(Math.max(messages.lastSequence(), record.config().optStartSeq() - 1));
+    record.state().followClock(now);
     ScheduledConsumer restored =
         add(record.name(), record.config(), record.created(), record.state(), now);
     restored.consumer().dropGone(now);

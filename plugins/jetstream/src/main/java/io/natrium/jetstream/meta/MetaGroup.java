@@ -3,7 +3,6 @@ package io.natrium.jetstream.meta;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.consensus.ConsensusGroup;
 import io.natrium.jetstream.consensus.GroupSpec;
-import io.natrium.jetstream.consensus.GroupStatus;
 import io.natrium.jetstream.consensus.StateMachine;
 import io.natrium.jetstream.peer.ControlThread;
 import io.natrium.jetstream.peer.Deadline;
@@ -202,11 +201,6 @@ public final class MetaGroup {
     @Override
     public void restore(byte[] snapshot) {
       state.restore(snapshot);
-    }
-
-    @Override
-    public void changed(GroupStatus status) {
-      // The control thread reads the status at each tick.
     }
   }
 }

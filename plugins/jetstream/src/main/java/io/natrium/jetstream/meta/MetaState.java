@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,10 @@ public final class MetaState {
   private final Map<String, SortedMap<String, Assignment>> accounts = new TreeMap<>();
   private final Map<String, KnownServer> servers = new TreeMap<>();
   private final Map<Tombstone, Long> tombstones = new LinkedHashMap<>();
+
+  /** The entries and snapshots since the fault. Snapshots keep them for a newer release. */
+  private final List<Map<String, String>> unread = new ArrayList<>();
+
   private Consumer<StreamId> listener = stream -> {};
   private long revision;
   private boolean isUsed;
@@ -111,13 +116,12 @@ public final class MetaState {
   }
 
   synchronized byte[] snapshot() {
-    if (!fault.isEmpty()) { // a snapshot would replace the entries that a newer release can read
-      throw new IllegalStateException(fault);
-    }
+
     JsonOut out = new JsonOut().beginObject().name("format").value(FORMAT);
     out.name("revision").value(revision).name("used").value(isUsed);
     out.name("servers").tree(servers.values().stream().map(KnownServer::fields).toList());
     out.name("streams").tree(streams().stream().map(Assignment::fields).toList());
+    out.name("unread").tree(unread);
     out.name("tombstones").beginArray();
     tombstones.forEach((tombstone, at) -> out.tree(tombstone.fields(at)));
     return out.endArray().endObject().bytes();
@@ -137,7 +141,16 @@ public final class MetaState {
           tombstones.keySet().forEach(tombstone -> listener.accept(tombstone.stream()));
           isUsed = all.flag("used");
           revision = all.number("revision");
+          all.objects("unread").forEach(this::readAgain);
         });
+  }
+
+  private void readAgain(JsonObject kept) {
+    if (kept.has("entry")) {
+      apply(kept.text("entry").getBytes(UTF_8));
+    } else {
+      restore(kept.text("snapshot").getBytes(UTF_8));
+    }
   }
 
   synchronized void clear() {
@@ -149,17 +162,20 @@ public final class MetaState {
   }
 
   private void read(String what, byte[] json, Consumer<JsonObject> reader) {
+    String text = new String(json, UTF_8);
     if (!fault.isEmpty()) {
+      unread.add(Map.of(what, text));
       return;
     }
     try {
-      JsonObject fields = JsonObject.read(new String(json, UTF_8));
+      JsonObject fields = JsonObject.read(text);
       if (fields.number("format") > FORMAT) {
         throw new JsonException(
             "it has format " + fields.number("format") + ", which needs a newer release");
       }
       reader.accept(fields);
     } catch (JsonException unreadable) {
+      unread.add(Map.of(what, text));
       fault =
           "cannot read the "
               + what
@@ -198,6 +214,11 @@ public final class MetaState {
   /** The streams of an account, by name. */
   public synchronized List<Assignment> streams(String account) {
     return accounts.containsKey(account) ? List.copyOf(accounts.get(account).values()) : List.of();
+  }
+
+  /** The accounts that have streams. */
+  public synchronized List<String> accounts() {
+    return List.copyOf(accounts.keySet());
   }
 
   /** The streams of all accounts. */

@@ -33,6 +33,12 @@ public final class AccountLimitsReader {
     return isEnabled(value, problems) ? Optional.of(AccountLimits.NONE) : Optional.empty();
   }
 
+  /** Whether the block has {@code cluster_traffic: owner}. */
+  static boolean hasOwnTraffic(ConfigValue value) {
+    return value instanceof ConfigMap map
+        && ConfigFields.of(map, new Problems()).text("cluster_traffic").orElse("").equals("owner");
+  }
+
   /** Reads a switch: a boolean, or {@code enabled} or {@code disabled}. */
   static boolean isEnabled(ConfigValue value, Problems problems) {
     if (value instanceof ConfigBoolean flag) {

@@ -32,6 +32,15 @@ public final class EntitledAccounts {
                             isOnlyOne(name) ? Optional.of(AccountLimits.NONE) : Optional.empty()));
   }
 
+  /** Whether the streams of an account replicate in that account (ACC-23). */
+  public boolean carriesOwnTraffic(String name) {
+    return accounts
+        .spec(name)
+        .flatMap(spec -> spec.jetStream())
+        .filter(AccountLimitsReader::hasOwnTraffic)
+        .isPresent();
+  }
+
   /** Whether it is the default account, and the file names no other. */
   private boolean isOnlyOne(String name) {
     return name.equals(Grant.GLOBAL_ACCOUNT)

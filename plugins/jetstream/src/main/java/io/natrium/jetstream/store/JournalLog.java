@@ -479,6 +479,11 @@ public final class JournalLog implements RecordLog {
     return isFull;
   }
 
+  @Override
+  public boolean isLowOnSpace() {
+    return isFull || files.reserve().isLowOnSpace();
+  }
+
   private void noteFull() {
     if (!isFull && writer.failure() == null) {
       isFull = true;

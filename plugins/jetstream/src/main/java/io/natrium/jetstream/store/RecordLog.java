@@ -120,6 +120,16 @@ public interface RecordLog extends AutoCloseable {
     return false;
   }
 
+  /** True while a stream must refuse messages for lack of disk space. */
+  default boolean isFull(long stream) {
+    return isFull();
+  }
+
+  /** Asks the file system whether the disk is nearly full. */
+  default boolean isLowOnSpace() {
+    return false;
+  }
+
   /**
    * Stores the open batch. The applier is called before this returns, or later on the owner thread;
    * batches are applied in the order of their commits.

@@ -66,6 +66,13 @@ final class Reserve {
     return disk.getTotalSpace() == 0 || disk.getUsableSpace() >= size - held + size / 4;
   }
 
+  /** Whether the disk has less room than two segments take, and less than an eighth of its size. */
+  boolean isLowOnSpace() {
+    File disk = file.getParent().toFile();
+    long usable = disk.getUsableSpace();
+    return usable < 16 * size && usable < disk.getTotalSpace() / 8;
+  }
+
   /** Takes the space that it lacks; false if the disk has too little. */
   synchronized boolean take() throws IOException {
     if (!isWhole() && hasRoom()) {

@@ -219,6 +219,8 @@ final class DirectGets implements Receiver {
         }
         if (messages.read(next, record)) {
           send(record);
+        } else if (messages.awaitsRepair()) {
+          return;
         }
         next = messages.next(next + 1, filter);
       }
@@ -279,6 +281,9 @@ final class DirectGets implements Receiver {
     for (long sequence : lasts) {
       pending--;
       if (sequence < request.sequence() || !messages.read(sequence, record)) {
+        if (messages.awaitsRepair()) {
+          return;
+        }
         continue;
       }
       stream.outbox().send(answer.message(reply, name, record, pending, last));

@@ -9,6 +9,8 @@ import io.natrium.jetstream.consensus.LocalPeer;
 import io.natrium.jetstream.consensus.PeerExchange;
 import io.natrium.jetstream.consensus.StateMachine;
 import io.natrium.jetstream.store.RecordLog;
+import io.natrium.spi.Registration;
+import io.natrium.spi.session.InternalClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -110,5 +112,10 @@ final class HostedReplicas implements Replicas {
       streams.local(account).names().forEach(name -> find(account, name).ifPresent(all::add));
     }
     return all;
+  }
+
+  @Override
+  public Registration carryIn(String account, InternalClient client) {
+    return exchange.carryIn(account, client);
   }
 }

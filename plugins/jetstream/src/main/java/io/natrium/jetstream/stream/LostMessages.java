@@ -1,5 +1,6 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.consensus.Group;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -21,11 +22,14 @@ final class LostMessages {
   /** From the first sequence to the last. */
   private final NavigableMap<Long, Long> ranges = new TreeMap<>();
 
-  private Runnable onLoss = () -> {};
+  /** Null unless the stream is replicated. */
+  private Group group;
 
   /** Adds sequences; true if they begin a range. */
   boolean add(long from, long to) {
-    onLoss.run();
+    if (group != null) {
+      group.damaged();
+    }
     Map.Entry<Long, Long> before = ranges.floorEntry(from);
     if (before != null && before.getValue() >= from - 1) {
       ranges.put(before.getKey(), Math.max(before.getValue(), to));
@@ -59,9 +63,13 @@ final class LostMessages {
     ranges.clear();
   }
 
-  /** Sets who is told of each loss. */
-  void onLoss(Runnable listener) {
-    onLoss = listener;
+  /** Tells a group of each loss, so that it fetches the messages. */
+  void repairBy(Group replicas) {
+    group = replicas;
+  }
+
+  boolean awaitsRepair() {
+    return group != null && group.isDamaged();
   }
 
   boolean isEmpty() {

@@ -5,6 +5,8 @@ import io.natrium.jetstream.consensus.ConsensusGroup;
 import io.natrium.jetstream.consensus.GroupSpec;
 import io.natrium.jetstream.consensus.GroupStatus;
 import io.natrium.jetstream.consensus.StateMachine;
+import io.natrium.spi.Registration;
+import io.natrium.spi.session.InternalClient;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -64,4 +66,11 @@ public interface Replicas {
 
   /** All streams of this server. */
   List<Local> all();
+
+  /**
+   * Lets the groups of an account replicate in that account (ACC-23).
+   *
+   * @param client of the account; it ends with the registration
+   */
+  Registration carryIn(String account, InternalClient client);
 }

@@ -73,6 +73,14 @@ public interface StoredMessages {
   boolean read(long sequence, Record into);
 
   /**
+   * Whether this is a damaged replica. A reader must not skip a message then, because the next
+   * leader has it.
+   */
+  default boolean awaitsRepair() {
+    return false;
+  }
+
+  /**
    * Says that no consumer needs a message any more. A stream with interest or work-queue retention
    * removes it: at once for its consumers, and in the log with the next batch, for which nothing
    * waits.

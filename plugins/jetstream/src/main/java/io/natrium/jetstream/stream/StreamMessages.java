@@ -99,7 +99,7 @@ final class StreamMessages implements StoredMessages {
 
   /** Whether the disk is known to have no room. */
   boolean isDiskFull() {
-    return log.isFull();
+    return log.isFull(stream);
   }
 
   /** The sequences that damage is known to have taken. */
@@ -512,6 +512,11 @@ final class StreamMessages implements StoredMessages {
       }
       return false;
     }
+  }
+
+  @Override
+  public boolean awaitsRepair() {
+    return losses.awaitsRepair();
   }
 
   @Override

@@ -71,7 +71,8 @@ final class StreamReplica implements ReplicatedState {
     consumers = ofStream;
     snapshot = new StreamSnapshot(given, shard.table(), ofStream, shard.log());
     given.replica(this);
-    given.messages().losses().onLoss(group::damaged);
+    group.account(given.account());
+    given.messages().losses().repairBy(group);
   }
 
   /** The stream was running without a group. If it is the only founder it stays subscribed. */
@@ -274,8 +275,8 @@ final class StreamReplica implements ReplicatedState {
   }
 
   @Override
-  public byte[] losses() {
-    return snapshot.losses();
+  public byte[] losses(boolean isUnfinished) {
+    return snapshot.losses(isUnfinished);
   }
 
   @Override

@@ -49,10 +49,13 @@ final class StreamSnapshot {
     return wanted.add(messages.lastSequence() + 1, Long.MAX_VALUE).write().toArray();
   }
 
-  /** The sequences that damage has taken. */
-  byte[] losses() {
+  /** The sequences that damage has taken, and those that an unfinished snapshot has not brought. */
+  byte[] losses(boolean isUnfinished) {
     Ranges lost = new Ranges();
     messages.losses().forEach(lost::add);
+    if (isUnfinished) {
+      lost.add(messages.lastSequence() + 1, Long.MAX_VALUE);
+    }
     return lost.write().toArray();
   }
 

@@ -49,7 +49,9 @@ class WireFormatTest {
         new Append(3, AT, true, 8, 7, 6, List.of(command)));
     assertBytes("0203 01 09 ac02", new Appended(3, Outcome.MISMATCH, 9, 300));
     assertBytes("0303 02 0209 01", new Ballot(3, Step.VOTE, AT, true));
-    assertBytes("0403 01 08 0209 02 016101 016200 05 04", new Probe(3, true, 8, AT, MEMBERS, 5, 4));
+    assertBytes(
+        "0403 01 08 0209 02 016101 016200 05 04",
+        new Probe(3, PeerMessage.Condition.INTACT, 8, AT, MEMBERS, 5, 4));
     assertBytes("0503 04 08 0101", new Fetch(3, 4, 8, new byte[] {1}));
     assertBytes(
         "0603 04 0209 0209 01 02 016101 016200 00",

@@ -80,10 +80,12 @@ class MetaStateTest {
   }
 
   @Test
-  void shouldStopAtANewerFormatAndWriteNoSnapshot() {
+  void shouldStopAtANewerFormatAndKeepItsEntriesForANewerRelease() {
     assertFalse(state.apply("{\"format\":2,\"after\":0}".getBytes(UTF_8)));
-    assertFalse(state.apply(new MetaChange().delete(ID).entry(0)));
-    assertTrue(state.fault().contains("needs a newer release"));
-    assertThrows(IllegalStateException.class, state::snapshot);
+    assertFalse(state.apply(new MetaChange().put(stream(1, "{}", "a")).entry(1)));
+    assertTrue(copy().fault().contains("needs a newer release"));
+    MetaState newer = new MetaState();
+    newer.restore(new String(copy().snapshot(), UTF_8).replace(":2,", ":1,").getBytes(UTF_8));
+    assertTrue(newer.stream(ID).isPresent());
   }
 }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.natrium.jetstream.consensus.ConsensusGroup;
 import io.natrium.jetstream.consensus.GroupHost;
 import io.natrium.jetstream.consensus.GroupSpec;
-import io.natrium.jetstream.consensus.GroupStatus;
 import io.natrium.jetstream.consensus.NotLeaderException;
 import io.natrium.jetstream.consensus.StateMachine;
 import java.util.HashMap;
@@ -41,11 +40,6 @@ class MetaGroupTest {
     @Override
     public void restore(byte[] snapshot) {
       text = new String(snapshot, UTF_8);
-    }
-
-    @Override
-    public void changed(GroupStatus status) {
-      // the test asks
     }
   }
 

@@ -14,6 +14,7 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consensus.GroupHost;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.spi.session.Message;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -192,12 +193,7 @@ class ReplicatedStreamTest {
   @Test
   void stepsDownAndHealsWhenTheLeaderCannotReadAMessage() {
     found(SimulatedCluster.stream());
-    world.await(
-        leader()
-            .ask(
-                leader()
-                    .consumers
-                    .create("S", SimulatedClients.worker(), AccountConsumers.Action.ANY, 0)));
+    createWorker();
     publish(10);
     leader().journal.damage(4);
 
@@ -209,6 +205,7 @@ class ReplicatedStreamTest {
         });
 
     assertNotEquals("a", leader().name());
+    assertEquals(List.copyOf(clients.stored().keySet()), List.copyOf(clients.delivered()));
     assertAllHave(clients.stored());
   }
 
@@ -283,5 +280,101 @@ class ReplicatedStreamTest {
 
     leader();
     publish(1);
+  }
+
+  private void createWorker() {
+    world.await(
+        leader()
+            .ask(
+                leader()
+                    .consumers
+                    .create("S", SimulatedClients.worker(), AccountConsumers.Action.ANY, 0)));
+  }
+
+  @Test
+  void keepsTheRestWhenASnapshotMeetsDamageInTheLastReplica() {
+    found(SimulatedCluster.stream());
+    createWorker();
+    publish(60);
+    transferTo("c");
+    cluster.awaitHealth();
+    cluster.server("c").journal.damage(30);
+    wipe("a");
+    wipe("b");
+    clients.stored().remove(30L);
+    assertAllHave(clients.stored());
+    assertEquals(1, world.await(leader().ask(leader().consumers.list("S"))).size());
+  }
+
+  @Test
+  void leavesANearlyFullDiskAndRefusesOnlyMessagesWithoutAMajorityThatHasRoom() {
+    found(SimulatedCluster.stream());
+    cluster.server("a").journal.isLowOnSpace = true;
+    world.await("another leader", () -> !leader().name().equals("a"));
+    publish(3);
+    cluster.members().forEach(each -> each.journal.isLowOnSpace = each != leader());
+    world.pass(SECOND);
+    assertTrue(request("s.1", "").contains("10023"));
+    assertEquals(
+        3,
+        world.await(leader().ask(leader().streams.purge("S", new AccountStreams.Purge("", 0, 0)))));
+    cluster.server("a").journal.isLowOnSpace = false;
+    world.pass(SECOND);
+    publish(1);
+  }
+
+  @Test
+  void boundsWhatWaitsForTheSlowDiskOfAFollower() {
+    cluster =
+        new SimulatedCluster(
+            world,
+            SimulatedCluster.stream().build(),
+            new GroupHost.Limits(1 << 20, 3000, 500, 0, 0));
+    cluster.found(3);
+    SimulatedJournal slow = cluster.server("c").journal;
+    slow.slowness = 20 * SECOND;
+    for (int i = 0; i < 30; i++) {
+      publish(3);
+      assertTrue(slow.waiting() < 4000);
+    }
+    slow.slowness = MILLISECOND;
+    assertAllHave(clients.stored());
+  }
+
+  @Test
+  void deliversAgainInTimeAfterALeaderWhoseClockWasAhead() {
+    found(SimulatedCluster.stream());
+    createWorker();
+    publish(1);
+    leader().ahead = 3000 * SECOND;
+    List<Message> deliveries = new ArrayList<>();
+    world.subscribe(clients, "idler", deliveries::add);
+    Message pull = Message.of("$JS.API.CONSUMER.MSG.NEXT.S.C", "idler", null, new byte[0]);
+    world.publish(clients, pull.subject(), pull);
+    world.await("a delivery", () -> deliveries.size() == 1);
+    transferTo("b");
+    world.await(
+        "another delivery",
+        () -> {
+          clients.pull();
+          return !clients.delivered().isEmpty();
+        });
+  }
+
+  @Test
+  void keepsWhatOnlyTheLostLeaderKnewToBeCommitted() {
+    found(SimulatedCluster.stream());
+    publish(5);
+    cluster.awaitHealth();
+    world.cuts.add("ac");
+    clients.publish();
+    while (clients.stored().size() < 6) {
+      world.pass(MILLISECOND / 10);
+    }
+    wipe("a");
+    world.cuts.clear();
+    cluster.server("b").journal.damage(2);
+    cluster.server("b").journal.scrub();
+    assertAllHave(clients.stored());
   }
 }

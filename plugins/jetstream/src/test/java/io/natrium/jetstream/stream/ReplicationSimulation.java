@@ -45,13 +45,21 @@ final class ReplicationSimulation {
   private final SimulatedWorld world;
   private final Random random;
   private final Kind kind;
+  private final boolean isHarsh;
   private final SimulatedCluster cluster;
   private final SimulatedClients clients;
 
   /** When the last fault ends. */
   private long calm;
 
-  ReplicationSimulation(SimulatedWorld world) {
+  /**
+   * Prepares a run.
+   *
+   * @param isHarsh whether followers have little room, and a lost disk comes with a damaged message
+   *     elsewhere
+   */
+  ReplicationSimulation(SimulatedWorld world, boolean isHarsh) {
+    this.isHarsh = isHarsh;
     this.world = world;
     random = world.random;
     kind = world.any(List.of(Kind.values()));
@@ -60,9 +68,10 @@ final class ReplicationSimulation {
             .maxMsgsPerSubject(kind == Kind.BUCKET ? 2 : -1)
             .retention(kind == Kind.WORK_QUEUE ? Retention.WORKQUEUE : Retention.LIMITS)
             .build();
+    int retained = world.any(List.of(0, 3000, 1 << 20));
     cluster =
         new SimulatedCluster(
-            world, config, new GroupHost.Limits(world.any(List.of(0, 3000, 1 << 20)), 500));
+            world, config, new GroupHost.Limits(retained, isHarsh ? 2000 : 1 << 30, 500, 0, 0));
     clients = new SimulatedClients(world);
   }
 
@@ -170,6 +179,8 @@ final class ReplicationSimulation {
   /** Takes data from one replica while the others are intact; no group survives more for sure. */
   private void destroy(Fault fault) {
     awaitCalm();
+    long everywhere =
+        cluster.leader().orElseThrow().stream().orElseThrow().messages().lastSequence();
     traffic();
     if (cluster.members().size() == 1) {
       return;
@@ -183,6 +194,12 @@ final class ReplicationSimulation {
     } else {
       server.journal.damageTail();
       crash(server, fault == Fault.EMPTY_DISK ? new SimulatedJournal(world) : server.journal);
+    }
+    if (isHarsh && fault == Fault.EMPTY_DISK && cluster.members().size() > 2) {
+      SimulatedServer second = world.any(cluster.members());
+      world.note("and " + second.name());
+      second.journal.damage(random.nextLong(everywhere + 1));
+      second.journal.scrub();
     }
   }
 

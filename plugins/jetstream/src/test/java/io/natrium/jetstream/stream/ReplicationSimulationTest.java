@@ -38,14 +38,14 @@ class ReplicationSimulationTest {
   @Test
   void repeatsTheRunOfASeed() {
     List<SimulatedWorld> worlds = List.of(new SimulatedWorld(7), new SimulatedWorld(7));
-    worlds.forEach(world -> new ReplicationSimulation(world).run());
+    worlds.forEach(world -> new ReplicationSimulation(world, true).run());
     assertEquals(worlds.get(0).history(), worlds.get(1).history());
   }
 
   private static long run(long seed) {
     SimulatedWorld world = new SimulatedWorld(seed);
     try {
-      return new ReplicationSimulation(world).run();
+      return new ReplicationSimulation(world, seed % 2 == 0).run();
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("seed " + seed + "\n" + world.history(), e);
     }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +34,7 @@ final class SimulatedClients implements SimulatedWorld.Node {
   private final TreeMap<Long, String> stored = new TreeMap<>();
 
   private final Map<String, Long> sequences = new HashMap<>();
-  private final Set<Long> delivered = new HashSet<>();
+  private final Set<Long> delivered = new LinkedHashSet<>();
   private final Set<Long> confirmed = new HashSet<>();
   private final long[] lastOfKey = new long[KEYS];
   private int published;

@@ -45,6 +45,7 @@ final class SimulatedJournal implements RecordLog {
   long slowness = 4 * SimulatedWorld.MILLISECOND;
 
   boolean isFull;
+  boolean isLowOnSpace;
 
   private final SimulatedWorld world;
   private final Record record = new Record();
@@ -127,7 +128,12 @@ final class SimulatedJournal implements RecordLog {
 
   @Override
   public long waiting() {
-    return (long) open.size() + flight.size();
+    return (open.size() + flight.size()) * 100L;
+  }
+
+  @Override
+  public boolean isLowOnSpace() {
+    return isLowOnSpace;
   }
 
   @Override

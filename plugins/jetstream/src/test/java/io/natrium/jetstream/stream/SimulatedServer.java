@@ -41,6 +41,9 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   final LocalStreams streams;
   final AccountConsumers consumers;
 
+  /** The ns by which the wall clock is ahead. */
+  long ahead;
+
   private final SimulatedWorld world;
   private final String name;
   private final GroupHost.Limits limits;
@@ -203,6 +206,6 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   @Override
   public LongSupplier clock() {
     long skew = world.random.nextLong(SimulatedWorld.SECOND);
-    return () -> EPOCH + skew + world.now();
+    return () -> EPOCH + skew + ahead + world.now();
   }
 }

@@ -34,6 +34,8 @@ record DomainRules(List<String> denied, List<String> ownApi) {
     if (system) {
       // Servers of one domain form one meta group over the system account (JSC-23).
       denied.addAll(sameDomain ? List.of("$NRG.>") : List.of("$NRG.>", "$JSC.>"));
+    } else {
+      denied.add("$JSC.NATRIUM.>"); // replication with cluster_traffic: owner
     }
     if (system && sameDomain) {
       LOG.info(

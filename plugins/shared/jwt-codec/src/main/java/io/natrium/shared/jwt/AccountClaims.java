@@ -130,7 +130,7 @@ public record AccountClaims(
         new SharingLimits(
             limits.number("exports"), limits.number("imports"), limits.flag("wildcards")),
         limits.flag("disallow_bearer"),
-        old ? Optional.empty() : JetStreamClaims.of(limits).block(),
+        old ? Optional.empty() : JetStreamClaims.of(limits).block(nats.text("cluster_traffic")),
         SigningKey.read(nats),
         Revocations.of(nats.object("revocations")),
         ClaimedRights.of(nats.object("default_permissions")),

@@ -3,6 +3,7 @@ package io.natrium.shared.jwt;
 import io.natrium.spi.config.ConfigBoolean;
 import io.natrium.spi.config.ConfigInteger;
 import io.natrium.spi.config.ConfigMap;
+import io.natrium.spi.config.ConfigText;
 import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.json.JsonObject;
@@ -52,10 +53,25 @@ record JetStreamClaims(JsonObject untiered, Map<String, JsonObject> tiers) {
     return limits.number("mem_storage") != 0 || limits.number("disk_storage") != 0;
   }
 
-  /** The same as the block {@code jetstream} of an account; empty if it may not use any. */
-  Optional<ConfigValue> block() {
+  /**
+   * The same as the block {@code jetstream} of an account; empty if it may not use any.
+   *
+   * @param traffic the claim {@code cluster_traffic}
+   */
+  Optional<ConfigValue> block(String traffic) {
+    Optional<ConfigMap.Builder> block = limits();
+    if (traffic.equals("owner")) {
+      block.ifPresent(
+          keys ->
+              keys.put(
+                  "cluster_traffic", Position.none(), new ConfigText(traffic, Position.none())));
+    }
+    return block.map(ConfigMap.Builder::build);
+  }
+
+  private Optional<ConfigMap.Builder> limits() {
     if (tiers.isEmpty()) {
-      return isOn(untiered) ? Optional.of(block(untiered).build()) : Optional.empty();
+      return isOn(untiered) ? Optional.of(block(untiered)) : Optional.empty();
     }
     if (tiers.values().stream().noneMatch(JetStreamClaims::isOn)) {
       return Optional.empty();
@@ -63,7 +79,7 @@ record JetStreamClaims(JsonObject untiered, Map<String, JsonObject> tiers) {
     ConfigMap.Builder all = ConfigMap.builder(Position.none());
     tiers.forEach((name, limits) -> all.put(name, Position.none(), block(limits).build()));
     ConfigMap.Builder block = ConfigMap.builder(Position.none());
-    return Optional.of(block.put("tiers", Position.none(), all.build()).build());
+    return Optional.of(block.put("tiers", Position.none(), all.build()));
   }
 
   private static ConfigMap.Builder block(JsonObject limits) {
