@@ -1,5 +1,7 @@
 package io.natrium.jetstream.consensus;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.natrium.jetstream.consensus.PeerMessage.Appended;
 import io.natrium.jetstream.consensus.PeerMessage.Fetch;
 import io.natrium.jetstream.consensus.PeerMessage.Piece;
@@ -32,7 +34,14 @@ final class Leadership {
     HANDED_OVER
   }
 
-  private final Group group;
+  private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
+
+/** What a heartbeat adds to the {@link #slowness} if the disk is late; any other takes one off. */
+private static final int LATE = 3;
+
+private static final int TOO_SLOW = 5 * LATE;
+
+private final Group group;
   private final GroupHost host;
   private final GroupLog log;
   private final Proposals proposals;
@@ -53,6 +62,13 @@ final class Leadership {
   private long announced;
   private boolean isAnnouncing;
   private boolean areFollowersLowOnSpace;
+
+/** The index that a majority without the leader had stored at the last heartbeat. */
+private long storedElsewhere;
+
+/** Grows while the leader's disk is a heartbeat behind those of the others. */
+private int slowness;
+
 
   /** The voters that may take over; the first one that has the whole log does. */
   private List<String> successors;
@@ -207,9 +223,15 @@ final class Leadership {
       // Followers answer and store nothing. What piles up would stop all streams of the shard.
       end();
     }
-    if (host.isLowOnSpace() && group.number() != ReplicatedLog.META) {
+    leaveBadDisk(); }
+
+/** Hands over if the disk here is slow or nearly full, and a majority can do without it. */
+private void leaveBadDisk() {
+slowness = log.durable() < storedElsewhere ? slowness + LATE : Math.max(0, slowness - 1);
+storedElsewhere = ofMajority(Feed::stored, 0);
+if (slowness >= TOO_SLOW || host.isLowOnSpace() && group.number() != ReplicatedLog.META) {
       List<String> others = followersWithSpace();
-      if (others.size() >= members.majority()) {
+      if (phase == Phase.SERVING && others.size() >= members.majority()) { LOG.info("The leader of group {} hands over: its disk is slow or nearly full", group.name());
         transfer(others.get(host.random().nextInt(others.size())));
       }
     }

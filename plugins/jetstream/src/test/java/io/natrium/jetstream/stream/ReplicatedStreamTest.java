@@ -377,4 +377,9 @@ class ReplicatedStreamTest {
     cluster.server("b").journal.scrub();
     assertAllHave(clients.stored());
   }
+
+@Test void leavesADiskThatIsMuchSlowerThanTheOthers() {
+found(SimulatedCluster.stream());
+leader().journal.slowness = 2 * SECOND;
+world.await("another leader", () -> { clients.publish(); return !leader().name().equals("a"); }); }
 }
