@@ -45,6 +45,9 @@ public final class AbsentParts {
     if (request.flag(MonitorRequest.ACCOUNT_ALONE)) {
       throw new BadMonitorRequest("jetstream not enabled");
     }
+    if (request.flag("leader_only")) {
+      return; // the meta leader alone answers
+    }
     out.beginObject();
     zeros(out, "memory", "storage", "reserved_memory", "reserved_storage", "accounts", "ha_assets");
     out.name("api").beginObject();

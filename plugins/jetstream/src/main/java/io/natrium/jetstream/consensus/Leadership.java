@@ -1,7 +1,5 @@
 package io.natrium.jetstream.consensus;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.natrium.jetstream.consensus.PeerMessage.Appended;
 import io.natrium.jetstream.consensus.PeerMessage.Fetch;
 import io.natrium.jetstream.consensus.PeerMessage.Piece;
@@ -14,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One term of a member as the leader. The leader has a lease: a majority has answered it so
@@ -36,12 +36,14 @@ final class Leadership {
 
   private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
 
-/** What a heartbeat adds to the {@link #slowness} if the disk is late; any other takes one off. */
-private static final int LATE = 3;
+  /**
+   * What a heartbeat adds to the {@link #slowness} if the disk is late; any other takes one off.
+   */
+  private static final int LATE = 3;
 
-private static final int TOO_SLOW = 5 * LATE;
+  private static final int TOO_SLOW = 5 * LATE;
 
-private final Group group;
+  private final Group group;
   private final GroupHost host;
   private final GroupLog log;
   private final Proposals proposals;
@@ -63,12 +65,11 @@ private final Group group;
   private boolean isAnnouncing;
   private boolean areFollowersLowOnSpace;
 
-/** The index that a majority without the leader had stored at the last heartbeat. */
-private long storedElsewhere;
+  /** The index that a majority without the leader had stored at the last heartbeat. */
+  private long storedElsewhere;
 
-/** Grows while the leader's disk is a heartbeat behind those of the others. */
-private int slowness;
-
+  /** Grows while the leader's disk is a heartbeat behind those of the others. */
+  private int slowness;
 
   /** The voters that may take over; the first one that has the whole log does. */
   private List<String> successors;
@@ -223,15 +224,18 @@ private int slowness;
       // Followers answer and store nothing. What piles up would stop all streams of the shard.
       end();
     }
-    leaveBadDisk(); }
+    leaveBadDisk();
+  }
 
-/** Hands over if the disk here is slow or nearly full, and a majority can do without it. */
-private void leaveBadDisk() {
-slowness = log.durable() < storedElsewhere ? slowness + LATE : Math.max(0, slowness - 1);
-storedElsewhere = ofMajority(Feed::stored, 0);
-if (slowness >= TOO_SLOW || host.isLowOnSpace() && group.number() != ReplicatedLog.META) {
+  /** Hands over if the disk here is slow or nearly full, and a majority can do without it. */
+  private void leaveBadDisk() {
+    slowness = log.durable() < storedElsewhere ? slowness + LATE : Math.max(0, slowness - 1);
+    storedElsewhere = ofMajority(Feed::stored, 0);
+    if (slowness >= TOO_SLOW || host.isLowOnSpace() && group.number() != ReplicatedLog.META) {
       List<String> others = followersWithSpace();
-      if (phase == Phase.SERVING && others.size() >= members.majority()) { LOG.info("The leader of group {} hands over: its disk is slow or nearly full", group.name());
+      if (phase == Phase.SERVING && others.size() >= members.majority()) {
+        LOG.info(
+            "The leader of group {} hands over: its disk is slow or nearly full", group.name());
         transfer(others.get(host.random().nextInt(others.size())));
       }
     }

@@ -378,8 +378,15 @@ class ReplicatedStreamTest {
     assertAllHave(clients.stored());
   }
 
-@Test void leavesADiskThatIsMuchSlowerThanTheOthers() {
-found(SimulatedCluster.stream());
-leader().journal.slowness = 2 * SECOND;
-world.await("another leader", () -> { clients.publish(); return !leader().name().equals("a"); }); }
+  @Test
+  void leavesADiskThatIsMuchSlowerThanTheOthers() {
+    found(SimulatedCluster.stream());
+    leader().journal.slowness = 2 * SECOND;
+    world.await(
+        "another leader",
+        () -> {
+          clients.publish();
+          return !leader().name().equals("a");
+        });
+  }
 }
