@@ -178,6 +178,11 @@ final class ClientConnection implements StreamHandler {
   }
 
   @Override
+  public boolean holdsMessages() {
+    return publishing != null && publishing.holdsMessages();
+  }
+
+  @Override
   public void onHeldBack(long bytes) {
     if (session != null) {
       session.input().holdsBack(bytes);

@@ -42,6 +42,10 @@ final class ClientPublishing implements PublishPipeline.Peer {
     endRun = true;
   }
 
+  boolean holdsMessages() {
+    return pipeline.holdsMessages();
+  }
+
   void letGo() {
     pipeline.letGo();
   }

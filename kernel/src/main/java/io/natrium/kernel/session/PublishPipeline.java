@@ -214,6 +214,11 @@ public final class PublishPipeline {
     return result;
   }
 
+  /** True while a message waits for the limiter or for interceptors. */
+  public boolean holdsMessages() {
+    return !held.isEmpty();
+  }
+
   /** The receivers of the last publish, null if the next one needs the checks again. */
   public MatchResult receivers() {
     return receivers;

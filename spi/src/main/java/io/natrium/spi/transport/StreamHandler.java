@@ -40,6 +40,14 @@ public interface StreamHandler {
    */
   default void onHeldBack(long bytes) {}
 
+  /**
+   * True while the handler has paused reads and keeps messages that it will still deliver. A
+   * transport that sees the peer's end meanwhile closes the channel only after reads have resumed.
+   */
+  default boolean holdsMessages() {
+    return false;
+  }
+
   /** What is to be sent; the same object for the life of the channel. Asked for after onOpen. */
   Outbound outbound();
 

@@ -466,7 +466,7 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
       cutOff();
     } else if (upgrade != null && !upgrade.done()) {
       shut(CloseCause.TLS_HANDSHAKE, false);
-    } else if (isNothingHeld()) {
+    } else if (isNothingHeld() && !(paused && handler.holdsMessages())) {
       shut(CloseCause.PEER, true);
     }
   }

@@ -21,7 +21,7 @@ enum Sockets {
   EPOLL {
     @Override
     IoHandlerFactory handlers(Pace pace) {
-      return EpollIoHandler.newFactory(0, () -> pace);
+      return StayingEpoll.around(EpollIoHandler.newFactory(0, () -> pace));
     }
 
     @Override

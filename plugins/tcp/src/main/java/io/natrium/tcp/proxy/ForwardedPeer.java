@@ -127,6 +127,11 @@ public final class ForwardedPeer implements StreamHandler, StreamChannel {
   }
 
   @Override
+  public boolean holdsMessages() {
+    return handler != null && handler.holdsMessages();
+  }
+
+  @Override
   public void onHeldBack(long bytes) {
     if (handler != null) {
       handler.onHeldBack(bytes);
