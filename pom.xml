@@ -31,10 +31,15 @@
     <module>plugins/shared/jwt-codec</module>
     <module>plugins/shared/link</module>
     <module>plugins/shared/s2</module>
+    <module>plugins/shared/transport</module>
     <module>plugins/auth-basic</module>
     <module>plugins/auth-callout</module>
     <module>plugins/auth-jwt</module>
+    <module>plugins/opentelemetry</module>
+    <module>plugins/quotas</module>
     <module>distribution/launcher</module>
+    <module>distribution/maven-plugin</module>
+    <module>distribution/archetype</module>
     <module>distribution/full</module>
     <module>distribution/edge</module>
     <module>distribution/bom</module>
@@ -61,6 +66,9 @@
     <slf4j.version>2.0.17</slf4j.version>
     <jackson.version>3.0.3</jackson.version>
     <prometheus.version>1.10.0</prometheus.version>
+    <maven-api.version>3.9.11</maven-api.version>
+    <maven-plugin-tools.version>3.15.2</maven-plugin-tools.version>
+    <japicmp.version>0.25.4</japicmp.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.1</archunit.version>
     <jnats.version>2.26.2</jnats.version>
@@ -163,6 +171,21 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-s2</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-transport</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-opentelemetry</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-quotas</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

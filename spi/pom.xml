@@ -11,4 +11,55 @@
   <artifactId>natrium-spi</artifactId>
   <name>Natrium SPI</name>
 
+  <build>
+    <plugins>
+      <!-- Holds the promises of distribution/docs/plugins/compatibility.md. -->
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <version>${japicmp.version}</version>
+        <configuration>
+          <oldVersion>
+            <file>
+              <path>${project.basedir}/src/baseline/natrium-spi.jar</path>
+            </file>
+          </oldVersion>
+          <parameter>
+            <onlyModified>true</onlyModified>
+            <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+            <skipHtmlReport>true</skipHtmlReport>
+            <skipXmlReport>true</skipXmlReport>
+            <skipMarkdownReport>true</skipMarkdownReport>
+            <excludes>
+              <exclude>@io.natrium.spi.Preview</exclude>
+            </excludes>
+          </parameter>
+        </configuration>
+        <executions>
+          <execution>
+            <id>what-plugins-call</id>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+          </execution>
+          <execution>
+            <!-- A new abstract method fails only in a plugin that implements the type. -->
+            <id>what-plugins-implement</id>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <parameter>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <excludes>
+                  <exclude>@io.natrium.spi.Preview</exclude>
+                  <exclude>@io.natrium.spi.DoNotImplement</exclude>
+                </excludes>
+              </parameter>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -80,6 +80,21 @@
       </dependency>
       <dependency>
         <groupId>io.natrium</groupId>
+        <artifactId>natrium-transport</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-opentelemetry</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-quotas</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
         <artifactId>natrium-plugin-websocket</artifactId>
         <version>${project.version}</version>
       </dependency>

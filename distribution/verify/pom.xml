@@ -83,6 +83,21 @@
     </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-opentelemetry</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-quotas</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-transport</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
       <artifactId>natrium-launcher</artifactId>
       <scope>test</scope>
     </dependency>

@@ -103,6 +103,7 @@
                   <Plugin-Provider>Natrium</Plugin-Provider>
                   <Plugin-Requires>>=0.1.0</Plugin-Requires>
                   <Natrium-Java>17</Natrium-Java>
+                  <Natrium-Prepared>true</Natrium-Prepared>
                 </manifestEntries>
               </archive>
             </configuration>

@@ -82,6 +82,8 @@
                   <Plugin-Provider>Natrium</Plugin-Provider>
                   <Plugin-Requires>${plugin.requires}</Plugin-Requires>
                   <Natrium-Start>configured</Natrium-Start>
+                  <Natrium-Java>17</Natrium-Java>
+                  <Natrium-Prepared>true</Natrium-Prepared>
                 </manifestEntries>
               </archive>
             </configuration>

@@ -128,6 +128,8 @@
                   <Plugin-Class>io.natrium.chronicle.ChroniclePlugin</Plugin-Class>
                   <Plugin-Provider>Natrium</Plugin-Provider>
                   <Plugin-Requires>${plugin.requires}</Plugin-Requires>
+                  <Natrium-Java>17</Natrium-Java>
+                  <Natrium-Prepared>true</Natrium-Prepared>
                     </manifestEntries>
               </archive>
             </configuration>

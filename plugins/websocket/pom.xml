@@ -126,6 +126,8 @@
                   <Plugin-Requires>${plugin.requires}</Plugin-Requires>
                   <Plugin-Dependencies>tcp</Plugin-Dependencies>
                   <Natrium-Start>configured</Natrium-Start>
+                  <Natrium-Java>17</Natrium-Java>
+                  <Natrium-Prepared>true</Natrium-Prepared>
                 </manifestEntries>
               </archive>
             </configuration>

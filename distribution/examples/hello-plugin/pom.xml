@@ -59,6 +59,16 @@
   </dependencies>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <!-- For mvn natrium:run. -->
+        <plugin>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-maven-plugin</artifactId>
+          <version>${natrium.version}</version>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>

@@ -40,6 +40,11 @@
       <artifactId>natrium-spi</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- The base class of the transport; it goes into the jar. -->
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-transport</artifactId>
+    </dependency>
     <!-- A server inside the JVM of the tests. -->
     <dependency>
       <groupId>io.natrium</groupId>
@@ -94,6 +99,31 @@
           </archive>
         </configuration>
       </plugin>
+      <!-- The jar with the classifier "plugin" holds the libraries too. -->
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <shadedArtifactAttached>true</shadedArtifactAttached>
+              <shadedClassifierName>plugin</shadedClassifierName>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <filters>
+                <filter>
+                  <artifact>io.natrium:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/**</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Tests named *IT run with the jar as it is shipped. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -110,7 +140,7 @@
           <!-- the plugin's classes come from its jar only, as in a server -->
           <classesDirectory>${project.build.directory}/no-classes</classesDirectory>
           <systemPropertyVariables>
-            <plugin.jar>${project.build.directory}/${project.build.finalName}.jar</plugin.jar>
+            <plugin.jar>${project.build.directory}/${project.build.finalName}-plugin.jar</plugin.jar>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -22,16 +22,23 @@
         <includes>
           <include>io/natrium/shared/jwt/Ed25519Check.class</include>
           <include>io/natrium/shared/jwt/NonceSignature.class</include>
-          <include>org/bouncycastle/crypto/generators/BCrypt*.class</include>
-          <include>org/bouncycastle/crypto/digests/SHA512Digest.class</include>
-          <include>org/bouncycastle/crypto/digests/LongDigest.class</include>
-          <include>org/bouncycastle/crypto/digests/EncodableDigest.class</include>
+          <include>org/bouncycastle/LICENSE.class</include>
+          <include>org/bouncycastle/asn1/*.class</include>
+          <include>org/bouncycastle/asn1/x9/*.class</include>
           <include>org/bouncycastle/crypto/*.class</include>
-          <include>org/bouncycastle/crypto/constraints/**</include>
-          <include>org/bouncycastle/math/ec/rfc8032/**</include>
-          <include>org/bouncycastle/math/ec/rfc7748/**</include>
-          <include>org/bouncycastle/math/raw/**</include>
-          <include>org/bouncycastle/util/**</include>
+          <include>org/bouncycastle/crypto/digests/*.class</include>
+          <include>org/bouncycastle/crypto/generators/BCrypt*.class</include>
+          <include>org/bouncycastle/crypto/params/*.class</include>
+          <include>org/bouncycastle/math/*.class</include>
+          <include>org/bouncycastle/math/ec/*.class</include>
+          <include>org/bouncycastle/math/ec/endo/*.class</include>
+          <include>org/bouncycastle/math/ec/rfc7748/*.class</include>
+          <include>org/bouncycastle/math/ec/rfc8032/*.class</include>
+          <include>org/bouncycastle/math/field/*.class</include>
+          <include>org/bouncycastle/math/raw/*.class</include>
+          <include>org/bouncycastle/util/*.class</include>
+          <include>org/bouncycastle/util/encoders/*.class</include>
+          <include>org/bouncycastle/util/io/*.class</include>
         </includes>
       </unpackOptions>
     </dependencySet>

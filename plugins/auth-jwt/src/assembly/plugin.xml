@@ -22,6 +22,7 @@
         <includes>
           <include>io/natrium/**</include>
           <include>com/github/benmanes/caffeine/**</include>
+          <include>META-INF/LICENSE</include>
           <include>org/bouncycastle/LICENSE.class</include>
           <include>org/bouncycastle/asn1/*.class</include>
           <include>org/bouncycastle/asn1/x9/*.class</include>

@@ -37,6 +37,21 @@
       <includes>
         <include>*.jar</include>
       </includes>
+      <excludes>
+        <exclude>*-opentelemetry-*</exclude>
+        <exclude>*-quotas-*</exclude>
+      </excludes>
+    </fileSet>
+    <!-- A server does not look at these until "natrium plugin install" copies one. -->
+    <fileSet>
+      <directory>${project.build.directory}/plugins</directory>
+      <outputDirectory>optional-plugins</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>*-opentelemetry-*</include>
+        <include>*-quotas-*</include>
+      </includes>
     </fileSet>
     <fileSet>
       <directory>../docs</directory>

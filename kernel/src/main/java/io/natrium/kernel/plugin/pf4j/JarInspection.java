@@ -50,6 +50,9 @@ final class JarInspection {
   private final String spiVersion;
   private final VersionRanges versions;
 
+  /** Most jars name the same range, and a start compares it once. */
+  private String fittingRange = "";
+
   JarInspection(String spiVersion, VersionRanges versions) {
     // a snapshot counts as the release it leads to
     this.spiVersion = spiVersion.replaceFirst("[-+].*", "");
@@ -229,7 +232,7 @@ final class JarInspection {
   }
 
   private void checkSpi(String range) throws PluginRefused {
-    if (range == null) {
+    if (range == null || range.equals(fittingRange)) {
       return;
     }
     boolean fits;
@@ -246,6 +249,7 @@ final class JarInspection {
               + spiVersion
               + "; use a build of the plugin for this server");
     }
+    fittingRange = range;
   }
 
   private static boolean startsWhenConfigured(String start) throws PluginRefused {

@@ -1,0 +1,2 @@
+/** Goals of Maven for the authors of plugins. */
+package io.natrium.maven;

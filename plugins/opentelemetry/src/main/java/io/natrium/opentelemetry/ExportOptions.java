@@ -1,0 +1,38 @@
+package io.natrium.opentelemetry;
+
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The block {@code plugins.opentelemetry}. Immutable; its text form hides the headers.
+ *
+ * @param endpoint the URL for traces, empty if the block is missing
+ * @param headers of each HTTP request
+ * @param caFile PEM file of the authorities to trust, empty for those of the JDK
+ * @param resource attributes of the server in all spans
+ * @param accounts those whose messages give spans, empty for all
+ * @param sampling percentage of the sampled traces that give spans
+ */
+record ExportOptions(
+    String endpoint,
+    Map<String, String> headers,
+    String caFile,
+    Map<String, String> resource,
+    Set<String> accounts,
+    int sampling) {
+
+  static final ExportOptions OFF = new ExportOptions("", Map.of(), "", Map.of(), Set.of(), 100);
+
+  boolean isOn() {
+    return !endpoint.isEmpty();
+  }
+
+  boolean covers(String account) {
+    return accounts.isEmpty() || accounts.contains(account);
+  }
+
+  @Override
+  public String toString() {
+    return "ExportOptions[" + endpoint + "]";
+  }
+}

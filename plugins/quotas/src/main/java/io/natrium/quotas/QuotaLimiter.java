@@ -1,0 +1,110 @@
+package io.natrium.quotas;
+
+import io.natrium.spi.intercept.PublishLimiter;
+import io.natrium.spi.session.Message;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Slows a client that is over a quota, and refuses its excess if it stays so. Thread: any. */
+final class QuotaLimiter implements PublishLimiter {
+
+  /** A client saves up tokens in this time, so that not each of its messages needs a timer. */
+  private static final long SHORTEST_DELAY = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** A client that keeps its rates for this long is slowed again before it is refused. */
+  private static final long CALM = TimeUnit.SECONDS.toNanos(1);
+
+  /** A client that publishes. Owned by its loop, except for {@code busyUntil}. */
+  private static final class Publisher {
+
+    private final Tenant[] tenants;
+    private long overSince;
+    private long overUntil;
+    private volatile long busyUntil;
+
+    Publisher(Tenant[] tenants, long now) {
+      this.tenants = tenants;
+      this.overUntil = now - CALM;
+      this.busyUntil = now;
+    }
+  }
+
+  private final long slowFor;
+  private final SubjectSet exempt;
+  private final Tenants tenants;
+  private final LongSupplier nanoTime;
+  private final Map<Client, Publisher> publishers = new ConcurrentHashMap<>();
+
+  QuotaLimiter(QuotaOptions options, Tenants tenants, LongSupplier nanoTime) {
+    this.slowFor = options.slowFor().toNanos();
+    this.exempt = new SubjectSet(options.exempt());
+    this.tenants = tenants;
+    this.nanoTime = nanoTime;
+  }
+
+  @Override
+  public boolean limits(Client client) {
+    return tenants.of(client, nanoTime.getAsLong()).length > 0;
+  }
+
+  @Override
+  public Verdict admit(Client client, Message message) {
+    if (exempt.matches(message)) {
+      return Verdict.PASS;
+    }
+    long now = nanoTime.getAsLong();
+    Publisher publisher = publishers.get(client);
+    if (publisher == null) {
+      publisher = new Publisher(tenants.of(client, now), now);
+      publishers.put(client, publisher);
+    }
+    Verdict verdict = judge(publisher, message, now);
+    publisher.busyUntil = now + verdict.delay().toNanos();
+    return verdict;
+  }
+
+  /** A message that one tenant refuses costs the others nothing. */
+  private Verdict judge(Publisher publisher, Message message, long now) {
+    int size = message.headerLength() + message.payloadLength();
+    for (Tenant tenant : publisher.tenants) {
+      if (tenant.storage().refuses(message)) {
+        return tenant.refuseForStorage();
+      }
+      long needed = tenant.delay(size, now);
+      if (needed > 0 && !mayWait(publisher, needed, now)) {
+        return tenant.refuseForRate(size, now);
+      }
+    }
+    long delay = 0;
+    for (Tenant tenant : publisher.tenants) {
+      delay = Math.max(delay, tenant.charge(message, size, now));
+    }
+    return delay == 0
+        ? Verdict.PASS
+        : Verdict.after(Duration.ofNanos(Math.max(delay, SHORTEST_DELAY)));
+  }
+
+  private boolean mayWait(Publisher publisher, long delay, long now) {
+    if (now - publisher.overUntil >= CALM) {
+      publisher.overSince = now;
+    }
+    boolean waits = now + delay - publisher.overSince <= slowFor;
+    publisher.overUntil = now + Math.max(publisher.overUntil - now, waits ? delay : 0);
+    return waits;
+  }
+
+  /** Forgets clients that have stopped publishing. Thread: the timer. */
+  void sweep() {
+    long now = nanoTime.getAsLong();
+    publishers.values().removeIf(publisher -> now - publisher.busyUntil > 2 * CALM);
+    for (Publisher publisher : publishers.values()) {
+      for (Tenant tenant : publisher.tenants) {
+        tenant.touch(now);
+      }
+    }
+    tenants.sweep(now);
+  }
+}

@@ -1,0 +1,112 @@
+package io.natrium.quotas;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Sessions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lists the streams of accounts through the JetStream API, which answers for the whole cluster.
+ * Thread: any; the state is owned by the timer.
+ */
+final class StreamLists {
+
+  private static final Logger LOG = LoggerFactory.getLogger(StreamLists.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final int MOST_STREAMS = 100_000;
+
+  /** Lets the messages before a question reach their streams, and tenants share the answer. */
+  private static final long GATHER_MILLIS = 20;
+
+  /** What one stream takes and holds. */
+  record Usage(String name, List<String> subjects, long messages, long bytes) {}
+
+  private final Sessions sessions;
+  private final ScheduledExecutorService timer;
+  private final Map<String, List<Consumer<Optional<List<Usage>>>>> waiting = new HashMap<>();
+  private final Set<String> failing = new HashSet<>();
+
+  StreamLists(Sessions sessions, ScheduledExecutorService timer) {
+    this.sessions = sessions;
+    this.timer = timer;
+  }
+
+  /** Calls {@code answer} on the timer, with nothing if JetStream does not answer. */
+  void list(String account, Consumer<Optional<List<Usage>>> answer) {
+    timer.execute(
+        () -> {
+          if (waiting.putIfAbsent(account, new ArrayList<>()) == null) {
+            timer.schedule(() -> ask(account), GATHER_MILLIS, TimeUnit.MILLISECONDS);
+          }
+          waiting.get(account).add(answer);
+        });
+  }
+
+  private void ask(String account) {
+    var answers = waiting.remove(account);
+    CompletableFuture.completedStage(account)
+        .thenApply(name -> sessions.internal(name, "quotas"))
+        .thenCompose(
+            client ->
+                pages(client, new ArrayList<>())
+                    .whenCompleteAsync((all, failure) -> client.close(), timer))
+        .whenComplete(
+            (streams, failure) -> {
+              if (failure == null) {
+                failing.remove(account);
+              } else if (failing.add(account)) {
+                LOG.warn(
+                    "Quotas: the streams of account {} cannot be listed: {}",
+                    account,
+                    failure.getMessage());
+              }
+              answers.forEach(answer -> answer.accept(Optional.ofNullable(streams)));
+            });
+  }
+
+  private CompletionStage<List<Usage>> pages(InternalClient client, List<Usage> found) {
+    byte[] request =
+        new JsonOut().beginObject().name("offset").value(found.size()).endObject().bytes();
+    return client
+        .request("$JS.API.STREAM.LIST", request, TIMEOUT)
+        .thenComposeAsync(
+            answer -> {
+              JsonObject page = JsonObject.read(new String(answer.payload(), UTF_8));
+              if (page.has("error")) {
+                throw new IllegalStateException(page.object("error").text("description"));
+              }
+              List<JsonObject> streams = page.objects("streams");
+              streams.forEach(
+                  stream -> found.add(usage(stream.object("config"), stream.object("state"))));
+              boolean more =
+                  !streams.isEmpty() && found.size() < Math.min(page.number("total"), MOST_STREAMS);
+              return more ? pages(client, found) : CompletableFuture.completedStage(found);
+            },
+            timer);
+  }
+
+  private static Usage usage(JsonObject config, JsonObject state) {
+    return new Usage(
+        config.text("name"),
+        config.texts("subjects"),
+        state.number("messages"),
+        state.number("bytes"));
+  }
+}

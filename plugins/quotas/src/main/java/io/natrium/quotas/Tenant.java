@@ -1,0 +1,95 @@
+package io.natrium.quotas;
+
+import io.natrium.spi.intercept.PublishLimiter.Verdict;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.session.Message;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The budget and the counters of one account, user or address. Thread: any. */
+final class Tenant {
+
+  /** Who has the budget; the account is {@link Quota#ANY} for a budget across accounts. */
+  record Id(Quota.Kind kind, String account, String name) {}
+
+  private final Id id;
+  private final Quota quota;
+  private final TokenBucket messageRate;
+  private final TokenBucket byteRate;
+  private final Storage storage;
+  private final Verdict tooManyMessages;
+  private final Verdict tooManyBytes;
+  private final Verdict full;
+  private final LongAdder messages = new LongAdder();
+  private final LongAdder bytes = new LongAdder();
+  private final LongAdder slowed = new LongAdder();
+  private final LongAdder refused = new LongAdder();
+  private volatile long seen;
+
+  Tenant(Id id, Quota quota, Storage storage, long now) {
+    this.id = id;
+    this.quota = quota;
+    this.storage = storage;
+    this.messageRate = new TokenBucket(quota.perSecond().messages(), now);
+    this.byteRate = new TokenBucket(quota.perSecond().bytes(), now);
+    this.tooManyMessages = exceeded("messages_per_second");
+    this.tooManyBytes = exceeded("bytes_per_second");
+    this.full = exceeded("storage");
+    this.seen = now;
+  }
+
+  private Verdict exceeded(String limit) {
+    return Verdict.refuse(id.kind().key() + " quota exceeded (" + limit + ")");
+  }
+
+  Storage storage() {
+    return storage;
+  }
+
+  /** Nanoseconds until the rates allow a message. */
+  long delay(int size, long now) {
+    return Math.max(messageRate.delay(1, now), byteRate.delay(size, now));
+  }
+
+  Verdict refuseForRate(int size, long now) {
+    refused.increment();
+    return messageRate.delay(1, now) >= byteRate.delay(size, now) ? tooManyMessages : tooManyBytes;
+  }
+
+  Verdict refuseForStorage() {
+    refused.increment();
+    return full;
+  }
+
+  /** Charges a message; gives the nanoseconds that it has to wait. */
+  long charge(Message message, int size, long now) {
+    long delay = Math.max(delay(size, now), storage.charge(message, size));
+    messageRate.take(1, now);
+    byteRate.take(size, now);
+    messages.increment();
+    bytes.add(size);
+    if (delay > 0) {
+      slowed.increment();
+    }
+    return delay;
+  }
+
+  void touch(long now) {
+    seen = now;
+  }
+
+  /** True if nobody has used the budget for some nanoseconds, and it has no debt. */
+  boolean isIdle(long nanos, long now) {
+    return now - seen > nanos && delay(0, now) == 0;
+  }
+
+  void write(JsonOut out) {
+    out.beginObject().name("kind").value(id.kind().key());
+    out.name("account").value(id.account()).name("name").value(id.name());
+    out.name("messages").value(messages.sum()).name("bytes").value(bytes.sum());
+    out.name("slowed").value(slowed.sum()).name("refused").value(refused.sum());
+    out.optional("max_messages_per_second", quota.perSecond().messages());
+    out.optional("max_bytes_per_second", quota.perSecond().bytes());
+    storage.write(out);
+    out.endObject();
+  }
+}

@@ -1,0 +1,98 @@
+package io.natrium.quotas;
+
+import io.natrium.spi.intercept.PublishLimiter.Client;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.MonitorEndpoint;
+import io.natrium.spi.monitor.MonitorRequest;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The tenants that have published lately, and their document {@code QUOTAZ}. Thread: any. */
+final class Tenants implements MonitorEndpoint {
+
+  /** Further users and addresses share one budget for each quota and account. */
+  private static final int MOST = 20_000;
+
+  private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  private final List<Quota> quotas;
+  private final String systemAccount;
+  private final StreamLists streams;
+  private final Map<Tenant.Id, Tenant> byId = new ConcurrentHashMap<>();
+
+  Tenants(List<Quota> quotas, String systemAccount, StreamLists streams) {
+    this.quotas = quotas;
+    this.systemAccount = systemAccount;
+    this.streams = streams;
+  }
+
+  /** The budgets of a client: of each kind, that of the first quota that matches. */
+  Tenant[] of(Client client, long now) {
+    return Stream.of(Quota.Kind.values())
+        .flatMap(
+            kind ->
+                quotas.stream()
+                    .filter(quota -> quota.kind() == kind && quota.matches(client, systemAccount))
+                    .limit(1))
+        .filter(quota -> quota.perSecond().isSet() || quota.stored().isSet())
+        .map(quota -> tenant(idOf(quota, client), quota, now))
+        .toArray(Tenant[]::new);
+  }
+
+  private Tenant.Id idOf(Quota quota, Client client) {
+    String account =
+        quota.shared() || quota.kind() == Quota.Kind.ADDRESS ? quota.account() : client.account();
+    Tenant.Id own = new Tenant.Id(quota.kind(), account, quota.nameOf(client));
+    boolean shared = quota.shared() || (byId.size() >= MOST && !byId.containsKey(own));
+    return shared ? new Tenant.Id(quota.kind(), account, quota.name()) : own;
+  }
+
+  private Tenant tenant(Tenant.Id id, Quota quota, long now) {
+    return byId.compute(
+        id,
+        (key, known) -> {
+          if (known != null) {
+            known.touch(now);
+            return known;
+          }
+          List<String> names =
+              quota.streams().stream().map(name -> name.replace("{{name}}", id.name())).toList();
+          return new Tenant(
+              id, quota, new Storage(id.account(), quota.stored(), names, streams), now);
+        });
+  }
+
+  /** Forgets idle tenants and measures the streams of the others. */
+  void sweep(long now) {
+    for (Tenant.Id id : byId.keySet()) {
+      Tenant kept =
+          byId.computeIfPresent(
+              id, (key, tenant) -> tenant.isIdle(IDLE_NANOS, now) ? null : tenant);
+      if (kept != null) {
+        kept.storage().measure();
+      }
+    }
+  }
+
+  @Override
+  public String name() {
+    return "QUOTAZ";
+  }
+
+  @Override
+  public void answer(MonitorRequest request, JsonOut out) {
+    out.beginObject().name("tenants").beginArray();
+    byId.entrySet().stream()
+        .sorted(
+            Map.Entry.comparingByKey(
+                Comparator.comparing(Tenant.Id::kind)
+                    .thenComparing(Tenant.Id::account)
+                    .thenComparing(Tenant.Id::name)))
+        .forEach(entry -> entry.getValue().write(out));
+    out.endArray().endObject();
+  }
+}

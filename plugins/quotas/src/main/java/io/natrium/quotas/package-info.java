@@ -1,0 +1,2 @@
+/** Limits what accounts, users and addresses publish and store. */
+package io.natrium.quotas;
