@@ -11,6 +11,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +37,7 @@ public final class Dialer {
   }
 
   /**
-   * Connects a straight stream to the first address of the name that answers.
+   * Connects a straight stream to any address of the name that answers.
    *
    * @return completes on the channel's loop after the handler was opened
    */
@@ -45,7 +48,7 @@ public final class Dialer {
       resolver.execute(
           () -> {
             try {
-              InetAddress[] addresses = InetAddress.getAllByName(spec.host());
+              InetAddress[] addresses = shuffled(InetAddress.getAllByName(spec.host()));
               TcpLoop loop = loops.next();
               Attempt attempt = new Attempt(spec, handler, addresses, deadline, loop, connected);
               loop.offer(() -> attempt.next(0));
@@ -60,6 +63,14 @@ public final class Dialer {
       connected.completeExceptionally(ended(e));
     }
     return connected;
+  }
+
+  /** Spreads connections over the servers of one name. The preferred version of IP stays first. */
+  private static InetAddress[] shuffled(InetAddress[] addresses) {
+    Class<?> preferred = addresses[0].getClass();
+    Collections.shuffle(Arrays.asList(addresses));
+    Arrays.sort(addresses, Comparator.comparing(address -> !preferred.isInstance(address)));
+    return addresses;
   }
 
   private static IOException ended(RejectedExecutionException cause) {

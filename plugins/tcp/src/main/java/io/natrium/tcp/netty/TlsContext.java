@@ -12,6 +12,7 @@ import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.util.ReferenceCountUtil;
 import java.security.NoSuchAlgorithmException;
@@ -83,6 +84,10 @@ public final class TlsContext {
       // Whom the platform trusts takes long to read, and matters only where clients are asked.
       X509Certificate[] trusted = spec.asksForCertificate() ? authorities : NOBODY;
       builder.trustManager(ClientTrust.of(trusted, engine)).clientAuth(clientAuth(spec));
+    } else if (spec.insecure()) {
+      builder
+          .trustManager(InsecureTrustManagerFactory.INSTANCE)
+          .endpointIdentificationAlgorithm(null);
     } else if (authorities != null) {
       builder.trustManager(authorities);
     }
@@ -172,6 +177,10 @@ public final class TlsContext {
       throw new TlsMaterialException("this Java has no TLS", e);
     }
     return suites;
+  }
+
+  boolean isClient() {
+    return client;
   }
 
   PeerRules peers() {

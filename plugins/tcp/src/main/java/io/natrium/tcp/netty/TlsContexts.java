@@ -28,8 +28,6 @@ import java.util.concurrent.RejectedExecutionException;
  */
 public final class TlsContexts {
 
-  private static final String NOT_VALID = "client not OCSP valid";
-
   private record Entry(WeakReference<TlsOptions> spec, boolean client, TlsContext context) {}
 
   private final Executor executor;
@@ -172,6 +170,7 @@ public final class TlsContexts {
     if (!options.verify()) {
       return CompletableFuture.completedFuture(agreed);
     }
+    String notValid = (context.isClient() ? "server" : "client") + " not OCSP valid";
     CompletableFuture<TlsInfo> judged = new CompletableFuture<>();
     try {
       responders.execute(
@@ -183,8 +182,8 @@ public final class TlsContexts {
               } else {
                 agreed.peerCertificates().stream()
                     .findFirst()
-                    .ifPresent(leaf -> host.peerRejected(leaf, NOT_VALID));
-                judged.completeExceptionally(new CertificateException(NOT_VALID));
+                    .ifPresent(leaf -> host.peerRejected(leaf, notValid));
+                judged.completeExceptionally(new CertificateException(notValid));
               }
             } catch (RuntimeException | Error e) {
               judged.completeExceptionally(e);
