@@ -10,8 +10,13 @@ import java.nio.ByteBuffer;
  */
 final class LinkOutbound implements Outbound {
 
-  /** Most bytes that are compressed at once. */
-  private static final int PIECE = 1 << 16;
+  /**
+   * Most bytes that are compressed at once. With its frame, a piece fits into one write of 64 KiB.
+   */
+  private static final int PIECE = 63 << 10;
+
+  /** Most pieces that go into one write, where they shrink well. */
+  private static final int MOST_PIECES = 8;
 
   private static final int FIRST_PIECE = 1 << 12;
 
@@ -21,7 +26,7 @@ final class LinkOutbound implements Outbound {
   private long clear;
   private long total;
   private byte[] piece = {};
-  private byte[] encoded;
+  private ByteBuffer encoded;
   private int from;
   private volatile int to;
 
@@ -38,7 +43,7 @@ final class LinkOutbound implements Outbound {
     if (encoder == null) {
       clear = plain.pending();
 
-      encoder = new FrameEncoder();
+      encoder = FrameEncoder.s2();
     }
     encoder.compresses(compresses);
   }
@@ -51,10 +56,13 @@ final class LinkOutbound implements Outbound {
     if (clear > 0) {
       return gatherClear(into);
     }
-    if (from == to && !encodeNext()) {
+    if (to == 0) {
+      encode();
+    }
+    if (to == 0) {
       return 0;
     }
-    into[0] = ByteBuffer.wrap(encoded, from, to - from).slice();
+    into[0] = encoded.limit(to).position(from);
     if (into.length > 1) {
       into[1] = null;
     }
@@ -78,30 +86,38 @@ final class LinkOutbound implements Outbound {
     return count;
   }
 
-  private boolean encodeNext() {
-    int count = plain.gather(views);
+  private void encode() {
     // A link with little traffic needs little memory, even if its first interest is large.
     long largest = Math.min(PIECE, Math.max(FIRST_PIECE, Long.highestOneBit(total >> 5)));
-    long pending = Math.min(largest, plain.pending());
+    long pending = Math.min(largest, Math.max(1, plain.pending()));
     if (pending > piece.length) {
       piece = new byte[(int) Math.min(largest, 2 * pending)];
-      encoded = new byte[FrameEncoder.maxEncodedLength(piece.length)];
+      encoded = ByteBuffer.allocate(FrameEncoder.maxEncodedLength(piece.length));
     }
+    int end = 0;
+    for (int i = 0; i < MOST_PIECES && end <= piece.length / 2; i++) {
+      int length = takePiece(piece.length - end);
+      if (length == 0) {
+        break;
+      }
+      end += encoder.encode(piece, 0, length, encoded.array(), end);
+    }
+    to = end;
+  }
+
+  private int takePiece(int most) {
+    int count = plain.gather(views);
     int length = 0;
     for (int i = 0; i < count; i++) {
-      int taken = Math.min(views[i].remaining(), piece.length - length);
+      int taken = Math.min(views[i].remaining(), most - length);
       views[i].get(piece, length, taken);
       length += taken;
       views[i] = null;
     }
-    if (length == 0) {
-      return false;
-    }
+
     plain.written(length);
     total += length;
-    from = 0;
-    to = encoder.encode(piece, 0, length, encoded, 0);
-    return true;
+    return length;
   }
 
   @Override

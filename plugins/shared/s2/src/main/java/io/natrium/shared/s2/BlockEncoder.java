@@ -6,8 +6,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Encodes single blocks, in the Snappy subset of S2. It takes the first match that it finds, so it
- * is fast and leaves some bytes.
+ * Encodes single blocks, by default in the Snappy subset of S2. It takes the first match that it
+ * finds, so it is fast and leaves some bytes.
  *
  * <p>One thread at a time. It keeps a table of up to 64 KiB, so use one again.
  */
@@ -31,6 +31,17 @@ public final class BlockEncoder {
 
   private byte[] out;
   private int at;
+  private final boolean repeats;
+
+  /** Makes an encoder whose blocks a reader of Snappy takes too. */
+  public BlockEncoder() {
+    this(false);
+  }
+
+  /** With {@code repeats}, a long match takes two elements, which only a reader of S2 takes. */
+  BlockEncoder(boolean repeats) {
+    this.repeats = repeats;
+  }
 
   /** The most bytes that a block of {@code length} bytes can take. */
   public static int maxEncodedLength(int length) {
@@ -108,21 +119,14 @@ public final class BlockEncoder {
   }
 
   private static int matchEnd(byte[] in, int match, int from, int to) {
-    int m = match;
-    int i = from;
-    while (i <= to - Long.BYTES) {
-      long difference = (long) LONG.get(in, i) ^ (long) LONG.get(in, m);
+    if (from <= to - Long.BYTES) { // most matches are short
+      long difference = (long) LONG.get(in, from) ^ (long) LONG.get(in, match);
       if (difference != 0) {
-        return i + (Long.numberOfTrailingZeros(difference) >>> 3);
+        return from + (Long.numberOfTrailingZeros(difference) >>> 3);
       }
-      i += Long.BYTES;
-      m += Long.BYTES;
     }
-    while (i < to && in[i] == in[m]) {
-      i++;
-      m++;
-    }
-    return i;
+    int same = Arrays.mismatch(in, from, to, in, match, match + to - from);
+    return same < 0 ? to : from + same;
   }
 
   private void literal(byte[] in, int from, int to) {
@@ -146,6 +150,11 @@ public final class BlockEncoder {
   }
 
   private void copy(int offset, int length) {
+    if (repeats && length > 128) {
+      copyTwo(offset, 64);
+      repeat(length - 64);
+      return;
+    }
     int left = length;
     // The rest must stay long enough for a copy of its own.
     while (left >= 68) {
@@ -161,6 +170,18 @@ public final class BlockEncoder {
     } else {
       out[at++] = (byte) (offset >>> 8 << 5 | left - 4 << 2 | 1);
       out[at++] = (byte) offset;
+    }
+  }
+
+  /** Goes on with the last copy, for 8 to 65,795 bytes. */
+  private void repeat(int length) {
+    boolean wide = length >= 260;
+    int rest = length - (wide ? 260 : 8);
+    out[at++] = (byte) ((wide ? 6 : 5) << 2 | 1);
+    out[at++] = 0;
+    out[at++] = (byte) rest;
+    if (wide) {
+      out[at++] = (byte) (rest >>> 8);
     }
   }
 

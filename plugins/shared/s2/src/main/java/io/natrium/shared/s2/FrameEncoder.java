@@ -4,18 +4,34 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes a stream in pieces, each at once readable by the other side: for connections. The frames
- * are Snappy's, which every reader of S2 takes.
+ * Encodes a stream in pieces, each at once readable by the other side: for connections. By default
+ * the frames are Snappy's, which every reader of S2 takes.
  *
  * <p>One thread at a time.
  */
 public final class FrameEncoder {
-  private static final byte[] START = "\u00ff\6\0\0sNaPpY".getBytes(StandardCharsets.ISO_8859_1);
+  private static final int START = Frames.HEADER + Frames.IDENTIFIER;
 
-  private final BlockEncoder blocks = new BlockEncoder();
+  private final BlockEncoder blocks;
+  private final byte[] start;
   private final CRC32C crc = new CRC32C();
   private boolean started;
   private boolean compresses = true;
+
+  /** Makes an encoder of a Snappy stream. */
+  public FrameEncoder() {
+    this("sNaPpY", new BlockEncoder());
+  }
+
+  private FrameEncoder(String identifier, BlockEncoder blocks) {
+    this.start = ("\u00ff\6\0\0" + identifier).getBytes(StandardCharsets.ISO_8859_1);
+    this.blocks = blocks;
+  }
+
+  /** Makes an encoder of an S2 stream, which is shorter and faster where much repeats. */
+  public static FrameEncoder s2() {
+    return new FrameEncoder("S2sTwO", new BlockEncoder(true));
+  }
 
   /** Has the next frames hold the bytes as they are, or compressed again. */
   public void compresses(boolean on) {
@@ -25,7 +41,7 @@ public final class FrameEncoder {
   /** The most bytes that {@link #encode} writes for {@code length} bytes. */
   public static int maxEncodedLength(int length) {
     int frames = length / Frames.SNAPPY_BLOCK + 1;
-    return Math.addExact(BlockEncoder.maxEncodedLength(length), START.length + frames * 64);
+    return Math.addExact(BlockEncoder.maxEncodedLength(length), START + frames * 64);
   }
 
   /**
@@ -37,8 +53,8 @@ public final class FrameEncoder {
     int o = at;
     if (!started) {
       started = true;
-      System.arraycopy(START, 0, out, o, START.length);
-      o += START.length;
+      System.arraycopy(start, 0, out, o, START);
+      o += START;
     }
     for (int i = from; i < to; i += Frames.SNAPPY_BLOCK) {
       o = frame(in, i, Math.min(to - i, Frames.SNAPPY_BLOCK), out, o);

@@ -79,6 +79,22 @@ class RoundTripTest {
   }
 
   @Test
+  void matchesOfEachLengthComeBackAsRepeats() throws IOException {
+    FrameEncoder frames = FrameEncoder.s2();
+    FrameDecoder decoder = new FrameDecoder();
+    for (int size = 100; size <= 1 << 16; size += size < 512 ? 1 : size) {
+      byte[] bytes = new byte[size];
+      Arrays.fill(bytes, (byte) size);
+      byte[] encoded = new byte[FrameEncoder.maxEncodedLength(size)];
+      int length = frames.encode(bytes, 0, size, encoded, 0);
+      assertTrue(length < 32);
+      ByteArrayOutputStream received = new ByteArrayOutputStream();
+      decoder.decode(encoded, 0, length, (b, start, end) -> received.write(b, start, end - start));
+      assertArrayEquals(bytes, received.toByteArray());
+    }
+  }
+
+  @Test
   void damageIsNoticedOrHarmless() throws IOException {
     byte[] bytes = content(5000);
     byte[] block = new byte[BlockEncoder.maxEncodedLength(bytes.length)];
