@@ -2,41 +2,15 @@ package io.natrium.verify.contract;
 
 import io.natrium.gateway.GatewayPlugin;
 import io.natrium.junit.contract.ConfigCase;
-import io.natrium.junit.contract.PluginContractTest;
-import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
-import io.natrium.tcp.TcpPlugin;
-import io.natrium.verify.client.RawClient;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.URI;
-import java.nio.file.Path;
 import java.util.List;
 
-class GatewayPluginContractTest extends PluginContractTest {
+class GatewayPluginContractTest extends LinkPluginContract {
 
   private static final String BLOCK = "listen: \"127.0.0.1:-1\", name: EAST";
 
-  @Override
-  protected Path jar() throws IOException {
-    return PluginJar.of("gateway", GatewayPlugin.class)
-        .manifest("Plugin-Dependencies", "tcp")
-        .libraries("natrium-link", "natrium-s2")
-        .write(folder(), "gateway.jar");
-  }
-
-  @Override
-  protected String configuration() {
-    return block(BLOCK);
-  }
-
-  private static String block(String fields) {
-    return "gateway { " + fields + " }\n";
-  }
-
-  @Override
-  protected NatsServer.Builder prepare(NatsServer.Builder builder) {
-    return builder.plugin("tcp", new TcpPlugin()).withoutListener();
+  GatewayPluginContractTest() {
+    super("gateway", GatewayPlugin.class, "gateway", BLOCK);
   }
 
   @Override
@@ -70,13 +44,8 @@ class GatewayPluginContractTest extends PluginContractTest {
   /** A gateway of another cluster, which stays connected. */
   @Override
   protected void use(NatsServer server) throws Exception {
-    RawClient gateway =
-        RawClient.open(
-            InetAddress.getLoopbackAddress(),
-            URI.create(server.ports().of("gateway").get(0)).getPort(),
-            0);
-    gateway.send(
+    connect(
+        server,
         "CONNECT {\"gateway\":\"WEST\"}\r\nINFO {\"gateway\":\"WEST\"}\r\nRMSG $G orders 0\r\n\r\n");
-    gateway.flush();
   }
 }

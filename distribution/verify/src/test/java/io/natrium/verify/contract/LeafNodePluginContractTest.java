@@ -1,46 +1,24 @@
 package io.natrium.verify.contract;
 
 import io.natrium.junit.contract.ConfigCase;
-import io.natrium.junit.contract.PluginContractTest;
-import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.leafnode.LeafNodePlugin;
-import io.natrium.tcp.TcpPlugin;
-import io.natrium.verify.client.RawClient;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.URI;
-import java.nio.file.Path;
 import java.util.List;
 
-class LeafNodePluginContractTest extends PluginContractTest {
+class LeafNodePluginContractTest extends LinkPluginContract {
 
   private static final String LISTEN = "listen: \"127.0.0.1:-1\", authorization { timeout: 30 }";
 
-  @Override
-  protected Path jar() throws IOException {
-    return PluginJar.of("leafnode", LeafNodePlugin.class)
-        .manifest("Plugin-Dependencies", "tcp")
-        .libraries("natrium-link", "natrium-s2")
-        .write(folder(), "leafnode.jar");
+  LeafNodePluginContractTest() {
+    super(
+        "leafnode",
+        LeafNodePlugin.class,
+        "leafnodes",
+        LISTEN + ", remotes: [{ url: \"127.0.0.1:1\" }]");
   }
 
-  @Override
-  protected String configuration() {
-    return block(LISTEN + ", remotes: [{ url: \"127.0.0.1:1\" }]");
-  }
-
-  private static String block(String fields) {
-    return "leafnodes { " + fields + " }\n";
-  }
-
-  private static String remote(String fields) {
+  private String remote(String fields) {
     return block("remotes: [{ url: hub_1, " + fields + " }]");
-  }
-
-  @Override
-  protected NatsServer.Builder prepare(NatsServer.Builder builder) {
-    return builder.plugin("tcp", new TcpPlugin()).withoutListener();
   }
 
   @Override
@@ -88,13 +66,6 @@ class LeafNodePluginContractTest extends PluginContractTest {
   /** A leaf node that is subscribed, has published, and stays connected. */
   @Override
   protected void use(NatsServer server) throws Exception {
-    RawClient leaf =
-        RawClient.open(
-            InetAddress.getLoopbackAddress(),
-            URI.create(server.ports().of("leafnodes").get(0)).getPort(),
-            0);
-    leaf.handshake("{}");
-    leaf.send("LS+ orders\r\nLMSG orders 0\r\n\r\n");
-    leaf.flush();
+    connect(server, "CONNECT {}\r\nLS+ orders\r\nLMSG orders 0\r\n\r\n");
   }
 }
