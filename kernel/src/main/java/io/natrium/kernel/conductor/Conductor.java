@@ -55,7 +55,6 @@ import io.natrium.spi.plugin.ServerControl;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.plugin.ServerKeys;
 import io.natrium.spi.plugin.ServerProfile;
-import io.natrium.spi.plugin.ServerReady;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.transport.PeerInfo;
@@ -276,8 +275,8 @@ public final class Conductor {
       pluginAccess.open(header, sessions.system());
       protocol.open(true);
       state = ServerState.RUNNING;
+      plugins.offerReady();
       lifecycle.started();
-      plugins.offer(ServerReady.class, new ServerReady() {});
       LOG.info("Server is ready");
     } catch (RuntimeException | Error failure) {
       shutDown();

@@ -6,6 +6,7 @@ import io.natrium.spi.session.CloseReason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
@@ -40,6 +41,8 @@ final class LameDuck {
       return;
     }
     Collections.shuffle(left, ThreadLocalRandom.current());
+    // The list is closed from its end. Clients that are still here need the hub.
+    left.sort(Comparator.comparing(session -> !session.isLeafNode()));
     Duration grace = timing.lameDuckGracePeriod();
     long spread = timing.lameDuckDuration().minus(grace).toNanos();
     interval = Math.max(1, Math.min(MOST_BETWEEN, spread / left.size()));

@@ -1,6 +1,7 @@
 package io.natrium.kernel.interest;
 
 import io.natrium.spi.link.LinkRole;
+import java.util.Arrays;
 
 /**
  * Who may get messages from whom, so that none goes in circles between servers. Applied when the
@@ -25,25 +26,18 @@ final class Audience {
   private Audience() {}
 
   /** True if messages may go to another server; {@code from} is null for a client of this one. */
-  static boolean reaches(LinkRole from, LinkRole to, byte[] subject) {
+  static boolean reaches(LinkRole from, LinkRole to, byte[] buffer, int offset, int length) {
     return switch (to) {
       case ROUTE -> from != LinkRole.ROUTE && from != LinkRole.HUB;
       case GATEWAY -> from != LinkRole.ROUTE && from != LinkRole.GATEWAY;
       case LEAF -> true;
-      case HUB -> from != LinkRole.ROUTE || isServiceReply(subject);
+      case HUB -> from != LinkRole.ROUTE || isServiceReply(buffer, offset, length);
     };
   }
 
   /** Only one server asks for the replies of a service. */
-  private static boolean isServiceReply(byte[] subject) {
-    if (subject.length < SERVICE_REPLY.length) {
-      return false;
-    }
-    for (int i = 0; i < SERVICE_REPLY.length; i++) {
-      if (subject[i] != SERVICE_REPLY[i]) {
-        return false;
-      }
-    }
-    return true;
+  private static boolean isServiceReply(byte[] buffer, int offset, int length) {
+    return Arrays.mismatch(buffer, offset, offset + length, SERVICE_REPLY, 0, SERVICE_REPLY.length)
+        == SERVICE_REPLY.length;
   }
 }

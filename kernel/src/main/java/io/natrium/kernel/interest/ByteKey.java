@@ -19,11 +19,12 @@ public final class ByteKey {
 
   /** A key of its own copy of the bytes. */
   public static ByteKey of(byte[] bytes, int offset, int length) {
-    ByteKey key = new ByteKey();
-    key.bytes = Arrays.copyOfRange(bytes, offset, offset + length);
-    key.length = length;
-    key.hash = SubjectHash.of(bytes, offset, length);
-    return key;
+    return sharing(Arrays.copyOfRange(bytes, offset, offset + length));
+  }
+
+  /** A key of bytes that nobody changes. */
+  static ByteKey sharing(byte[] bytes) {
+    return new ByteKey().at(bytes, 0, bytes.length);
   }
 
   /** A key that is pointed at bytes before each lookup, and never stored. */

@@ -13,13 +13,25 @@ import java.util.Arrays;
 public final class LinkReceiver implements DeliveryFilter {
 
   private static final byte[] NOTHING = {};
-  private static final LinkHeads ENDED = (account, subject, headers) -> NOTHING;
+  private static final LinkHeads ENDED = (account, headers) -> NOTHING;
+  private static final LinkHeads UNFILTERED = (account, headers) -> NOTHING;
+
+  /** What a way back for a reply means to the other subscribers of the reply. */
+  public enum WayBack {
+    /**
+     * The reply takes the way back alone: the requester's server passes it on to all subscribers.
+     */
+    EXCLUSIVE,
+    /** The way back counts only without other subscribers, so it cannot take their messages. */
+    YIELDING
+  }
 
   private final LinkRole role;
-  private final String account;
+  private final byte[] start;
+  private final byte[] startWithHeaders;
   private final LeafOrigin origin;
   private final byte[] cluster;
-  private final boolean wayBack;
+  private final WayBack wayBack;
   private volatile byte[] replyPrefix = NOTHING;
   private volatile int rank;
   private volatile LinkHeads heads;
@@ -38,15 +50,16 @@ public final class LinkReceiver implements DeliveryFilter {
    * @param origin null for the clients behind a route or a gateway
    */
   public LinkReceiver(LinkRole role, String account, LinkHeads heads, LeafOrigin origin) {
-    this(role, account, heads, origin, false);
+    this(role, account, heads, origin, null);
   }
 
   private LinkReceiver(
-      LinkRole role, String account, LinkHeads heads, LeafOrigin origin, boolean wayBack) {
+      LinkRole role, String account, LinkHeads heads, LeafOrigin origin, WayBack wayBack) {
     this.wayBack = wayBack;
     this.role = role;
-    this.account = account;
-    this.heads = heads;
+    this.start = heads.head(account, false);
+    this.startWithHeaders = heads.head(account, true);
+    this.heads = wayBack == null ? heads : UNFILTERED;
     this.origin = origin;
     this.cluster = origin == null ? NOTHING : origin.cluster().getBytes(UTF_8);
   }
@@ -83,14 +96,18 @@ public final class LinkReceiver implements DeliveryFilter {
    * plugin.
    */
   public static LinkReceiver wayBack(
-      LinkRole role, String account, LinkHeads heads, LeafOrigin origin, byte[] prefixed) {
-    byte[] with = heads.head(account, prefixed, true);
-    byte[] without = heads.head(account, prefixed, false);
+      LinkRole role,
+      String account,
+      LinkHeads heads,
+      LeafOrigin origin,
+      byte[] prefix,
+      WayBack kind) {
     return new LinkReceiver(
-        role, account, (name, subject, headers) -> headers ? with : without, origin, true);
+        role, account, (name, headers) -> join(heads.head(name, headers), prefix, 0), origin, kind);
   }
 
-  boolean isWayBack() {
+  /** Null for ordinary interest. */
+  WayBack wayBack() {
     return wayBack;
   }
 
@@ -117,8 +134,8 @@ public final class LinkReceiver implements DeliveryFilter {
    *
    * @param from the link that they came by, null for a client of this server
    */
-  boolean takes(LinkRole from, byte[] subject) {
-    return !ended() && Audience.reaches(from, role, subject);
+  boolean takes(LinkRole from, byte[] buffer, int offset, int length) {
+    return !ended() && Audience.reaches(from, role, buffer, offset, length);
   }
 
   public LinkRole role() {
@@ -135,11 +152,28 @@ public final class LinkReceiver implements DeliveryFilter {
 
   @Override
   public boolean denies(byte[] subject, byte[] queue) {
-    return !heads.allows(subject);
+    return !allows(subject, 0, subject.length);
+  }
+
+  boolean allows(byte[] buffer, int offset, int length) {
+    return heads.allows(buffer, offset, length);
+  }
+
+  /** What stands before the subject in a frame. Not to be changed. */
+  public byte[] start(boolean headers) {
+    return headers ? startWithHeaders : start;
   }
 
   byte[] head(byte[] subject, boolean headers) {
-    return heads.head(account, subject, headers);
+    byte[] head = join(start(headers), subject, 1);
+    head[head.length - 1] = ' ';
+    return head;
+  }
+
+  private static byte[] join(byte[] first, byte[] second, int room) {
+    byte[] both = Arrays.copyOf(first, first.length + second.length + room);
+    System.arraycopy(second, 0, both, first.length, second.length);
+    return both;
   }
 
   /** Ends it, see {@link SubscriptionIndex#end}. */

@@ -102,9 +102,20 @@ public final class MatchCache {
     }
     index.match(bytes, offset, length, hash, collector);
     int count = collector.count();
-    MatchResult result = count == 0 ? NOBODY : count == 1 ? collector.get(0).alone() : null;
+    MatchResult result =
+        count == 0 ? NOBODY : count == 1 ? alone(collector.get(0), bytes, offset, length) : null;
     collector.clear();
     return result;
+  }
+
+  private MatchResult alone(SubscriptionEntry entry, byte[] bytes, int offset, int length) {
+    LinkReceiver link = entry.link();
+    boolean takes =
+        link == null
+            || (link.wayBack() == null
+                && link.takes(from, bytes, offset, length)
+                && link.allows(bytes, offset, length));
+    return takes ? entry.alone() : null;
   }
 
   private MatchResult remember(MatchTable table, byte[] bytes, int offset, int length, int hash) {

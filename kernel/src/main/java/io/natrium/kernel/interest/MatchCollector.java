@@ -41,7 +41,7 @@ final class MatchCollector {
     int kept = 0;
     for (int i = 0; i < count; i++) {
       LinkReceiver link = entries[i].link();
-      if ((link == null || link.takes(from, subject))
+      if ((link == null || link.takes(from, subject, 0, subject.length))
           && goesWith(entries[i], wayBack)
           && !(isServed && entries[i].isOnEachServer())
           && (denied ? entries[i].mapped(subject) != null : entries[i].takes(subject))) {
@@ -54,15 +54,23 @@ final class MatchCollector {
 
   private SubscriptionEntry wayBack() {
     for (int i = 0; i < count; i++) {
-      if (isWayBack(entries[i])) {
+      if (isWayBack(entries[i]) && !yields(entries[i])) {
         return entries[i];
       }
     }
     return null;
   }
 
+  private boolean yields(SubscriptionEntry wayBack) {
+    boolean others = false;
+    for (int i = 0; i < count; i++) {
+      others |= entries[i].outbound() != wayBack.outbound();
+    }
+    return others && wayBack.link().wayBack() == LinkReceiver.WayBack.YIELDING;
+  }
+
   private static boolean isWayBack(SubscriptionEntry entry) {
-    return entry.link() != null && entry.link().isWayBack();
+    return entry.link() != null && entry.link().wayBack() != null;
   }
 
   /**

@@ -318,6 +318,16 @@ public final class MatchResult {
     return named;
   }
 
+  /** True if a queue group is among the {@link #named} ones. */
+  public boolean hasGroup(byte[] name) {
+    for (QueueGroup group : named) {
+      if (Arrays.equals(group.name(), name)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** True if a queue group has members at another server, which has to learn its name. */
   public boolean collectsLinks() {
     return collectsLinks;

@@ -175,9 +175,12 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
     return now != null && now.denies(told, queue);
   }
 
-  /** The result for messages that it alone gets; null if their subject or its group matters. */
+  /**
+   * The result for messages that it alone gets; null if their subject or its group matters. The
+   * caller applies the rules of a link.
+   */
   MatchResult alone() {
-    if (queue != null || mapper != null || link != null || filter != null || isOnEachServer()) {
+    if (queue != null || mapper != null || filter != link || isOnEachServer()) {
       return null;
     }
     MatchResult result = alone;

@@ -104,7 +104,7 @@ public final class SubscriptionIndex {
       moveWildcardEpoch(subject);
     } else {
       literals.merge(
-          ByteKey.of(subject, 0, subject.length),
+          ByteKey.sharing(subject),
           SubscriptionSet.EMPTY.with(entry),
           (set, one) -> set.with(entry));
       moveLiteralEpoch(subject);
@@ -219,7 +219,7 @@ public final class SubscriptionIndex {
   }
 
   private boolean removeLiteral(SubscriptionEntry entry, byte[] subject) {
-    ByteKey key = ByteKey.of(subject, 0, subject.length);
+    ByteKey key = ByteKey.sharing(subject);
     SubscriptionSet set = literals.get(key);
     if (set == null) {
       return false;

@@ -8,9 +8,13 @@ import io.natrium.kernel.interest.LeafOrigin;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.spi.account.SubjectMapping;
 import io.natrium.spi.link.LinkRole;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The interest in one account, and the links that learn it. Guarded by the lock of its index. */
@@ -19,6 +23,13 @@ final class AccountInterest implements InterestObserver {
   private final Account account;
   private final Map<Interest.Key, Interest> bySubject = new HashMap<>();
   private final List<InterestFeed> feeds = new CopyOnWriteArrayList<>();
+
+  /** Kept apart, so that a new leaf node costs the same however many isolated ones there are. */
+  private final Set<InterestFeed> isolated = ConcurrentHashMap.newKeySet();
+
+  /** The interest that isolated leaf nodes may learn; null before the first one. */
+  private Set<Interest> withoutOrigin;
+
   private List<SubjectMapping> mappings = List.of();
 
   /** False while only routes listen: they learn nothing of each other, so that is not counted. */
@@ -47,16 +58,32 @@ final class AccountInterest implements InterestObserver {
               if (!feed.isRoute() && !countsAll) {
                 countAll();
               }
-              feeds.add(feed);
+              (feed.isIsolated() ? isolated : feeds).add(feed);
               if (feed.follows(account.name())) {
-                bySubject.values().forEach(interest -> feed.snapshot(account.name(), interest));
+                learntBy(feed).forEach(interest -> feed.snapshot(account.name(), interest));
               }
             });
   }
 
   /** Thread: any. */
   void remove(InterestFeed feed) {
-    feeds.remove(feed);
+    (feed.isIsolated() ? isolated : feeds).remove(feed);
+  }
+
+  private Collection<Interest> learntBy(InterestFeed feed) {
+    if (feed.isIsolated() && withoutOrigin == null) {
+      withoutOrigin = new LinkedHashSet<>();
+      bySubject.values().forEach(this::classify);
+    }
+    return feed.isIsolated() ? withoutOrigin : bySubject.values();
+  }
+
+  private void classify(Interest interest) {
+    if (interest.members(InterestFeed.WITHOUT_ORIGIN) > 0) {
+      withoutOrigin.add(interest);
+    } else {
+      withoutOrigin.remove(interest);
+    }
   }
 
   private void countAll() {
@@ -107,6 +134,10 @@ final class AccountInterest implements InterestObserver {
     }
     for (InterestFeed feed : feeds) {
       feed.changed(account.name(), interest, source, origin, change);
+    }
+    if (withoutOrigin != null && !source.hasOrigin()) {
+      classify(interest);
+      isolated.forEach(feed -> feed.changed(account.name(), interest, source, origin, change));
     }
   }
 }

@@ -11,6 +11,9 @@ import java.util.function.Predicate;
  */
 final class InterestFeed {
 
+  /** The sources of all interest that did not come over a leaf node connection. */
+  static final int WITHOUT_ORIGIN = sources(LinkRole.LEAF, true);
+
   private final LinkRole to;
   private final Predicate<String> accounts;
   private final InterestListener listener;
@@ -54,6 +57,10 @@ final class InterestFeed {
       }
     }
     return bits;
+  }
+
+  boolean isIsolated() {
+    return (probeSources & ~WITHOUT_ORIGIN) == 0;
   }
 
   boolean isRoute() {

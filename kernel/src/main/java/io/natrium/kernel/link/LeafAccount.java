@@ -32,6 +32,7 @@ final class LeafAccount implements LinkAccount {
   private final Session session;
   private final Account account;
   private final LinkedAccount linked;
+  private final boolean solicited;
 
   /** Null if the other server may publish everything. */
   private final PublishGuard guard;
@@ -43,11 +44,16 @@ final class LeafAccount implements LinkAccount {
 
   LeafAccount(Session session, LinkSession link, LeafTerms terms) {
     this.session = session;
+    this.solicited = terms.solicited();
     this.account = session.account();
     this.imports = account.streamImports();
     this.guard = session.authorization().guard();
 
     this.linked = link.bind(this, terms, account);
+  }
+
+  boolean isSolicited() {
+    return solicited;
   }
 
   Session session() {

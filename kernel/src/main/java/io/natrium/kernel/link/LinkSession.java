@@ -4,6 +4,7 @@ import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.LeafOrigin;
 import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.kernel.interest.MatchCache;
+import io.natrium.kernel.interest.QueueFallback;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionOwner;
 import io.natrium.kernel.options.WriteTimeout;
@@ -64,6 +65,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
 
   private byte[] replyPrefix = {};
   private int rank;
+  private QueueFallback queueFallback;
   private volatile TracePeer peer;
   private Account counted; // whose messages and bytes the next two are
   private long messages;
@@ -98,6 +100,13 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
 
   LinkHeads heads() {
     return spec.heads();
+  }
+
+  QueueFallback queueFallback() {
+    if (queueFallback == null) {
+      queueFallback = new QueueFallback();
+    }
+    return queueFallback;
   }
 
   LostInterest lostInterest() {

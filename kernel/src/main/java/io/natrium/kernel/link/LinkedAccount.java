@@ -3,6 +3,7 @@ package io.natrium.kernel.link;
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.LeafOrigin;
 import io.natrium.kernel.interest.LinkReceiver;
+import io.natrium.kernel.interest.MatchCache;
 import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.outbound.OutboundBuffer;
@@ -195,9 +196,23 @@ final class LinkedAccount implements LinkAccount, Publisher {
     }
     MatchResult match =
         link.cache(account).match(copy.buffer(), copy.subjectOffset(), copy.subjectLength());
-    return queues != null && queues.isEmpty() && !alone
-        ? match.plain().length > 0 && fanOut.route(this, match, publication)
-        : fanOut.routeNamed(this, match, publication, queues);
+    if (queues != null && queues.isEmpty() && !alone) {
+      return match.plain().length > 0 && fanOut.route(this, match, publication);
+    }
+    boolean delivered = fanOut.routeNamed(this, match, publication, queues);
+    boolean passedOn = false;
+    for (int i = 0; link.role() == LinkRole.ROUTE && i < queues.size(); i++) {
+      if (!delivered || !match.hasGroup(queues.get(i))) {
+        passedOn |= passOn(publication, queues.get(i));
+      }
+    }
+    return delivered || passedOn;
+  }
+
+  private boolean passOn(Publication publication, byte[] queue) {
+    SubscriptionEntry other =
+        link.queueFallback().find(account.index(), publication.message(), queue);
+    return other != null && link.context().fanOut().send(other, publication);
   }
 
   /** Delivers from the link's own bytes, in which all behind the subject is what receivers get. */
@@ -216,8 +231,11 @@ final class LinkedAccount implements LinkAccount, Publisher {
       return;
     }
     link.count(account, times, size);
+    MatchCache cache = link.cache(account);
     MatchResult match =
-        link.cache(account).matchLasting(buffer, first.subjectOffset(), first.subjectLength());
+        times == 1
+            ? cache.match(buffer, first.subjectOffset(), first.subjectLength())
+            : cache.matchLasting(buffer, first.subjectOffset(), first.subjectLength());
     Publication row = link.row();
     row.message()
         .wrap(buffer)

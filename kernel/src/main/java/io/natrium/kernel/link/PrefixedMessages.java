@@ -3,8 +3,8 @@ package io.natrium.kernel.link;
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.LeafOrigin;
 import io.natrium.kernel.interest.LinkReceiver;
+import io.natrium.kernel.interest.LinkReceiver.WayBack;
 import io.natrium.kernel.interest.MatchCache;
-import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.interest.RecentInterest;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.route.FanOut;
@@ -58,16 +58,17 @@ final class PrefixedMessages {
     byte[] reply =
         Arrays.copyOfRange(
             request.buffer(), request.replyOffset(), request.replyOffset() + request.replyLength());
-    if (Subjects.isValidLiteral(reply, 0, reply.length) && back.heads().allows(reply)) {
-      byte[] prefixed = Arrays.copyOf(prefix, prefix.length + reply.length);
-      System.arraycopy(reply, 0, prefixed, prefix.length, reply.length);
-      replies.keep(entry(back, reply, prefixed), account.index());
+    if (Subjects.isValidLiteral(reply, 0, reply.length)
+        && back.heads().allows(reply, 0, reply.length)) {
+      replies.keep(entry(back, reply, prefix), account.index());
     }
   }
 
-  private SubscriptionEntry entry(LinkSession to, byte[] subject, byte[] prefixed) {
+  private SubscriptionEntry entry(LinkSession to, byte[] subject, byte[] before) {
+    WayBack kind =
+        link.leaf() == null || link.leaf().isSolicited() ? WayBack.EXCLUSIVE : WayBack.YIELDING;
     LinkReceiver receiver =
-        LinkReceiver.wayBack(to.role(), account.name(), to.heads(), origin, prefixed);
+        LinkReceiver.wayBack(to.role(), account.name(), to.heads(), origin, before, kind);
     receiver.meter(account.past().over(to.role()));
     receiver.place(own, 0);
     return SubscriptionEntry.behind(receiver, to, to.outbound(), subject, null, 1);
@@ -88,11 +89,8 @@ final class PrefixedMessages {
             : null;
     if (route != null) {
       byte[] subject = Arrays.copyOfRange(buffer, start, start + reply.subjectLength());
-      byte[] head = route.heads().head(account.name(), subject, reply.headerLength() > 0);
-      return route.heads().allows(Arrays.copyOfRange(subject, prefix.length, subject.length))
-          && fanOut.send(
-              new MatchResult.Target(entry(route, subject, subject), head, head, null),
-              publication);
+      return route.heads().allows(subject, prefix.length, subject.length - prefix.length)
+          && fanOut.send(entry(route, subject, new byte[0]), publication);
     }
     reply.subject(start + prefix.length, reply.subjectLength() - prefix.length);
     return fanOut.routeNamed(

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.kernel.route.Publication;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.Subjects;
 import java.util.Arrays;
 
 /**
@@ -47,7 +48,7 @@ final class StreamDelivery {
       if (buffer[at] == '.') {
         dots++;
       } else if (buffer[at] == '@' && dots >= LEAST_DOTS) {
-        return at;
+        return Subjects.isValid(buffer, at + 1, end - at - 1) ? at : -1;
       }
     }
     return -1;

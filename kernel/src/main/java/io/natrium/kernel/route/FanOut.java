@@ -294,10 +294,12 @@ public final class FanOut {
     return single.deliver(publisher, match, publication, queues, false);
   }
 
-  /** Sends a message to another server, whatever its interest. */
-  public boolean send(Target link, Publication publication) {
+  /** Sends a message to one interest of another server, whatever its subject and its audience. */
+  public boolean send(SubscriptionEntry link, Publication publication) {
     endRun();
-    return deliverTo(Publisher.SERVER, link, publication);
+    LinkDelivery one = new LinkDelivery();
+    one.add(new Target(link, null, null, null), link.queueBytes());
+    return one.deliver(this, Publisher.SERVER, publication);
   }
 
   /** A random number from 0 to 2^32 - 1. */

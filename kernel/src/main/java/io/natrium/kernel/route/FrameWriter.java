@@ -46,7 +46,9 @@ final class FrameWriter {
     } else {
       writeWithoutHeaders(message);
     }
-    if (target.head() == null || publication.isReaddressed()) {
+    if (target.isLink()) {
+      writeLinkHead(target, message, headers, null);
+    } else if (target.head() == null || publication.isReaddressed()) {
       int length = writeHead(publication, target.entry().sid());
       frame.head(head, headers ? 0 : 1, headers ? length : length - 1);
     } else {
@@ -99,11 +101,7 @@ final class FrameWriter {
     at = putLineEnd(Wire.putDecimal(tail, at, bodyLength));
     at = copy(message, message.headerOffset(), headerLength, at);
     at = putLineEnd(copy(message, message.payloadOffset(), message.payloadLength(), at));
-    if (origin == null) {
-      frame.head(link.head(headers), link.headOffset(headers));
-    } else {
-      writeOrigin(link.head(false), origin);
-    }
+    writeLinkHead(link, message, headers, origin);
     frame.tail(tail, 0, at, bodyLength);
     return frame;
   }
@@ -122,18 +120,39 @@ final class FrameWriter {
     return link.link().role() == LinkRole.ROUTE ? publication.replyPrefix() : NOTHING;
   }
 
-  /** Makes {@code LMSG origin account subject } of a route's {@code RMSG account subject }. */
-  private void writeOrigin(byte[] usual, byte[] origin) {
-    int length = usual.length + origin.length + 1;
-    if (head.length < length) {
-      head = new byte[length * 2];
+  /**
+   * With an origin, a route's {@code RMSG account subject } becomes {@code LMSG origin account
+   * subject }.
+   */
+  private void writeLinkHead(Target link, Message message, boolean headers, byte[] origin) {
+    boolean ready = link.head() != null;
+    if (ready && origin == null) {
+      frame.head(link.head(headers), link.headOffset(headers));
+      return;
     }
-    int blank = VERB.length - 1;
-    System.arraycopy(VERB, 0, head, 0, VERB.length);
-    head[0] = 'L';
-    System.arraycopy(origin, 0, head, VERB.length, origin.length);
-    System.arraycopy(usual, blank, head, VERB.length + origin.length, usual.length - blank);
-    frame.head(head, 0, length);
+    byte[] start = ready ? link.head(headers) : link.entry().link().start(headers);
+    int most = start.length + (origin == null ? 0 : origin.length) + message.subjectLength() + 2;
+    if (head.length < most) {
+      head = new byte[most * 2];
+    }
+    int at = 0;
+    int verb = 0;
+    if (origin != null) {
+      System.arraycopy(VERB, 0, head, 0, VERB.length);
+      head[0] = 'L';
+      System.arraycopy(origin, 0, head, VERB.length, origin.length);
+      at = VERB.length + origin.length;
+      verb = VERB.length - 1;
+    }
+    System.arraycopy(start, verb, head, at, start.length - verb);
+    at += start.length - verb;
+    if (!ready) {
+      System.arraycopy(
+          message.buffer(), message.subjectOffset(), head, at, message.subjectLength());
+      at += message.subjectLength();
+      head[at++] = ' ';
+    }
+    frame.head(head, 0, at);
   }
 
   private void writeWithoutHeaders(Message message) {

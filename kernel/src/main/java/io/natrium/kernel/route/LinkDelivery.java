@@ -7,13 +7,22 @@ import java.util.Arrays;
 /** The servers that one message goes to, with their queue groups. Owned like the fan-out. */
 final class LinkDelivery {
 
+  /**
+   * Bytes for the names of queue groups in one frame. More would have the other server close the
+   * link.
+   */
+  private static final int LONGEST_NAMES = 1 << 17;
+
   private Target[] links = new Target[4];
   private byte[][] names = new byte[4][0];
   private int[] lengths = new int[4];
   private int count;
 
-  /** Adds a server, with a queue group or null for its other subscribers. */
-  void add(Target link, byte[] queue) {
+  /**
+   * Adds a server, with a queue group or null for its other subscribers; false if its frame has no
+   * room for the group.
+   */
+  boolean add(Target link, byte[] queue) {
     int at = find(link.entry().outbound());
     if (at == count) {
       if (count == links.length) {
@@ -28,6 +37,9 @@ final class LinkDelivery {
     links[at] = link;
     if (queue != null) {
       int end = lengths[at] + queue.length + 1;
+      if (end > LONGEST_NAMES) {
+        return false;
+      }
       if (names[at].length < end) {
         names[at] = Arrays.copyOf(names[at], end * 2);
       }
@@ -35,6 +47,7 @@ final class LinkDelivery {
       names[at][end - 1] = ' ';
       lengths[at] = end;
     }
+    return true;
   }
 
   boolean has(Target link) {

@@ -97,8 +97,7 @@ final class SingleDelivery {
           if (fanOut.deliverTo(publisher, member, publication)) {
             return true;
           }
-        } else if (!fanOut.isEcho(publisher, member.entry())) {
-          links.add(member, group.name());
+        } else if (!fanOut.isEcho(publisher, member.entry()) && links.add(member, group.name())) {
           return true;
         }
       }

@@ -1,8 +1,11 @@
 package io.natrium.kernel.route;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.natrium.kernel.interest.MatchResult.Target;
 import io.natrium.kernel.interest.MeteredSink;
 import io.natrium.kernel.interest.ReplyTracker;
+import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.outbound.Backlog;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
@@ -15,11 +18,34 @@ final class SinkCalls {
 
   private static final Logger LOG = LoggerFactory.getLogger(SinkCalls.class);
 
+  /** The services on these subjects act on the subject of a request. */
+  private static final byte[][] SERVICES = {
+    "$SYS.".getBytes(US_ASCII),
+    "$JS.API.".getBytes(US_ASCII),
+    "$JS.ACK.".getBytes(US_ASCII),
+    "$JS.FC.".getBytes(US_ASCII),
+    "$JSC.".getBytes(US_ASCII)
+  };
+
   private MessageSink[] reached = new MessageSink[4];
   private int count;
 
   void pass(Target target, Publication publication) {
-    pass(target, publication.isReaddressed() ? shown(publication) : publication.message(), false);
+    boolean renames = publication.isReaddressed() && !isService(target.entry());
+    pass(target, renames ? shown(publication) : publication.message(), false);
+  }
+
+  /**
+   * A service sees the subject that permissions and imports have judged, never one that the sender
+   * chose to show.
+   */
+  private static boolean isService(SubscriptionEntry entry) {
+    for (byte[] prefix : SERVICES) {
+      if (Arrays.mismatch(entry.subjectBytes(), prefix) == prefix.length) {
+        return true;
+      }
+    }
+    return entry.isOnEachServer();
   }
 
   private static Message shown(Publication publication) {

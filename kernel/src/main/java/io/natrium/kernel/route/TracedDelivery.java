@@ -117,8 +117,7 @@ final class TracedDelivery {
       }
       return false;
     }
-    links.add(target, entry.queueBytes());
-    return true;
+    return links.add(target, entry.queueBytes());
   }
 
   /** Sends the message on to another server, which adds its own part of the trace. */

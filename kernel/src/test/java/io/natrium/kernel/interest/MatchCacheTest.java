@@ -159,7 +159,7 @@ class MatchCacheTest {
   @Test
   void shouldLeaveOutALostLinkBeforeItsInterestIsRemoved() {
     LinkReceiver link =
-        new LinkReceiver(LinkRole.ROUTE, "A", (account, subject, headers) -> subject, null);
+        new LinkReceiver(LinkRole.ROUTE, "A", (account, headers) -> new byte[0], null);
     List<SubscriptionEntry> behind = new ArrayList<>();
     for (String subject : List.of("far.one", "far.*")) {
       behind.add(

@@ -14,6 +14,7 @@ import io.natrium.shared.link.StreamsElsewhere;
 import io.natrium.spi.Registration;
 import io.natrium.spi.auth.PasswordCheck;
 import io.natrium.spi.config.ReloadPlan;
+import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.plugin.ConfigHandle;
@@ -93,6 +94,10 @@ public final class ClusterPlugin implements ServerPlugin {
     LOG.info("Cluster name is {}", name.current());
     if (name.isDynamic()) {
       LOG.warn("Cluster name was dynamically generated, consider setting one");
+    }
+    if (now.tls().filter(TlsOptions::insecure).isPresent()) {
+      LOG.warn(
+          "TLS certificate chain and hostname of solicited routes will not be verified. DO NOT USE IN PRODUCTION!");
     }
     ClusterDescription.register(context, mesh, listen(now));
     context.monitoring().register(new RoutezDocument(context.server(), mesh));

@@ -12,11 +12,18 @@ import java.util.Objects;
  * @param identity stands for a server without a cluster, and stays the same when it connects again;
  *     not empty
  * @param isolated true if it learns no interest that came over leaf node connections (LEAF-16)
+ * @param solicited true if this server has opened the connection; otherwise the other server has
+ *     chosen its role itself
  * @param headers true if it takes messages with headers
  */
 @Preview
 public record LeafTerms(
-    LinkRole role, String cluster, String identity, boolean isolated, boolean headers) {
+    LinkRole role,
+    String cluster,
+    String identity,
+    boolean isolated,
+    boolean solicited,
+    boolean headers) {
 
   public LeafTerms {
     Objects.requireNonNull(cluster, "cluster");

@@ -3,8 +3,8 @@ package io.natrium.spi.link;
 import io.natrium.spi.Preview;
 
 /**
- * Writes the beginnings of message frames, such as {@code RMSG account subject } with a blank at
- * the end. What follows is the same on every kind of link: queue groups, reply, sizes, payload.
+ * Writes the beginnings of message frames, such as {@code RMSG account } with a blank at the end.
+ * What follows is the same on every kind of link: subject, queue groups, reply, sizes, payload.
  */
 @Preview
 @FunctionalInterface
@@ -15,12 +15,13 @@ public interface LinkHeads {
    *
    * @param headers whether the messages have headers
    */
-  byte[] head(String account, byte[] subject, boolean headers);
+  byte[] head(String account, boolean headers);
 
   /**
-   * Says whether the messages on a literal subject may cross. The answer is cached. Thread: any.
+   * Says whether the messages on a literal subject may cross. The answer may be cached. Must not
+   * allocate. Thread: any.
    */
-  default boolean allows(byte[] subject) {
+  default boolean allows(byte[] buffer, int offset, int length) {
     return true;
   }
 }

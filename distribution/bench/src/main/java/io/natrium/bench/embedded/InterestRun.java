@@ -114,7 +114,8 @@ public final class InterestRun implements ServerPlugin {
                   context
                       .links()
                       .open(
-                          new LinkSpec(LinkRole.ROUTE, (a, s, headers) -> s, WriteRule.SERVER),
+                          new LinkSpec(
+                              LinkRole.ROUTE, (name, headers) -> new byte[0], WriteRule.SERVER),
                           new Channel(loop));
               LinkAccount account = link.account("$G");
               for (int i = 0; i < count; i++) {

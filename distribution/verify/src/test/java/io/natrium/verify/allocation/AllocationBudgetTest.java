@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.cluster.ClusterPlugin;
+import io.natrium.spi.session.InternalClient;
 import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.RawClient;
@@ -141,15 +143,40 @@ class AllocationBudgetTest {
     assertRequests("alloc.inbox.", true, 2 * PER_READ_AND_FLUSH + PER_NEW_SUBJECT);
   }
 
+  @Test
+  void shouldStayInTheBudgetWithANewInboxForEachReplyOverARoute() throws Exception {
+    try (EmbeddedServer near = member("");
+        EmbeddedServer far = member('"' + near.server().ports().of("cluster").get(0) + '"')) {
+      assertRequests(near, far, INBOX, true, 2 * PER_READ_AND_FLUSH);
+    }
+  }
+
+  private static EmbeddedServer member(String routes) {
+    return EmbeddedServer.start(
+        "port: -1\ncluster { name: C, listen: \"127.0.0.1:-1\", authorization { timeout: 30 }, routes: ["
+            + routes
+            + "] }",
+        builder -> builder.plugin("cluster", new ClusterPlugin()));
+  }
+
   private static void assertRequests(String inboxes, boolean newSubjects, double budget)
       throws Exception {
-    try (EmbeddedServer server = EmbeddedServer.start("");
-        RawClient requester = server.connect();
-        RawClient responder = server.connect()) {
+    try (EmbeddedServer server = EmbeddedServer.start("")) {
+      assertRequests(server, server, inboxes, newSubjects, budget);
+    }
+  }
+
+  private static void assertRequests(
+      EmbeddedServer near, EmbeddedServer far, String inboxes, boolean newSubjects, double budget)
+      throws Exception {
+    try (RawClient requester = near.connect();
+        RawClient responder = far.connect();
+        InternalClient probe = near.server().client()) {
       requester.subscribe(inboxes + '*', "1");
       requester.flush();
       responder.subscribe("alloc.service", "1");
       responder.flush();
+      Await.until("the service is known", () -> probe.hasInterest("alloc.service"));
       ServerAllocation allocation = new ServerAllocation();
       double least = Double.MAX_VALUE;
       for (int round = 0; round < ROUNDS && least > budget; round++) {

@@ -4,11 +4,14 @@ import static io.natrium.verify.leaf.Servers.LISTEN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.session.InternalClient;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.Frame;
 import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -84,6 +87,57 @@ class HubRulesTest {
       }
       assertTrue(client.message().line().startsWith("MSG public "));
     }
+  }
+
+  @Test
+  void shouldUseAWayBackOfAnAcceptedHubOnlyWithoutOtherSubscribers() throws IOException {
+    EmbeddedServer server = servers.start("", LISTEN);
+    RawClient client = servers.client(server);
+    RawClient hub = servers.rawLeaf(server, "'is_hub':true");
+    hub.send("LMSG work _GR_.aaaaaa.bbbbbb.answer 0\r\n\r\n");
+    hub.flush();
+    client.send("SUB answer 1\r\nPUB answer 0\r\n\r\n");
+    assertEquals(List.of("MSG answer 1 0"), lines(client));
+  }
+
+  @Test
+  void shouldShowServicesTheSubjectThatADeliveryWasSentTo() throws Exception {
+    EmbeddedServer hub = servers.start("", LISTEN);
+    BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    InternalClient inside = servers.keep(hub.server().client());
+    RawClient leaf = servers.rawLeaf(hub, "");
+    for (String subject : List.of("$SYS.echo", "plain")) {
+      inside.subscribe(subject, null, message -> seen.add(message.subject()));
+      leaf.send("LMSG " + subject + " $JS.ACK.S.C.1.1.1.1.0@stored 0\r\n\r\n");
+      assertEquals(subject.equals("plain") ? "stored" : subject, seen.take());
+    }
+  }
+
+  @Test
+  void shouldKeepTheLinesThatItPassesOnShort() throws IOException {
+    EmbeddedServer hub = servers.start("", LISTEN);
+    RawClient leaf = servers.rawLeaf(hub, "");
+    String name = "n".repeat(20_000);
+    leaf.send("LS+ @ @ 1\r\nLMSG @ @ 0\r\n\r\n".replace("@", name));
+    assertEquals(
+        List.of("-ERR 'Invalid Subscription'", "-ERR 'Invalid Publish Subject'"), lines(leaf));
+  }
+
+  @Test
+  void shouldTreatTheFirstMessageOnAnInboxLikeAnyOther() throws IOException {
+    EmbeddedServer hub = servers.start("", LISTEN);
+    RawClient leaf = servers.rawLeaf(hub, "'deny_pub':['_INBOX.no']");
+    leaf.send("LS+ _INBOX.*\r\n");
+    leaf.flush();
+    RawClient client = servers.client(hub);
+    client.send("PUB _INBOX.no 0\r\n\r\nPUB _INBOX.yes back 0\r\n\r\n");
+    client.flush();
+    assertEquals(List.of("LMSG _INBOX.yes back 0"), lines(leaf));
+    String delivery = "LMSG _INBOX.new $JS.ACK.S.C.1.1.1.1.0@stored 0";
+    RawClient other = servers.rawLeaf(hub, "");
+    other.send(delivery + "\r\n\r\n");
+    other.flush();
+    assertEquals(List.of(delivery), lines(leaf));
   }
 
   @Test

@@ -73,6 +73,9 @@ class LeafLinkTest {
             remote(
                 direct,
                 tls + "proxy { timeout: \"30s\", url: \"http://127.0.0.1:" + proxy() + "\" }"),
+            remote(
+                "127.0.0.1:" + port(hub, "leafnodes"),
+                "tls { insecure: true, timeout: 30, handshake_first: true }"),
             remote(websocket, "ws_compression: true"),
             remote(websocket, "ws_no_masking: true"))) {
       servers.reload(leaf, "", remote);

@@ -92,16 +92,27 @@ class AudienceTest {
         assertEquals(List.of(), got);
         got = List.of(publisher.name());
       }
+      if (!queue.isEmpty()
+          && !SurroundedServer.isReference()
+          && isReturnedByNatriumAlone(publisher, subscriber)) {
+        assertEquals(List.of(publisher.name()), got);
+        got = List.of();
+      }
       senders.addAll(got);
     }
     table.add("  gets from " + senders);
   }
 
-  /** The known difference: a message for a queue group whose last member here has just left. */
+  /** One known difference: a message for a queue group whose last member here has just left. */
   private static boolean isPassedOnByNatsServerAlone(Party from, Party to) {
     return from.equals(to)
         ? from.name().equals("leaf4")
-        : from.name().startsWith("route") && to.name().matches("(route|hub).*");
+        : from.name().startsWith("route") && to.name().matches("route/L|hub.*");
+  }
+
+  /** The other difference: such a message may go back to its own server. */
+  private static boolean isReturnedByNatriumAlone(Party from, Party to) {
+    return from.equals(to) && from.name().matches("route[12]");
   }
 
   /** Who is told of a subject, after the server has read all that a peer has sent. */

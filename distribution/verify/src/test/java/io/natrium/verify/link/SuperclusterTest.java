@@ -1,18 +1,24 @@
 package io.natrium.verify.link;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.cluster.ClusterPlugin;
 import io.natrium.gateway.GatewayPlugin;
+import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,6 +27,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters that find each other, with the Java client at each. */
 @Timeout(120)
@@ -46,7 +53,8 @@ class SuperclusterTest {
             builder ->
                 builder
                     .plugin("cluster", new ClusterPlugin())
-                    .plugin("gateway", new GatewayPlugin()));
+                    .plugin("gateway", new GatewayPlugin())
+                    .pluginWhenConfigured("jetstream", new JetStreamPlugin()));
     open.push(server);
     return server;
   }
@@ -108,6 +116,54 @@ class SuperclusterTest {
     assertAnswers(second, b);
     seed.close();
     assertAnswers(b, second);
+  }
+
+  @Test
+  void shouldMoveAStreamToAnotherCluster(@TempDir Path folder) throws Exception {
+    EmbeddedServer a = start("A", "", withStreams(folder, "a"));
+    EmbeddedServer b =
+        start(
+            "B",
+            "gateways: [{name: A, url: \"" + url(a, "gateway") + "\"}]",
+            withStreams(folder, "b"));
+    Connection client = connect(b);
+    String config = "{\"name\":\"S\",\"placement\":{\"cluster\":\"%s\"}}";
+    awaitAnswer(client, "$JS.API.STREAM.CREATE.S", config.formatted("A"), "\"leader\":\"a\"");
+    awaitAnswer(client, "S", "first", "\"seq\"");
+    awaitAnswer(client, "$JS.API.STREAM.UPDATE.S", config.formatted("B"), "\"config\"");
+    awaitAnswer(client, "$JS.API.STREAM.INFO.S", "", "\"leader\":\"b\"");
+    awaitAnswer(client, "$JS.API.STREAM.MSG.GET.S", "{\"seq\":1}", "\"data\"");
+  }
+
+  private static String withStreams(Path folder, String name) {
+    return "server_name: %s, jetstream { store_dir: '%s', raft_heartbeat: '50ms' }"
+        .formatted(name, folder.resolve(name));
+  }
+
+  private static void awaitAnswer(Connection client, String subject, String body, String part) {
+    Await.until(
+        subject + " answers " + part,
+        () ->
+            client
+                .requestWithTimeout(subject, body.getBytes(UTF_8), PATIENCE)
+                .handle(
+                    (answer, none) ->
+                        answer != null && new String(answer.getData(), UTF_8).contains(part))
+                .join());
+  }
+
+  @Test
+  void shouldRefuseTheJetStreamOfNatsServerBesideItsOwn(@TempDir Path folder) throws Exception {
+    try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      start(
+          "A",
+          "gateways: [{name: B, url: \"nats://127.0.0.1:" + other.getLocalPort() + "\"}]",
+          withStreams(folder, "a"));
+      try (ScriptedPeer peer = new ScriptedPeer(other.accept())) {
+        peer.send("INFO {'gateway':'B','gateway_iom':true}~RS+ $SYS $NRG.AE._meta_");
+        assertTrue(peer.untilEnd().toString().contains("cannot both have JetStream"));
+      }
+    }
   }
 
   @Test

@@ -2,11 +2,14 @@ package io.natrium.kernel.plugin.context;
 
 import io.natrium.kernel.plugin.execution.ControlThread;
 import io.natrium.spi.Registration;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -55,11 +58,31 @@ public final class ServiceRegistry {
   }
 
   private void tell(Class<?> service) {
-    List<Listener<?>> toTell;
+    listenersOf(service).forEach(Listener::postChange);
+  }
+
+  private List<Listener<?>> listenersOf(Class<?> service) {
     synchronized (offers) {
-      toTell = List.copyOf(listeners.getOrDefault(service, List.of()));
+      return List.copyOf(listeners.getOrDefault(service, List.of()));
     }
-    toTell.forEach(Listener::postChange);
+  }
+
+  /**
+   * Blocks until the listeners of a service have returned from its last change; false if the time
+   * is over first.
+   */
+  public boolean awaitListeners(Class<?> service, Duration limit) {
+    List<Listener<?>> all = listenersOf(service);
+    CountDownLatch returned = new CountDownLatch(all.size());
+    for (Listener<?> listener : all) {
+      listener.control.post("wait for " + service.getSimpleName(), returned::countDown);
+    }
+    try {
+      return returned.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   /** Follows a service; the first call comes at once if the caller is the control thread. */

@@ -13,6 +13,7 @@ import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.plugin.DrainReason;
+import io.natrium.spi.plugin.ServerReady;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,6 +102,12 @@ public final class PluginHost implements AutoCloseable {
   /** Offers a service of the kernel to all plugins, for as long as the host lives. */
   public <T> void offer(Class<T> service, T implementation) {
     services.publish(ServiceRegistry.KERNEL, service, implementation);
+  }
+
+  /** Offers {@link ServerReady}, and gives its listeners a second. Blocks. */
+  public void offerReady() {
+    offer(ServerReady.class, new ServerReady() {});
+    services.awaitListeners(ServerReady.class, Duration.ofSeconds(1));
   }
 
   /** Finds the plugins of all sources and resolves their dependencies. Loads no class. */

@@ -99,10 +99,14 @@ public final class ClusterMesh implements Mesh {
     ready.thenRun(then);
   }
 
-  /** Greets the servers that have connected, and connects to those that the configuration names. */
+  /**
+   * Greets the servers that have connected, and connects to those that the configuration names.
+   * Blocks briefly, so that a server that says it is ready has joined those that are up.
+   */
   public void connect() {
     ready.complete(null);
     dialer.configured(options.get().routes());
+    dialer.awaitFirstAttempts();
   }
 
   /**

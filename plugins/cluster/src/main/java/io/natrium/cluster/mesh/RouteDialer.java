@@ -9,9 +9,14 @@ import io.natrium.shared.link.DialThread;
 import io.natrium.shared.link.config.LinkUrl;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.transport.StreamHandler;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,15 +35,18 @@ final class RouteDialer {
   /** Connections that cross those of the other server are closed, and tried again at once. */
   private static final int QUICK_TRIES = 3;
 
+  private static final long FIRST_ATTEMPTS_MILLIS = 900;
+
   /** A server to be connected to. */
   private static final class Goal {
-    private final LinkUrl url;
+    private LinkUrl url;
     private final boolean explicit;
     private final int gossipMode;
     private String serverId;
     private boolean busy;
     private final Backoff backoff = new Backoff();
     private boolean over;
+    private boolean tried;
     private int turn;
 
     Goal(LinkUrl url, boolean explicit, int gossipMode, String serverId) {
@@ -55,6 +63,7 @@ final class RouteDialer {
   private final Function<String, Optional<String>> missing;
   private final Function<RouteTarget, StreamHandler> handlers;
   private final String ownId;
+  private final CountDownLatch firstAttempts = new CountDownLatch(1);
   private final List<Goal> goals = new ArrayList<>();
 
   /**
@@ -89,7 +98,31 @@ final class RouteDialer {
               add(new Goal(url, true, RouteInfo.GOSSIP_DEFAULT, ""));
             }
           }
+          noteAttempts();
         });
+  }
+
+  /** Blocks until each configured server has answered or failed once, for less than a second. */
+  void awaitFirstAttempts() {
+    try {
+      if (!firstAttempts.await(FIRST_ATTEMPTS_MILLIS, TimeUnit.MILLISECONDS)) {
+        LOG.debug("Not all routes have answered yet");
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void attempted(Goal goal) {
+    goal.busy = false;
+    goal.tried = true;
+    noteAttempts();
+  }
+
+  private void noteAttempts() {
+    if (goals.stream().allMatch(goal -> goal.tried || !goal.explicit)) {
+      firstAttempts.countDown();
+    }
   }
 
   private static boolean end(Goal goal) {
@@ -125,8 +158,7 @@ final class RouteDialer {
               return;
             }
           }
-          LinkUrl url = options.get().access().credentialsFor(address, options.get().routes());
-          add(new Goal(url, false, about.gossipMode(), about.id()));
+          add(new Goal(address, false, about.gossipMode(), about.id()));
         });
   }
 
@@ -154,6 +186,10 @@ final class RouteDialer {
       return;
     }
     goal.busy = true;
+    LinkUrl signed = options.get().access().credentialsFor(goal.url, options.get().routes());
+    if (!goal.explicit && !signed.equals(goal.url)) { // a reload may have changed the credentials
+      goal.url = signed;
+    }
     LOG.debug("Trying to connect to route on {}", goal.url);
     RouteTarget target = new RouteTarget(goal.url, goal.explicit, goal.gossipMode, account.get());
     thread.dial(
@@ -163,7 +199,7 @@ final class RouteDialer {
   }
 
   private void failed(Goal goal, String why) {
-    goal.busy = false;
+    attempted(goal);
     goal.backoff.failed();
     boolean wanted =
         goal.explicit || goal.backoff.failures() <= 1 + options.get().timing().connectRetries();
@@ -181,13 +217,30 @@ final class RouteDialer {
     }
   }
 
+  /** One name may stand for all servers of the cluster, as that of a service in Kubernetes does. */
+  private static boolean namesOtherHosts(LinkUrl url) {
+    try {
+      InetAddress[] addresses = InetAddress.getAllByName(url.host());
+      for (InetAddress address : addresses) {
+        boolean isOwn =
+            address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+        if (addresses.length > 1 && !isOwn) {
+          return true;
+        }
+      }
+    } catch (IOException unknown) {
+      LOG.debug("The addresses of {} are not known", url, unknown);
+    }
+    return false;
+  }
+
   /** The other server has accepted a connection: the next one may follow. */
   void established(RouteConnection route) {
     thread.run(
         () -> {
           for (Goal goal : List.copyOf(goals)) {
             if (route.target().filter(target -> target.url() == goal.url).isPresent()) {
-              goal.busy = false;
+              attempted(goal);
               goal.backoff.succeeded();
               goal.serverId = route.info().id();
               next(goal);
@@ -204,8 +257,13 @@ final class RouteDialer {
   private void lost(Goal goal, RouteConnection route) {
     String id = route.info() == null ? "" : route.info().id();
     boolean opened = route.target().filter(target -> target.url() == goal.url).isPresent();
-    if (opened && id.equals(ownId)) {
+    if (opened && id.equals(ownId) && namesOtherHosts(goal.url)) {
+      attempted(goal);
+      goal.backoff.failed();
+      later(goal, goal.backoff.pauseMillis(goal.backoff.failures() > QUICK_TRIES));
+    } else if (opened && id.equals(ownId)) {
       LOG.debug("Detected route to self, ignoring {}", goal.url);
+      attempted(goal);
       goals.remove(goal);
       end(goal);
     } else if (opened && goal.busy && id.isEmpty()) {
@@ -213,7 +271,7 @@ final class RouteDialer {
     } else if (opened || (!id.isEmpty() && goal.serverId.equals(id))) {
       boolean refused = opened && goal.busy;
       if (opened) {
-        goal.busy = false;
+        attempted(goal);
         goal.serverId = id;
       }
       if (refused) {

@@ -103,14 +103,14 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
   }
 
   @Override
-  public byte[] head(String name, byte[] subject, boolean headers) {
-    return dialect().head(name, subject, headers);
+  public byte[] head(String name, boolean headers) {
+    return dialect().head(name, headers);
   }
 
   /** Interest with a wildcard may cover a subject that is not exported. */
   @Override
-  public boolean allows(byte[] subject) {
-    return accepted.allows(subject);
+  public boolean allows(byte[] buffer, int offset, int length) {
+    return accepted.allows(buffer, offset, length);
   }
 
   // ---- the beginning

@@ -22,6 +22,8 @@ public abstract sealed class GatewayConnection extends LinkConnection
 
   private static final Logger LOG = LoggerFactory.getLogger(GatewayConnection.class);
 
+  static final String CONFLICT = "JetStream Conflict";
+
   final Supercluster supercluster;
   private final Set<String> accounts = ConcurrentHashMap.newKeySet();
 
@@ -75,6 +77,13 @@ public abstract sealed class GatewayConnection extends LinkConnection
     link().introduce(told.serverName(), told.traces());
     establish(Dialect.ALL_ACCOUNTS, supercluster.pings());
     return true;
+  }
+
+  /** Two meta groups would both answer requests, and both store messages. */
+  void refuseForeignStreams() {
+    refuse(
+        "Natrium and nats-server cannot both have JetStream in one supercluster: switch it off on one side, or connect them as leaf nodes with different domains",
+        CONFLICT);
   }
 
   /** Handles the operations that mean the same in both directions. */

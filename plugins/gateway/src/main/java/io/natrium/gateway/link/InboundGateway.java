@@ -90,6 +90,8 @@ final class InboundGateway extends GatewayConnection {
     } else if (!options.admits(cluster)) {
       LOG.error("{} - Rejecting connection from gateway \"{}\"", label(), cluster);
       refuse("Connection to gateway \"" + options.name() + "\" rejected", "Wrong Gateway");
+    } else if (supercluster.isInConflictWith(cluster)) {
+      refuseForeignStreams();
     } else {
       admitted = cluster;
       bePatient(supercluster.pings());

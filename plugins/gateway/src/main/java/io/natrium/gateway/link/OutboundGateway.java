@@ -9,6 +9,7 @@ import io.natrium.shared.link.config.LinkUrl;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.transport.StreamChannel;
+import java.util.Arrays;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,9 @@ import org.slf4j.LoggerFactory;
 final class OutboundGateway extends GatewayConnection {
 
   private static final Logger LOG = LoggerFactory.getLogger(OutboundGateway.class);
+
+  /** A nats-server with JetStream subscribes to this. Its INFO does not tell a gateway. */
+  private static final byte[] FOREIGN_META_GROUP = "$NRG.AE._meta_".getBytes(UTF_8);
 
   private final RemoteCluster remote;
   private final LinkUrl url;
@@ -113,6 +117,12 @@ final class OutboundGateway extends GatewayConnection {
 
   @Override
   public void interest(InterestLine told) {
+    if (Arrays.equals(told.subject(), FOREIGN_META_GROUP)
+        && supercluster.hasMetaGroupIn(told.account())) {
+      supercluster.conflictsWith(remote);
+      refuseForeignStreams();
+      return;
+    }
     link().account(told.account()).interest(told.subject(), told.queue(), told.weight());
   }
 

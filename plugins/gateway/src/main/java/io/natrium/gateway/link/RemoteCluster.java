@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,7 @@ public final class RemoteCluster {
 
   private static final Logger LOG = LoggerFactory.getLogger(RemoteCluster.class);
   private static final int MOST_URLS = 1024;
+  private static final long CONFLICT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final Supercluster supercluster;
   private final String name;
@@ -28,6 +30,7 @@ public final class RemoteCluster {
   private final List<LinkUrl> untried = new ArrayList<>();
   private volatile List<LinkUrl> discovered = List.of();
   private volatile OutboundGateway connection;
+  private volatile long conflictEnds = System.nanoTime();
   private LinkUrl tried;
   private boolean ended;
 
@@ -62,6 +65,15 @@ public final class RemoteCluster {
     return connection != null || !configured().isEmpty();
   }
 
+  /** Keeps the cluster away for a while. Thread: any. */
+  void noteConflict() {
+    conflictEnds = System.nanoTime() + CONFLICT_NANOS;
+  }
+
+  boolean isInConflict() {
+    return System.nanoTime() - conflictEnds < 0;
+  }
+
   /** Adds addresses that a server has passed on. */
   void add(List<LinkUrl> urls) {
     discovered =
@@ -92,7 +104,7 @@ public final class RemoteCluster {
     if (ended) {
       return;
     }
-    if (!untried.isEmpty()) {
+    if (!untried.isEmpty() && !isInConflict()) {
       tried = untried.remove(untried.size() - 1);
       LOG.debug("Connecting to gateway \"{}\" at {}", name, tried);
       supercluster

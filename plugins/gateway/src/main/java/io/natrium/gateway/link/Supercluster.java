@@ -129,6 +129,15 @@ public final class Supercluster {
     return inbound.stream().anyMatch(connection -> connection.cluster().equals(cluster));
   }
 
+  boolean hasMetaGroupIn(String account) {
+    return links().advertised().jetStream() && account.equals(context.accounts().system());
+  }
+
+  boolean isInConflictWith(String cluster) {
+    RemoteCluster remote = remotes.get(cluster);
+    return remote != null && remote.isInConflict();
+  }
+
   Links links() {
     return context.links();
   }
@@ -163,6 +172,10 @@ public final class Supercluster {
   void entered(InboundGateway connection, List<LinkUrl> urls) {
     thread.run(
         () -> {
+          if (isInConflictWith(connection.cluster())) {
+            connection.close(GatewayConnection.CONFLICT);
+            return;
+          }
           inbound.add(connection);
           connection.describe(own.info());
           discover(connection.cluster(), urls);
@@ -174,6 +187,16 @@ public final class Supercluster {
 
   void left(InboundGateway connection) {
     thread.run(() -> inbound.remove(connection));
+  }
+
+  /** A cluster has the JetStream of nats-server: no connection with it stays. */
+  void conflictsWith(RemoteCluster remote) {
+    remote.noteConflict();
+    thread.run(
+        () ->
+            inbound.stream()
+                .filter(connection -> connection.cluster().equals(remote.name()))
+                .forEach(connection -> connection.close(GatewayConnection.CONFLICT)));
   }
 
   void heardOf(String cluster, List<LinkUrl> urls) {

@@ -63,6 +63,11 @@ final class AcceptedConnection extends LeafConnection {
   }
 
   @Override
+  protected boolean isSolicited() {
+    return false;
+  }
+
+  @Override
   public boolean isWebsocket() {
     return channel().peer().scheme().startsWith("ws");
   }

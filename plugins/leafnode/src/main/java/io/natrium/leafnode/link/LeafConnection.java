@@ -56,6 +56,12 @@ public abstract class LeafConnection extends LinkConnection {
    */
   private static final int MOST_TOKENS = 2048;
 
+  /**
+   * Bytes of a subject with its reply subject or queue group. A longer line could close the links
+   * that pass it on.
+   */
+  private static final int LONGEST_NAMES = 1 << 15;
+
   /** The queue group in which the servers of a leaf cluster ask for the API of their domain. */
   private static final byte[] API_GROUP = "_jsapi".getBytes(UTF_8);
 
@@ -103,6 +109,9 @@ public abstract class LeafConnection extends LinkConnection {
   }
 
   public abstract boolean isWebsocket();
+
+  /** True if this server has opened the connection. */
+  protected abstract boolean isSolicited();
 
   protected final LocalServer server() {
     return server;
@@ -183,6 +192,7 @@ public abstract class LeafConnection extends LinkConnection {
                 other.cluster(),
                 identity,
                 other.isolated(),
+                isSolicited(),
                 other.abilities().headers()),
             this::announce);
     establish(Dialect.LEAF, server.pings());
@@ -210,13 +220,13 @@ public abstract class LeafConnection extends LinkConnection {
   private final class Heads implements LinkHeads {
 
     @Override
-    public byte[] head(String name, byte[] subject, boolean headers) {
-      return Dialect.LEAF.head(name, subject, headers);
+    public byte[] head(String name, boolean headers) {
+      return Dialect.LEAF.head(name, headers);
     }
 
     @Override
-    public boolean allows(byte[] subject) {
-      return sent.allows(subject, 0, subject.length);
+    public boolean allows(byte[] buffer, int offset, int length) {
+      return sent.allows(buffer, offset, length);
     }
   }
 
@@ -250,7 +260,9 @@ public abstract class LeafConnection extends LinkConnection {
   @Override
   public final void interest(InterestLine told) {
     byte[] subject = told.subject();
-    if (!Subjects.isValid(subject, 0, subject.length) || isTooDeep(subject)) {
+    if (!Subjects.isValid(subject, 0, subject.length)
+        || isTooDeep(subject)
+        || subject.length + (told.queue() == null ? 0 : told.queue().length) > LONGEST_NAMES) {
       send("-ERR 'Invalid Subscription'\r\n".getBytes(UTF_8));
     } else if (told.weight() > 0 && Arrays.equals(subject, loopProbe)) {
       penalty = PENALTY;
@@ -277,6 +289,10 @@ public abstract class LeafConnection extends LinkConnection {
     byte[] buffer = message.buffer();
     int subject = message.subjectOffset();
     int length = message.subjectLength();
+    if (length + message.replyLength() > LONGEST_NAMES) {
+      send("-ERR 'Invalid Publish Subject'\r\n".getBytes(UTF_8));
+      return;
+    }
     if (!taken.allows(buffer, subject, length)
         && !Border.begins(buffer, subject, length, Border.SERVICE_REPLY)) {
       return;
@@ -300,7 +316,9 @@ public abstract class LeafConnection extends LinkConnection {
     byte[] buffer = first.buffer();
     int subject = first.subjectOffset();
     boolean mayBeShared = sharedApi != null && buffer[subject] == sharedApi[0];
-    return !mayBeShared && announced.allows(buffer, subject, first.subjectLength())
+    return !mayBeShared
+            && first.subjectLength() <= LONGEST_NAMES
+            && announced.allows(buffer, subject, first.subjectLength())
         ? account
         : null;
   }

@@ -59,6 +59,11 @@ final class SolicitedConnection extends LeafConnection {
   }
 
   @Override
+  protected boolean isSolicited() {
+    return true;
+  }
+
+  @Override
   public boolean isWebsocket() {
     return url.isWebsocket();
   }

@@ -2,8 +2,6 @@ package io.natrium.shared.link;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.Arrays;
-
 /** The forms of messages and interest on the kinds of links. Immutable. */
 public enum Dialect {
   /** {@code RMSG account subject}: pooled routes and gateways. */
@@ -18,12 +16,8 @@ public enum Dialect {
   }
 
   /** The beginning of a message frame, see {@link io.natrium.spi.link.LinkHeads}. */
-  public byte[] head(String account, byte[] subject, boolean headers) {
+  public byte[] head(String account, boolean headers) {
     String verb = headers ? "HMSG " : this == LEAF ? "LMSG " : "RMSG ";
-    byte[] start = (namesAccount() ? verb + account + ' ' : verb).getBytes(UTF_8);
-    byte[] head = Arrays.copyOf(start, start.length + subject.length + 1);
-    System.arraycopy(subject, 0, head, start.length, subject.length);
-    head[head.length - 1] = ' ';
-    return head;
+    return (namesAccount() ? verb + account + ' ' : verb).getBytes(UTF_8);
   }
 }

@@ -82,6 +82,12 @@ public final class FrameParser {
     dialect = spoken;
   }
 
+  /** Frees the unfinished frame. Not within {@link #parse}. */
+  void discard() {
+    kept = NOTHING;
+    keptLength = 0;
+  }
+
   /** Ends the current call of {@link #parse} behind the frame that is being handled. */
   void pause() {
     paused = true;

@@ -52,6 +52,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   private final String kind;
   private final Instant started = Instant.now();
   private final FrameParser parser = new FrameParser(this);
+  private final HandshakeShare share = new HandshakeShare();
   private final FrameDecoder.Sink decoded = this::parseDecoded;
   private StreamChannel channel;
   private LinkPort link;
@@ -164,6 +165,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
     link = port;
     outbound = new LinkOutbound(port.outbound());
     expireAfter(timeout, () -> fail("Authentication Timeout"));
+    boundMemory();
   }
 
   /** Sets what happens unless {@link #establish} comes in time, in place of the former limit. */
@@ -185,6 +187,9 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   /** The same where the first bytes of the handshake have been read. */
   protected final void secure(
       Optional<TlsOptions> tls, boolean asClient, byte[] received, Runnable then) {
+    if (ended) {
+      return;
+    }
     if (tls.isEmpty()) {
       then.run();
       return;
@@ -245,6 +250,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   /** Ends the handshake: messages and interest may come, and pings begin. */
   protected final void establish(Dialect dialect, PingRule rule) {
     handshake.close();
+    share.release();
     parser.accept(dialect);
     if (decoder != null) {
       decoder.liftLimit();
@@ -307,12 +313,29 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   @Override
   public void onBytes(byte[] buffer, int offset, int length) {
     lastActivity = System.currentTimeMillis();
+    if (pings != null) {
+      pings.heard();
+    }
+    share.add(length);
     try {
       take(buffer, offset, offset + length);
     } catch (RuntimeException wrong) { // of any kind: what comes from outside is to blame
       violated(wrong);
     }
+    boundMemory();
     link.endBatch();
+  }
+
+  private void boundMemory() {
+    if (pings == null && !ended && !share.fits()) {
+      fail("Too Many Handshakes");
+    }
+    if (ended) { // the channel stays a moment longer
+      share.release();
+      parser.discard();
+      decoder = null;
+      held = NOTHING;
+    }
   }
 
   private void violated(RuntimeException wrong) {
@@ -336,6 +359,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   }
 
   private void parseDecoded(byte[] buffer, int from, int to) {
+    share.add(to - from);
     int at = from;
     while (at < to) {
       at = parse(buffer, at, to);
@@ -438,6 +462,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   @Override
   public final void onClosed(CloseCause cause) {
     ended = true;
+    share.release();
     handshake.close();
     if (pings != null) {
       pings.stop();

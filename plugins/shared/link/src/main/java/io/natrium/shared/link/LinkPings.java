@@ -24,13 +24,14 @@ final class LinkPings {
   private final Runnable stale;
   private Registration timer = () -> {};
   private int unanswered;
+  private int silent;
   private long sentAt;
   private volatile long roundTrip;
 
   /**
    * Makes pings that have not begun.
    *
-   * @param most how many may be without an answer
+   * @param most how many may go out while nothing comes in
    * @param stale called when there are more
    */
   LinkPings(IoLoop loop, WireSink wire, Duration interval, int most, Runnable stale) {
@@ -50,7 +51,7 @@ final class LinkPings {
   }
 
   private void next() {
-    if (unanswered >= most) {
+    if (silent >= most) {
       stale.run();
       return;
     }
@@ -67,8 +68,14 @@ final class LinkPings {
       sentAt = System.nanoTime();
     }
     unanswered++;
+    silent++;
     wire.write(PING, 0, PING.length);
     wire.flush();
+  }
+
+  /** Any input is a sign of life: on a slow line, pings and answers wait behind the messages. */
+  void heard() {
+    silent = 0;
   }
 
   void answered() {

@@ -65,7 +65,18 @@ public final class OtherServers {
   public void alive(String server) {
     if (!server.equals(ownId) && lastHeard.put(server, System.nanoTime()) == null) {
       ask();
+      executor.execute(this::introduce);
     }
+  }
+
+  /** Has this server publish its statistics now, by which the new one counts it. */
+  private void introduce() {
+    client.publish(
+        Message.of(
+            "$SYS.REQ.SERVER." + ownId + ".STATSZ",
+            "$SYS.SERVER." + ownId + ".STATSZ",
+            null,
+            new byte[0]));
   }
 
   private void forgetSilent() {

@@ -13,17 +13,17 @@ public final class SubjectFilter {
   /** Allows every subject. */
   public static final SubjectFilter ALL = new SubjectFilter(Optional.empty());
 
-  private final List<byte[]> allow;
-  private final List<byte[]> deny;
+  private final byte[][] allow;
+  private final byte[][] deny;
 
   /** Allows everything where there are no rules. */
   public SubjectFilter(Optional<SubjectRules> rules) {
     allow = rules.flatMap(SubjectRules::allow).map(SubjectFilter::bytes).orElse(null);
-    deny = rules.map(SubjectRules::deny).map(SubjectFilter::bytes).orElse(List.of());
+    deny = rules.map(SubjectRules::deny).map(SubjectFilter::bytes).orElse(new byte[0][]);
   }
 
-  private static List<byte[]> bytes(List<String> subjects) {
-    return subjects.stream().map(subject -> subject.getBytes(UTF_8)).toList();
+  private static byte[][] bytes(List<String> subjects) {
+    return subjects.stream().map(subject -> subject.getBytes(UTF_8)).toArray(byte[][]::new);
   }
 
   /** True if a subject, which may have wildcards, is within what is allowed. */
@@ -31,7 +31,22 @@ public final class SubjectFilter {
     return (allow == null || covers(allow, subject)) && !covers(deny, subject);
   }
 
-  private static boolean covers(List<byte[]> patterns, byte[] subject) {
+  /** True if a message on a literal subject is allowed. */
+  public boolean allows(byte[] buffer, int offset, int length) {
+    return (allow == null || matches(allow, buffer, offset, length))
+        && !matches(deny, buffer, offset, length);
+  }
+
+  private static boolean matches(byte[][] patterns, byte[] buffer, int offset, int length) {
+    for (byte[] pattern : patterns) {
+      if (Subjects.matches(pattern, buffer, offset, length)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean covers(byte[][] patterns, byte[] subject) {
     for (byte[] pattern : patterns) {
       if (Subjects.covers(pattern, subject)) {
         return true;
