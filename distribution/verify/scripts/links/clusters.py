@@ -1,9 +1,12 @@
 #!/usr/bin/env python3
 """Tries clusters of Natrium (N) and nats-server (R): traffic, options, reloads and faults."""
+import os
+import resource
 import signal
 import socket
 import threading
 import time
+import unittest.mock
 
 import checks
 from checks import ACCOUNTS, JETSTREAM, connected
@@ -109,6 +112,34 @@ def reloads(lab, kinds):
         checks.once_and_in_order(servers)
 
 
+def new_password(lab, kinds):
+    """The routes that only gossip has led to follow a reload of the credentials too."""
+    servers = cluster(lab, kinds, 'authorization { user: r, password: former, timeout: 10 }', host='r:former@127.0.0.1')
+    connected(servers)
+    for server in servers:
+        assert server.reload(server.config.replace('former', 'current'))
+    time.sleep(3)
+    checks.once_and_in_order(servers)
+
+
+def draining(lab, kinds):
+    """A member of a queue group leaves while messages for it are under way. Another member gets them."""
+    servers, cables = cabled(lab, kinds)
+    clients, got = connected(servers), []
+    for client in clients[1:]:
+        client.subscribe('work q', got.append)
+    settle(*clients)
+    cables[0].frozen = True
+    clients[0].send('PUB work 0\r\n\r\n' * 200)
+    clients[-1].send(''.join(f'UNSUB {sid}\r\n' for sid in clients[-1].handlers))
+    for client in clients:
+        client.flush()
+    cables[0].frozen = False
+    for _ in range(2):
+        settle(*clients)
+    same(len(got), 200, 'messages')
+
+
 def route_removed(lab, kinds):
     seed, other = cluster(lab, kinds[1::-1])
     connected([seed, other])
@@ -140,6 +171,19 @@ def strangers(lab, kinds):
     twin.start(block(twin, [first.route]) + f'server_name: {second.name}')
     time.sleep(1.5)
     return len({route['remote_id'] for route in first.get('routez')['routes']})
+
+
+def flooded(lab, kinds):
+    """Strangers begin long greetings, together more than the heap of a Natrium. Another server joins meanwhile."""
+    resource.setrlimit(resource.RLIMIT_NOFILE, (4096, 4096))
+    with unittest.mock.patch.dict(os.environ, NATRIUM_JAVA_OPTS='-Xmx48m', NATRIUM_CACHE='off'):
+        seed, = cluster(lab, 'N', 'authorization { timeout: 60 }')
+    for _ in range(1000):
+        stranger = lab.enter_context(socket.create_connection(('127.0.0.1', seed.route)))
+        stranger.recv(4096)
+        stranger.sendall(b'CONNECT {' + b' ' * 60000)
+    member = lab.server(kinds[1], 'member')
+    checks.once_and_in_order([seed, member.start(block(member, [seed.route]))])
 
 
 def rolling(lab, kinds):
@@ -192,5 +236,5 @@ def cabled(lab, kinds):
 
 
 if __name__ == '__main__':
-    main(__doc__, [traffic, compression, pools, unnamed, tls, permissions, reloads, route_removed, rejoin, strangers,
-                   rolling, streams_elsewhere, *checks.faults(cabled)], 'NNN,NRN,RNR')
+    main(__doc__, [traffic, compression, pools, unnamed, tls, permissions, reloads, new_password, route_removed, rejoin,
+                   strangers, flooded, draining, rolling, streams_elsewhere, *checks.faults(cabled)], 'NNN,NRN,RNR')

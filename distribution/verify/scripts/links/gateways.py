@@ -118,6 +118,32 @@ def strangers(lab, kinds):
         assert b'attempted to connect to gateway port' in client.makefile('rb').read()
 
 
+def reloads(lab, kinds):
+    """A Natrium gets another cluster by a reload, and loses it by the next."""
+    (own,), (other,) = plan(lab, 'N-' + kinds[-1])
+    other.start(block(other, [], {}))
+    own.start(block(own, [], {}))
+    assert own.reload(block(own, [], {'B': other.gateway}))
+    checks.once_and_in_order([own, other])
+    assert own.reload(block(own, [], {}, 'reject_unknown_cluster: true'))
+    until(lambda: is_alone(own), 'the gateways are closed')
+
+
+def is_alone(server):
+    shown = server.get('gatewayz')
+    return not shown['outbound_gateways'] and not shown['inbound_gateways']
+
+
+def streams_of_both(lab, kinds):
+    """A Natrium with JetStream refuses a cluster of nats-servers with JetStream."""
+    (own,), others = plan(lab, 'N-RR')
+    for server in others:
+        server.start(block(server, others, {'A': own.gateway}) + JETSTREAM)
+    own.start(block(own, [], {'B': others[0].gateway}) + JETSTREAM)
+    until(lambda: all('cannot both have JetStream' in server.log() for server in [own] + others), 'the refusals')
+    until(lambda: is_alone(own), 'the gateways are closed')
+
+
 def streams_elsewhere(lab, kinds):
     """A cluster of nats-servers has JetStream, the other clusters have none."""
     home, *others = plan(lab, 'RRR-' + kinds.split('-')[0] + '-' + kinds[-1])
@@ -144,6 +170,9 @@ def streams_moved(lab, kinds):
     checks.use_stream(west, 'SINGLE', placement={'cluster': 'B'})
     checks.use_stream(east, 'NEAR', num_replicas=3)
     same([holders(name) for name in ('PLACED', 'SINGLE', 'NEAR')], ['AAA', 'B', 'BBB'])
+    until(lambda: 'error' not in west.api('STREAM.CREATE.COPY', name='COPY', mirror={'name': 'NEAR'}), 'a mirror')
+    for client, nearest in ((west, 'COPY'), (east, 'NEAR')):
+        until(lambda: client.api('STREAM.INFO.NEAR').get('alternates', [{}])[0].get('name') == nearest, 'alternates')
     stored = 1 + sum('"seq"' in (west.request('NEAR', 'x' * 1000) or '') for _ in range(200))
     config = west.api('STREAM.INFO.NEAR')['config'] | {'placement': {'cluster': 'A'}}
     same(west.api('STREAM.UPDATE.NEAR', **config).get('error'), None)
@@ -155,9 +184,13 @@ def streams_moved(lab, kinds):
     took = time.monotonic() - start
     until(lambda: east.api('STREAM.INFO.NEAR').get('state', {}).get('messages', 0) >= stored, 'all messages')
     until(lambda: east.api('CONSUMER.INFO.NEAR.push').get('ack_floor', {}).get('stream_seq') == 1, 'the consumer')
+    until(lambda: east.api('STREAM.INFO.COPY').get('state', {}).get('messages', 0) >= stored, 'the mirror', 60)
+    for server in clusters[1]:
+        server.stop()
+    until(lambda: '"seq"' in (west.request('NEAR', 'x', 1) or ''), 'the stream outlives its former cluster')
     return f'moved in {took:.1f} s with {stored} messages'
 
 
 if __name__ == '__main__':
-    main(__doc__, [traffic, nearest, late_interest, failover, tls, strangers, streams_elsewhere, streams_moved,
-                   *checks.faults(cabled)], 'NN-RR-N,RN-NR-R')
+    main(__doc__, [traffic, nearest, late_interest, failover, tls, strangers, reloads, streams_of_both, streams_elsewhere,
+                   streams_moved, *checks.faults(cabled)], 'NN-RR-N,RN-NR-R')

@@ -56,7 +56,7 @@ class Server:
     def __init__(self, lab, kind, name):
         self.lab, self.kind, self.name, self.process, self.config = lab, kind, name, None, ''
         self.port, self.http, self.route, self.gateway, self.leaf = (free_port() for _ in range(5))
-        self.path = f'{lab.folder}/{name}'
+        self.path = f'{lab.folder}/{name}.{self.port}'
         lab.callback(self.stop)
 
     def write(self, config):
@@ -65,11 +65,11 @@ class Server:
             file.write(f'server_name: {self.name}\nlisten: 127.0.0.1:{self.port}\nhttp: 127.0.0.1:{self.http}\n'
                        + self.config.replace('STORE', f'"{self.path}.store"') + '\n')
 
-    def start(self, config=None):
+    def start(self, config=None, sign='Server is ready'):
         self.write(config)
         with open(self.path + '.log', 'w') as log:
             self.process = subprocess.Popen([self.lab.programs[self.kind], '-c', self.path + '.conf'], stderr=log)
-        until(lambda: 'Server is ready' in self.log() or self.process.poll() is not None, 'ready', 60)
+        until(lambda: sign in self.log() or self.process.poll() is not None, 'ready', 60)
         assert self.process.poll() is None, self.log()
         return self
 
@@ -108,7 +108,7 @@ class Client:
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.lock, self.pongs = threading.Lock(), threading.Semaphore(0)
         self.handlers, self.errors, self.info = {}, [], {}
-        background(self.read)
+        self.reader = background(self.read)
         hello = {'verbose': False, 'headers': True, 'no_responders': True, 'protocol': 1, 'user': user, 'pass': user}
         self.send(f'CONNECT {json.dumps(hello)}\r\n')
         self.flush()
@@ -239,7 +239,7 @@ class Lab(contextlib.ExitStack):
         self.servers.append(Server(self, kind, name))
         return self.servers[-1]
 
-    def certificate(self, name):
+    def certificate(self, name, *extensions):
         """Fields of a tls block, with a certificate for localhost from the lab's authority."""
         def make(path, *more):
             subprocess.run(['openssl', 'req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes',
@@ -248,7 +248,8 @@ class Lab(contextlib.ExitStack):
         authority, own = f'{self.folder}/ca', f'{self.folder}/{name}'
         if not os.path.exists(authority + '.pem'):
             make(authority)
-        make(own, '-CA', authority + '.pem', '-CAkey', authority + '.key', '-addext', 'subjectAltName=DNS:localhost')
+        make(own, '-CA', authority + '.pem', '-CAkey', authority + '.key', '-addext', 'subjectAltName=DNS:localhost',
+             *(word for extension in extensions for word in ('-addext', extension)))
         return f'cert_file: "{own}.pem", key_file: "{own}.key", ca_file: "{authority}.pem", timeout: 10'
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The figures of docs/leaf-nodes.md, for Natrium (N) and nats-server (R). Keep the machine quiet meanwhile.
 
-The scenarios of one link need distribution/bench built, and take its modes from MODES.
+speed.py measures the rate through one link. AGAIN is how often the 1,000 leaf nodes connect again (2).
 For `small_heap`, EDGE is bin/nats-server of an edge build that has the jar of JetStream in lib/.
 """
 import json
@@ -17,26 +17,6 @@ from lab import main, same, until
 from leaves import leafnodes, linked, listens, nats, remote, stored, with_streams
 
 LEAVES = 1000
-BENCH = os.path.join(os.path.dirname(__file__), '../../../bench/bench.sh')
-
-
-def one_link(lab, kind, compression):
-    hub, leaf = lab.server(kind, 'hub'), lab.server(kind, 'leaf')
-    hub.start(leafnodes(listens(hub, compression)))
-    leaf.start(leafnodes('', remote(hub.leaf, compression, '', '"$G"')))
-    linked(leaf)
-    return ''.join('\n' + subprocess.run(
-        [BENCH, 'load', '--mode', mode, '--url', f'nats://127.0.0.1:{leaf.port}', '--pid', str(leaf.process.pid),
-         '--far', f'nats://127.0.0.1:{hub.port}', '--far-pids', str(hub.process.pid), '--warm', '2', '--time', '2'],
-        capture_output=True, text=True).stdout.strip() for mode in os.environ.get('MODES', '1to1-16 1to1-128 1to1-1024').split())
-
-
-def uncompressed(lab, kind):
-    return one_link(lab, kind, 'compression: off')
-
-
-def compressed(lab, kind):
-    return one_link(lab, kind, 'compression: s2_fast')
 
 
 def s2(text):
@@ -57,7 +37,7 @@ def storm(hub, greetings):
     sockets = [socket.create_connection(('127.0.0.1', hub.leaf)) for _ in greetings]
     for one, greeting in zip(sockets, greetings):
         waiting.register(one, selectors.EVENT_READ, [greeting, b'INFO {"compression":"s2_auto"}\r\n'])
-    while ready := waiting.select(3):
+    while ready := waiting.select(1.5):
         for key, _ in ready:
             size = len(key.fileobj.recv(1 << 18))
             assert size, 'the hub has closed a connection'
@@ -88,7 +68,15 @@ def many(lab, kind, more=''):
     after = used(hub)
     same({one['subscriptions'] for one in hub.get('leafz')['leafs']}, {6})
     linked(hub, len(sockets))
-    return f'{seconds:.2f} s, {after[0] - before[0]:.2f} s of processor time, resident {before[1]:.0f} to {after[1]:.0f} MB'
+    again = []
+    for _ in range(int(os.environ.get('AGAIN', 2))):  # the network fails, and the hub runs on
+        for one in sockets:
+            one.close()
+        linked(hub, 0)
+        sockets, later = storm(hub, greetings)
+        again.append(round(later, 2))
+    return (f'{seconds:.2f} s, {after[0] - before[0]:.2f} s of processor time, resident {before[1]:.0f} to {after[1]:.0f} MB; '
+            f'again: {again} s')
 
 
 def many_isolated(lab, kind):
@@ -114,4 +102,4 @@ def small_heap(lab, kind):
 
 
 if __name__ == '__main__':
-    main(__doc__, [uncompressed, compressed, many, many_isolated, small_heap], 'R,N')
+    main(__doc__, [many, many_isolated, small_heap], 'R,N')

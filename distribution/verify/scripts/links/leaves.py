@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Leaf nodes between Natrium (N) and nats-server (R). The first letter is the hub, the second its leaf node.
 
-With --kinds RR each scenario shows that it expects what nats-server does. `operator` and `objects` need the nats command line,
+With --kinds RR each scenario shows that it expects what nats-server does. Several of them need the nats command line,
 on the PATH or in NATS_CLI.
 """
 import base64
@@ -10,6 +10,7 @@ import contextlib
 import itertools
 import json
 import os
+import pathlib
 import select
 import signal
 import socket
@@ -18,6 +19,7 @@ import subprocess
 import time
 import urllib.error
 
+import checks
 from lab import Cable, background, free_port, hang_up, main, numbers, same, settle, until
 
 USERS = '''accounts { A { users: [{user: a, password: a} %s], %s }, B { users: [{user: b, password: b}], %s }
@@ -52,6 +54,19 @@ def linked(server, count=1):
 
 def servers(lab, kinds):
     return lab.server(kinds[0], 'hub'), lab.server(kinds[1], 'leaf')
+
+
+def pair(lab, kinds, fields=''):
+    """A hub and its leaf node, with the same fields at the listener and at the remote."""
+    hub, leaf = servers(lab, kinds)
+    return [hub.start(PLAIN + leafnodes(listens(hub, fields))), leaf.start(PLAIN + leafnodes('', remote(hub.leaf, fields)))]
+
+
+def cabled(lab, kinds):
+    hub, leaf = servers(lab, kinds)
+    cable, pings = Cable(lab, hub.leaf), 'ping_interval: "1s", ping_max: 3'
+    hub.start(PLAIN + leafnodes(listens(hub, pings + ', no_advertise: true')))
+    return [hub, leaf.start(PLAIN + leafnodes(pings, remote(cable.port)))], [cable]
 
 
 def exchanges(one, other):
@@ -186,6 +201,8 @@ def ways(lab, kinds):
                     for more in ('', 'ws_compression: true', 'ws_no_masking: true, compression: off', proxies[1])
                     if 'N' in kinds or 'ws_compression' not in more]  # findings/leaf-link-over-compressed-websocket-drops.sh
         remotes += [remote(hub.leaf, f'tls {{ {files}, handshake_first: true }}')] * bool(tls)
+        stranger = files.split(', ca_file')[0] + ', timeout: 10, insecure: true'
+        remotes += [remote(hub.leaf, f'tls {{ {stranger} }}').replace('localhost', '127.0.0.1')] * bool(tls)
         for one in remotes:
             try:
                 assert leaf.reload(PLAIN + leafnodes('', one))
@@ -254,6 +271,91 @@ def operator(lab, kinds):
     nats(lab, 'auth', 'user', 'rm', 'u', 'A', '--revoke', '-f')
     assert hub.reload(trust() + leafnodes(listens(hub)))
     linked(hub, 0)
+
+
+def callout(lab, kinds):
+    """A service admits one leaf node to an account, with permissions, and refuses another."""
+    hub, leaf = servers(lab, kinds)
+    seed, signed, asked = f'{lab.folder}/seed', f'{lab.folder}/signed', []
+    nats(lab, 'auth', 'nkey', 'gen', 'account', '--output', seed)
+    issuer = nats(lab, 'auth', 'nkey', 'show', seed)
+
+    def token(user, audience, **fields):
+        parts = {'typ': 'JWT', 'alg': 'ed25519-nkey'}, {'iss': issuer, 'sub': user, 'aud': audience, 'nats': fields | {'version': 2}}
+        text = '.'.join(base64.urlsafe_b64encode(json.dumps(part).encode()).decode().rstrip('=') for part in parts)
+        pathlib.Path(signed).write_text(text)
+        return text + '.' + nats(lab, 'auth', 'nkey', 'sign', signed, seed).translate(str.maketrans('+/', '-_', '='))
+
+    def judge(request):
+        question = json.loads(base64.urlsafe_b64decode(request.data.split('.')[1] + '=='))['nats']
+        user, verdict = question['user_nkey'], {'error': 'unknown'}
+        if question['connect_opts'].get('pass') == 'right':
+            verdict = {'jwt': token(user, 'A', type='user', subs=-1, payload=-1, pub={'deny': ['x.no']})}
+        service.publish(request.reply, token(user, question['server_id']['id'], type='authorization_response', **verdict))
+        asked.append(question['client_info']['kind'])
+    hub.start(PLAIN.replace('timeout: 10', f'timeout: 10, auth_callout {{ issuer: {issuer}, account: B, auth_users: [a, b] }}')
+              + leafnodes(listens(hub)))
+    service = hub.client('b')
+    service.subscribe('$SYS.REQ.USER.AUTH', judge)
+    leaf.start(PLAIN + leafnodes('', remote(hub.leaf, login='one:wrong@')))
+    until(lambda: 'Authorization Violation' in leaf.log(), 'the refusal')
+    assert leaf.reload(PLAIN + leafnodes('', remote(hub.leaf, login='other:right@')))
+    up, down = hub.client(), leaf.client()
+    got = up.subscribe('x.*')
+    settle(up, down)
+    down.publish('x.no')
+    down.publish('x.yes')
+    settle(up, down)
+    same(([message.subject for message in got], set(asked)), (['x.yes'], {'Leafnode'}))
+
+
+def ocsp(lab, kinds):
+    """With `ocsp_peer`, each side refuses a revoked certificate of the other. A Natrium hub staples its status."""
+    port, index = free_port(), ''
+    tls = {name: lab.certificate(name, f'authorityInfoAccess=OCSP;URI:http://127.0.0.1:{port}') for name in ('good', 'revoked')}
+    for name, state, since in (('good', 'V', ''), ('revoked', 'R', '200101000000Z')):
+        serial = subprocess.check_output(f'openssl x509 -noout -serial -in {name}.pem'.split(), cwd=lab.folder, text=True)
+        index += f'{state}\t491231000000Z\t{since}\t{serial[7:-1]}\tunknown\t/CN={name}\n'
+    pathlib.Path(lab.folder, 'index').write_text(index)
+    responder = subprocess.Popen(f'openssl ocsp -index index -port {port} -rsigner ca.pem -rkey ca.key -CA ca.pem -ndays 1'.split(),
+                                 cwd=lab.folder, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+    lab.callback(responder.kill)
+    responder.stdout.readline()
+    hub, leaf = servers(lab, kinds)
+    common, asks = PLAIN + 'ocsp_cache: false\n', 'ocsp_peer { verify: true, ca_timeout: 10 }'
+    for at_hub, at_leaf, refuses in (('good', 'good', None), ('good', 'revoked', hub), ('revoked', 'good', leaf)):
+        hub.start(common + 'ocsp { mode: always }' * (at_hub == 'good')
+                  + leafnodes(listens(hub, f'tls {{ {tls[at_hub]}, verify: true, handshake_first: true, {asks} }}')))
+        if hub.kind == 'N' and not refuses:
+            shown = subprocess.run(f'openssl s_client -status -cert good.pem -key good.key 127.0.0.1:{hub.leaf}'.split(),
+                                   cwd=lab.folder, input='', text=True, capture_output=True).stdout
+            assert 'Cert Status: good' in shown, 'no staple'
+        leaf.start(common + leafnodes('', remote(hub.leaf, f'tls {{ {tls[at_leaf]}, handshake_first: true, {asks} }}')))
+        if refuses:
+            until(lambda: f'{"client" if refuses is hub else "server"} not OCSP valid' in refuses.log(), 'the refusal')
+            linked(hub, 0)
+        else:
+            settle(hub.client(), leaf.client())
+        hub.stop()
+        leaf.stop()
+
+
+def lame_duck(lab, kinds):
+    """A leaf node leaves a hub in lame duck mode for the other one. In that mode itself, it serves its clients to the end."""
+    hub, leaf = servers(lab, kinds)
+    second, common = lab.server(kinds[0], 'second'), PLAIN + 'lame_duck_grace_period: 1s'
+    for server in (hub, second):
+        server.start(common + cluster('H', server, hub, second) + leafnodes(listens(server)))
+    leaf.start(common + leafnodes('', remote(hub.leaf)))
+    up, clients = second.client(), [leaf.client() for _ in range(4)]
+    settle(up, *clients)
+    hub.stop(signal.SIGUSR2)
+    seconds = settle(up, *clients)
+    leaf.process.send_signal(signal.SIGUSR2)
+    linked(second, 0)
+    if leaf.kind == 'N':
+        until(lambda: not any(client.reader.is_alive() for client in clients), 'no client outlasts the link', .3)
+    return f'at the other hub {seconds} s after the end of the first'
 
 
 def with_streams(domain):
@@ -433,5 +535,5 @@ def audience(lab, kinds):
 
 
 if __name__ == '__main__':
-    main(__doc__, [core, permissions, ways, logins, operator, domains, objects, replicated, extension, loops, failover,
-                   audience], 'NR,RN,NN')
+    main(__doc__, [core, permissions, ways, logins, operator, callout, ocsp, lame_duck, domains, objects, replicated, extension,
+                   loops, failover, audience, *checks.faults(cabled)], 'NR,RN,NN')

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures Natrium beside nats-server, in turn. The servers share the first processor, the load has the last.
 
-Needs the load generator: mvn -q compile -pl distribution/bench -am. Environment: MODES, ROUNDS (3).
+Needs the load generator: mvn -q compile -pl distribution/bench -am. Environment: MODES, ROUNDS (3), WARM (5 s).
 """
 import glob
 import json
@@ -13,8 +13,9 @@ import time
 
 import clusters
 import gateways
+import leaves
 from checks import connected
-from lab import main, settle
+from lab import main, settle, until
 
 BENCH = os.path.dirname(os.path.abspath(__file__)) + '/../../../bench/bench.sh'
 MODES = os.environ.get('MODES', '1to1-128,fan-10,rtt-256,rtt-1').split(',')
@@ -61,8 +62,16 @@ def over_gateways(lab, kinds):
     compare(pinned(lambda: [sum(gateways.supercluster(lab, f'{kind}-{kind}'), []) for kind in kinds]))
 
 
+def over_leaf(lab, kinds, compression='compression: off'):
+    compare(pinned(lambda: [leaves.pair(lab, kind * 2, compression)[::-1] for kind in kinds]))
+
+
+def over_compressed_leaf(lab, kinds):
+    over_leaf(lab, kinds, 'compression: s2_fast')
+
+
 def joining(lab, kinds):
-    """Seconds from the moment that a new member is ready until it knows 100,000 subscriptions."""
+    """Seconds from the moment that a new member listens until it knows 100,000 subscriptions."""
     times = {}
     for kind in kinds:
         seed, = clusters.cluster(lab, kind)
@@ -70,27 +79,30 @@ def joining(lab, kinds):
         client.send(''.join(f'SUB many.{n} m{n}\r\n' for n in range(100000)))
         client.flush()
         for _ in range(ROUNDS):
-            member.start(clusters.block(member, [seed.route]))
-            start, other = time.monotonic(), member.client()
+            member.start(clusters.block(member, [seed.route]), 'Listening for route connections')
+            start = time.monotonic()
+            until(lambda: 'Server is ready' in member.log(), 'ready')
+            other = member.client()
             settle(other, client)
             settle(other, client)  # the route is there now, so this interest comes behind all other
             times.setdefault(kind, []).append(round(time.monotonic() - start, 2))
+            assert sum(route['subscriptions'] for route in member.get('routez')['routes']) > 100000
             member.stop()
         seed.stop()
     return times
 
 
 def idle(lab, kinds):
-    """Milliseconds of processor time that five servers take in a minute."""
+    """Milliseconds of processor time that five servers take in 20 s, which has two rounds of their statistics."""
     def used(servers):
         return sum(int(open(path).read().split()[0]) for server in servers
                    for path in glob.glob(f'/proc/{server.process.pid}/task/*/schedstat')) / 1e6
     both = [clusters.cluster(lab, kind * 5) for kind in kinds]
-    time.sleep(45)
+    time.sleep(12)
     before = [used(servers) for servers in both]
-    time.sleep(60)
+    time.sleep(20)
     return [round(used(servers) - former) for servers, former in zip(both, before)]
 
 
 if __name__ == '__main__':
-    main(__doc__, [over_routes, over_gateways, joining, idle], 'NR')
+    main(__doc__, [over_routes, over_gateways, over_leaf, over_compressed_leaf, joining, idle], 'NR')

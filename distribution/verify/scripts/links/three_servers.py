@@ -1,0 +1,59 @@
+#!/usr/bin/env python3
+"""Stands in for nats-server in suites that start one server with `-c FILE`, and makes it one of a cluster of three.
+
+SERVER names the real program. The two others have the same file with other names, ports and stores, and end with the first.
+The first one's log says "Server is ready" only when the cluster is healthy.
+"""
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import urllib.request
+
+from lab import free_port, until
+
+
+def is_healthy(config):
+    address = re.search(r'http: "(.*)"', config)[1]
+    try:
+        return urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f'http://{address}/healthz').status == 200
+    except OSError:
+        return False
+
+
+def pass_log(lines, configs):
+    for line in lines:
+        if 'Server is ready' in line:
+            until(lambda: all(map(is_healthy, configs)), 'a healthy cluster', 60)
+        print(line, end='', flush=True)
+
+
+def join_cluster(program, file):
+    """Starts the others, and gives the file of the first server."""
+    routes = [f'127.0.0.1:{free_port()}' for _ in range(3)]
+    files, configs = [file.with_suffix(f'.{n}.conf') for n in range(3)], [file.read_text()]
+    for n in (1, 2):
+        moved = re.sub(r'127\.0\.0\.1:\d+', lambda _: f'127.0.0.1:{free_port()}', configs[0])
+        configs.append(re.sub(r'(server_name: \S+|store_dir: "[^"]*)', rf'\1-{n}', moved))
+    for own, config, route in zip(files, [f'include "{file.name}"', *configs[1:]], routes):
+        own.write_text(f'{config}\ncluster {{ name: C, listen: "{route}", routes: {["nats://" + each for each in routes]} }}\n')
+    log, writer = os.pipe()
+    if os.fork() == 0:
+        os.close(writer)
+        others = [subprocess.Popen([program, '-c', own], stderr=subprocess.DEVNULL) for own in files[1:]]
+        try:
+            pass_log(open(log), configs)
+        finally:
+            for other in others:
+                other.kill()
+        sys.exit()
+    os.dup2(writer, 2)
+    return files[0]
+
+
+if __name__ == '__main__':
+    server, arguments = os.environ['SERVER'], sys.argv[1:]
+    if len(arguments) == 2 and arguments[0] == '-c':
+        arguments[1] = join_cluster(server, pathlib.Path(arguments[1]))
+    os.execv(server, [server, *arguments])
