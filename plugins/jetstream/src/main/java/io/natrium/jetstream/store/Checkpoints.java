@@ -102,10 +102,13 @@ final class Checkpoints {
         || garbage() >= 2 * segmentSize;
   }
 
-  /** True if a quiet moment should be used for one. */
+  /**
+   * True if a quiet moment should be used for one. The last checkpoint counts as garbage itself, so
+   * a large one must not be reason enough for the next.
+   */
   boolean isWorthwhile() {
     isGarbageKnown = false;
-    return isPossible() && garbage() >= segmentSize / 4;
+    return isPossible() && garbage() >= segmentSize / 4 + 2 * size;
   }
 
   /** True if one would free space on a full disk, at once or by a compaction after it. */

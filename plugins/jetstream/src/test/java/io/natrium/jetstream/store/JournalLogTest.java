@@ -9,8 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +104,37 @@ class JournalLogTest {
     Applied again = new Applied();
     open(again).close();
     assertEquals(3, again.messages.size());
+  }
+
+  @Test
+  void doesNotWriteALargeCheckpointAgainAtEachQuietMoment() throws Exception {
+    ScheduledExecutorService hasty =
+        new ScheduledThreadPoolExecutor(1) {
+          @Override
+          public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            return super.schedule(task, 0, unit);
+          }
+        };
+    ModelStreams streams = new ModelStreams();
+    try (JournalLog log =
+        new JournalLog(
+            directory, new FileJournals(), new JournalLog.Settings(64 << 10, 0), owner, hasty)) {
+      streams.log = log;
+      log.recover(streams);
+      for (int stream = 1; stream <= 2020; stream++) {
+        streams.create(stream, 1);
+        if (stream >= 2000) {
+          int created = stream;
+          log.commit();
+          owner.runUntil(() -> streams.applied == created);
+          owner.runUntil(
+              CompletableFuture.runAsync(() -> {}, hasty).thenRunAsync(() -> {}, owner)::isDone);
+        }
+      }
+      assertTrue(streams.checkpoints <= 1, streams.checkpoints + " checkpoints");
+    } finally {
+      hasty.shutdownNow();
+    }
   }
 
   private static void addAsync(JournalLog log, int sequence) {
