@@ -19,7 +19,7 @@ from compare_monitoring import Server
 
 CONNECTIONS = 10_000
 # What the first view asks of a server with so many connections, and after how many seconds again.
-DASHBOARD = {'/varz': 2, '/healthz?details=true': 6, '/jsz?consumers=true&config=true': 5,
+DASHBOARD = {'/varz': 2, '/healthz?details=true': 6, '/jsz?consumers=true&config=true&max_consumers=1024': 5,
              '/connz?sort=msgs_to&limit=64': 30, '/pluginz': 10}
 
 

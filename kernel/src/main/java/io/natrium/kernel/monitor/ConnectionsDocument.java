@@ -35,6 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The list of connections ({@code CONNZ}). Thread: any but a loop. */
 public record ConnectionsDocument(Accounts accounts, Connections connections, String serverId) {
@@ -112,10 +113,22 @@ public record ConnectionsDocument(Accounts accounts, Connections connections, St
   private List<Ranked> choose(MonitorRequest request, ToLongFunction<ConnectionSnapshot> order) {
     Predicate<ConnectionSnapshot> wanted = filter(request);
     long state = request.number("state");
+    boolean allById =
+        request.number("cid") == 0
+            && Stream.of("sort", "user", "mqtt_client")
+                .map(request::text)
+                .allMatch(String::isEmpty);
     List<Ranked> chosen = new ArrayList<>();
     if (state == OPEN || state == ALL) {
+      String account = request.text("acc");
       for (Session session :
-          accounts.byName(request.text("acc")).map(connections::of).orElse(connections.all())) {
+          account.isEmpty()
+              ? connections.all()
+              : accounts.byName(account).map(connections::of).orElse(List.of())) {
+        if (allById) {
+          chosen.add(new Ranked(session.id(), session.id(), session, null));
+          continue;
+        }
         ConnectionSnapshot open = ConnectionSnapshot.of(session);
         if (wanted.test(open)) {
           chosen.add(new Ranked(order.applyAsLong(open), open.id(), session, null));

@@ -63,6 +63,7 @@ final class Parameters {
                   flag("consumers", "consumer"),
                   flag("direct-consumers", "direct_consumer"),
                   flag("config"),
+                  number("max_consumers"),
                   number("offset"),
                   number("limit"),
                   flag("leader-only", "leader_only"),

@@ -93,6 +93,21 @@ class MetricsTest {
       assertTrue(open.startsWith("application/openmetrics-text"), open);
       assertTrue(open.contains("\nnats_varz_in_msgs{") && open.endsWith("# EOF\n"), open);
       assertTrue(!open.contains("_stream_total_messages"), open);
+
+      request(
+          client,
+          "STREAM.CREATE.FLEET",
+          "{\"name\":\"FLEET\",\"storage\":\"memory\",\"max_consumers\":2000}");
+      for (int i = 0; i <= 1024; i++) {
+        request(
+            client,
+            "CONSUMER.CREATE.FLEET.D" + i,
+            "{\"stream_name\":\"FLEET\",\"config\":{\"durable_name\":\"D" + i + "\"}}");
+      }
+      String bounded = scrape(server, "", "text/plain");
+      assertTrue(
+          bounded.contains("consumer_name=\"C\"") && !bounded.contains("consumer_name=\"D0\""));
+      assertTrue(scrape(server, "?jsz=all", "text/plain").contains("consumer_name=\"D0\""));
     }
   }
 

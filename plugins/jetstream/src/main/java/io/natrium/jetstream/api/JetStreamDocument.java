@@ -290,7 +290,8 @@ final class JetStreamDocument implements MonitorEndpoint {
       StreamConfigJson.write(stream.config(), out.name("config"));
     }
     StreamInfoJson.state(stream.state(), StreamInfoJson.Details.NONE, out);
-    if (showsConsumers(request)) {
+    long most = request.number("max_consumers");
+    if (showsConsumers(request) && (most <= 0 || stream.state().consumers() <= most)) {
       AccountConsumers here = one.served().consumers();
       consumers("consumer_detail", account, here.list(name), request, out);
       if (request.flag("direct_consumer")) {

@@ -51,6 +51,9 @@ public final class MetricsPage {
   /** Four more looks at every memory pool. */
   private static final String AFTER_COLLECTION = "jvm_memory_pool_collection_";
 
+  /** A stream with more, such as that of a fleet of MQTT devices, shows them only on request. */
+  private static final long MOST_CONSUMERS = 1024;
+
   private static final Map<String, Object> CONNECTIONS = Map.of("auth", true);
 
   private final BiFunction<String, MonitorRequest, String> documents;
@@ -89,8 +92,8 @@ public final class MetricsPage {
    * Writes the metrics.
    *
    * @param query {@code prefix} in place of those of the exporter; {@code jsz} with {@code
-   *     accounts}, {@code streams}, {@code all} (the default) or {@code none}; {@code
-   *     connz_detailed} and {@code accountz} for metrics of each connection and account
+   *     accounts}, {@code streams}, {@code all} or {@code none}; {@code connz_detailed} and {@code
+   *     accountz} for metrics of each connection and account
    * @param accept the header {@code Accept}
    */
   public Text write(MonitorRequest query, String accept) {
@@ -160,7 +163,19 @@ public final class MetricsPage {
     return switch (wanted) {
       case "account", "accounts" -> Map.of("limit", all, "accounts", true);
       case "stream", "streams" -> Map.of("limit", all, "streams", true);
-      case "", "all", "consumer", "consumers" ->
+      case "" ->
+          Map.of(
+              "limit",
+              all,
+              "consumer",
+              true,
+              "config",
+              true,
+              "raft",
+              true,
+              "max_consumers",
+              MOST_CONSUMERS);
+      case "all", "consumer", "consumers" ->
           Map.of("limit", all, "consumer", true, "config", true, "raft", true);
       default ->
           throw new BadMonitorRequest("jsz is one of none, accounts, streams, consumers and all");

@@ -20,7 +20,7 @@ const perSecond = ([value, unit]) => [value, unit + '/s'];
 
 export function Overview({ theme }) {
   const { varz, series, times, health } = useLive();
-  const { data: jsz } = useDocument('jsz?consumers=true&config=true', 5000);
+  const { data: jsz } = useDocument('jsz?consumers=true&config=true&max_consumers=1024', 5000);
   // The server looks at every connection for this list, so many are asked for less often.
   const { data: top } = useDocument('connz?sort=msgs_to&limit=64', varz?.connections > 1000 ? 30000 : 4000);
   if (!varz) return h('p', { class: 'loading' }, 'Waiting for the server…');

@@ -8,7 +8,7 @@ import { Sparkline } from './charts.js';
 import { live, useDocument, useRates } from './server.js';
 import { session, useSession } from './session.js';
 
-const DOCUMENT = 'jsz?consumers=true&config=true';
+const DOCUMENT = 'jsz?consumers=true&config=true&max_consumers=1024';
 const IDLE_SECONDS = 3;
 const BILLION = 1e9;
 
@@ -55,7 +55,8 @@ function StreamList({ all, document: { data, error, again }, search, go, gone })
     messages: stream.state.messages,
     bytes: stream.state.bytes,
     rate: rates.of(path, stream.state.last_seq, now),
-    consumers: consumers.length,
+    consumers: stream.state.consumer_count,
+    listed: consumers.length,
     lag: Math.max(0, ...consumers.map(consumer => consumer.num_pending)),
     still: consumers.filter(standstill).length,
   })).filter(one => (one.name + ' ' + one.account + ' ' + (one.stream.config.subjects ?? []).join(' ')).toLowerCase().includes(search));
@@ -67,7 +68,7 @@ function StreamList({ all, document: { data, error, again }, search, go, gone })
     { name: 'rate', title: 'New', numeric: true, show: one => h('span', { class: 'trend' }, h(Sparkline, { values: rates.trend(one.key), width: 90, height: 26 }), rate(one.rate)) },
     { name: 'consumers', title: 'Consumers', numeric: true, wide: true, show: one => whole(one.consumers) },
     { name: 'lag', title: 'Largest lag', numeric: true, wide: true, show: one => count(one.lag) },
-    { name: 'still', title: '', show: one => (one.still ? h(Pill, { tone: 'warn' }, `${one.still} stand${one.still === 1 ? 's' : ''} still`) : one.consumers ? h(Pill, { tone: 'good' }, 'moving') : '') },
+    { name: 'still', title: '', show: one => (one.still ? h(Pill, { tone: 'warn' }, `${one.still} stand${one.still === 1 ? 's' : ''} still`) : one.listed ? h(Pill, { tone: 'good' }, 'moving') : '') },
   ];
   const create = () => (client ? setCreating(true) : session.begin());
   const side = data && !data.disabled && h('button', { class: 'primary', onClick: create }, h(Icon, { name: 'plus' }), client ? 'Create' : 'Connect to create');
@@ -122,14 +123,14 @@ function StreamView({ account, label, stream, consumers, again, go }) {
     h('dl', { class: 'facts' }, Object.entries(facts).map(([name, value]) => h('div', { key: name }, h('dt', {}, name), h('dd', {}, value)))),
     limits.length > 0 && h('ul', { class: 'limits' }, limits.map(([name, value, most, show]) =>
       h('li', { key: name }, h('span', {}, name), h(Meter, { value, of: most, tone: '' }), h('small', {}, `${show(value)} of ${show(most)}`))))),
-    h(Consumers, { consumers, last: state.last_seq, own, create: () => setDialog('consumer'), remove: consumer => setDialog(consumer) }),
+    h(Consumers, { consumers, total: state.consumer_count, last: state.last_seq, own, create: () => setDialog('consumer'), remove: consumer => setDialog(consumer) }),
     own && h(Peek, { client, stream, key: stream.name }),
     dialog === 'purge' && h(Question, {
       title: `Purge ${stream.name}?`, action: 'Purge', text: `${plural(state.messages, 'message')} will be gone for good. The stream and its consumers stay.`,
       run: () => client.api('STREAM.PURGE.' + stream.name), onClose: close, again,
     }),
     dialog === 'delete' && h(Question, {
-      title: `Delete ${stream.name}?`, action: 'Delete', text: `The stream, ${plural(state.messages, 'message')} and ${plural(consumers.length, 'consumer')} will be gone for good.`,
+      title: `Delete ${stream.name}?`, action: 'Delete', text: `The stream, ${plural(state.messages, 'message')} and ${plural(state.consumer_count, 'consumer')} will be gone for good.`,
       run: async () => {
         await client.api('STREAM.DELETE.' + stream.name);
         go('streams');
@@ -145,7 +146,7 @@ function StreamView({ account, label, stream, consumers, again, go }) {
 const Question = ({ title, text, action, run, onClose, again }) =>
   h(FormDialog, { title, action, danger: true, onClose, send: () => run().then(again) }, h('p', {}, text));
 
-function Consumers({ consumers, last, own, create, remove }) {
+function Consumers({ consumers, total, last, own, create, remove }) {
   const rates = useRates();
   const rows = consumers.map(consumer => ({
     ...consumer,
@@ -162,8 +163,8 @@ function Consumers({ consumers, last, own, create, remove }) {
     { name: 'why', title: 'State', show: one => (one.why ? h('span', { class: 'why' }, h(Icon, { name: 'alert' }), one.why) : h(Pill, { tone: 'good' }, one.num_pending ? 'moving' : 'up to date')) },
     own && { name: 'remove', title: '', show: one => h('button', { class: 'ghost', 'aria-label': `Delete ${one.name}`, onClick: () => remove(one) }, h(Icon, { name: 'close' })) },
   ].filter(Boolean);
-  return h(Card, { title: plural(consumers.length, 'consumer'), side: own && h('button', { onClick: create }, h(Icon, { name: 'plus' }), 'Create') },
-    h(Table, { columns, rows, sort: ['num_pending', true], empty: 'Nobody reads this stream with a consumer.' }));
+  return h(Card, { title: plural(total, 'consumer'), side: own && h('button', { onClick: create }, h(Icon, { name: 'plus' }), 'Create') },
+    h(Table, { columns, rows, sort: ['num_pending', true], empty: total ? 'These are too many for this page. nats consumer report lists them.' : 'Nobody reads this stream with a consumer.' }));
 }
 
 const filters = (config = {}) => [config.deliver_subject ? 'push' : 'pull', config.filter_subject ?? (config.filter_subjects ?? []).join(', ')].filter(Boolean).join(' · ');
