@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.auth.jwt.JwtAuthPlugin;
+import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
 import java.io.IOException;
@@ -39,6 +40,7 @@ class OperatorModeTest {
                 """
                 listen: "127.0.0.1:-1"
                 operator: "%s"
+                jetstream { store_dir: "%2$s/store" }
                 resolver { type: full, dir: "%s", allow_delete: true }
                 resolver_preload { %s: "%s" }
                 """
@@ -49,6 +51,7 @@ class OperatorModeTest {
                         OPERATOR.accountToken(SYSTEM, "")))
             .plugin("tcp", new TcpPlugin())
             .plugin("auth-basic", new BasicAuthPlugin())
+            .plugin("jetstream", new JetStreamPlugin())
             .plugin("auth-jwt", new JwtAuthPlugin())
             .build()
             .start();
@@ -197,6 +200,25 @@ class OperatorModeTest {
     }
     assertTrue(!ask("$SYS.REQ.CLAIMS.LIST", "").contains(account.name()));
     assertEquals("", ask("$SYS.REQ.ACCOUNT." + account.name() + ".CLAIMS.LOOKUP", ""));
+  }
+
+  @Test
+  void shouldServeStreamsToTheFirstUserAfterARestart() throws IOException {
+    String limits =
+        "\"limits\":{\"subs\":-1,\"payload\":-1,\"conn\":-1,\"disk_storage\":-1,\"streams\":-1}";
+    ask(
+        "$SYS.REQ.CLAIMS.UPDATE",
+        OPERATOR.token(account.name(), "", limits + ",\"type\":\"account\""));
+    try (RawClient client = connected("")) {
+      client.send("SUB r 1", "PUB $JS.API.STREAM.CREATE.S r 12", "{\"name\":\"S\"}");
+      assertTrue(client.message("r").contains("\"created\""));
+    }
+    stop();
+    start();
+    try (RawClient client = connected("")) {
+      client.send("SUB r 1", "PUB S r 0", "");
+      assertTrue(client.message("r").contains("\"seq\":1"));
+    }
   }
 
   @Test

@@ -36,7 +36,7 @@ final class AccountOutlet implements Outlet {
     return (domain.isEmpty() ? "_" : domain) + '.' + AccountHash.of(account) + '.';
   }
 
-  /** What the shard has for the account, null while there is no such account. */
+  /** What the shard has for the account. */
   Outbox outbox() {
     if (outbox == null) {
       outbox = shard.outbox(account);
@@ -44,17 +44,17 @@ final class AccountOutlet implements Outlet {
     return outbox;
   }
 
-  /** Tells events in the account, null while there is no such account. */
+  /** Tells events in the account. */
   Advisories advisories() {
-    if (advisories == null && outbox() != null) {
-      advisories = new Advisories(outbox.client(), domain);
+    if (advisories == null) {
+      advisories = new Advisories(outbox().client(), domain);
     }
     return advisories;
   }
 
   @Override
   public boolean send(byte[] to, Message message, byte[] reply, int replyLength) {
-    return outbox() != null && outbox.send(to, message, reply, replyLength);
+    return outbox().send(to, message, reply, replyLength);
   }
 
   @Override
@@ -64,11 +64,11 @@ final class AccountOutlet implements Outlet {
 
   @Override
   public boolean hasInterest(byte[] subject) {
-    return outbox() != null && outbox.hasInterest(subject);
+    return outbox().hasInterest(subject);
   }
 
   @Override
   public boolean hasSubscriber(byte[] subject) {
-    return outbox() != null && outbox.hasSpecificInterest(subject);
+    return outbox().hasSpecificInterest(subject);
   }
 }

@@ -31,9 +31,6 @@ final class ConsumerAdvisories implements ConsumerEvents {
   private void tell(
       Consumer about, String event, String type, java.util.function.Consumer<JsonOut> fields) {
     Advisories advisories = account.advisories();
-    if (advisories == null) {
-      return;
-    }
     advisories.tell(
         CONSUMER + event + '.' + stream + '.' + about.name(),
         type,
@@ -83,9 +80,6 @@ final class ConsumerAdvisories implements ConsumerEvents {
   public void acknowledged(
       Consumer consumer, long sequence, long number, int deliveries, long delay) {
     Advisories advisories = account.advisories();
-    if (advisories == null) {
-      return;
-    }
     advisories.measure(
         CONSUMER + "ACK." + stream + '.' + consumer.name(),
         "consumer_ack",

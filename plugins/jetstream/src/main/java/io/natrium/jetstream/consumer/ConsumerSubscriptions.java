@@ -29,7 +29,7 @@ final class ConsumerSubscriptions {
 
   /** Subscribes, unless it has. */
   void open() {
-    if (isAllowed && subscriptions.isEmpty() && outlet.outbox() != null) {
+    if (isAllowed && subscriptions.isEmpty()) {
       subscribe("$JS.API.CONSUMER.MSG.NEXT." + stream + ".*", traffic::request);
       for (String from : List.of("", outlet.origin())) {
         subscribe("$JS.ACK." + from + stream + ".>", traffic::acknowledge);

@@ -98,17 +98,14 @@ final class OriginConsumer {
     if (subscription != null && heard + SILENCE > now) {
       due = heard + SILENCE;
     } else {
-      ask(now);
+      ask();
     }
   }
 
-  private void ask(long now) {
+  private void ask() {
     disconnect();
     Outbox outbox = shard.outbox(copying.account());
-    if (outbox == null) {
-      due = now + LATEST;
-      return;
-    }
+
     due = NEVER;
     int number = ++asked;
     outbox
@@ -272,10 +269,7 @@ final class OriginConsumer {
     isClosed = true;
     disconnect();
     Outbox outbox = shard.outbox(copying.account());
-    if (isRemoved
-        && outbox != null
-        && !name.isEmpty()
-        && origin.source().consumerName().isEmpty()) {
+    if (isRemoved && !name.isEmpty() && origin.source().consumerName().isEmpty()) {
       String subject = origin.api("CONSUMER.DELETE." + origin.source().name() + '.' + name);
       outbox.send(Message.of(subject, null, null, new byte[0]));
     }

@@ -23,20 +23,18 @@ final class AccountClient implements InternalClient {
 
   private final Set<Interest> interests = new LinkedHashSet<>();
 
-  /** The client in the account; a closed one while this is suspended. */
+  /** The client in the account; a closed one or null while this is suspended. */
   private volatile InternalClient client;
 
-  private volatile boolean isSuspended;
+  private volatile boolean isSuspended = true;
   private boolean isClosed;
-
-  AccountClient(InternalClient client) {
-    this.client = client;
-  }
 
   /** Leaves the account. */
   synchronized void suspend() {
     isSuspended = true;
-    client.close();
+    if (client != null) {
+      client.close();
+    }
   }
 
   /** Subscribes to everything again with a new client, if it is suspended. */
@@ -50,7 +48,7 @@ final class AccountClient implements InternalClient {
 
   @Override
   public PublishResult publish(Message message) {
-    return client.publish(message);
+    return isSuspended ? PublishResult.DENIED : client.publish(message);
   }
 
   @Override

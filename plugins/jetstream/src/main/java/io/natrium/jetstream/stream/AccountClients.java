@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /** The clients of all shards, which follow their accounts. Thread: any. */
@@ -14,6 +16,9 @@ final class AccountClients {
   private final Sessions sessions;
   private final Predicate<String> isEntitled;
   private final Map<String, List<AccountClient>> byAccount = new HashMap<>();
+
+  /** Accounts with streams that the server has not had since the start. */
+  private final Set<String> missing = ConcurrentHashMap.newKeySet();
 
   /**
    * Begins without clients.
@@ -25,19 +30,37 @@ final class AccountClients {
     this.isEntitled = isEntitled;
   }
 
-  /** Opens a client, null if there is no such account. */
+  /**
+   * Opens a client. That of a missing account subscribes when the account comes, before its first
+   * user.
+   */
   synchronized InternalClient open(String account) {
-    AccountClient client;
-    try {
-      client = new AccountClient(connect(account));
-    } catch (IllegalArgumentException e) {
-      return null; // it may come with the next reload
-    }
+    AccountClient client = new AccountClient();
     byAccount.computeIfAbsent(account, name -> new ArrayList<>()).add(client);
+    try {
+      client.resume(() -> connect(account));
+    } catch (IllegalArgumentException unknown) {
+      missing.add(account);
+      return client;
+    }
     if (!isEntitled.test(account)) {
       client.suspend();
     }
     return client;
+  }
+
+  /** Asks the server for the missing accounts, which makes its resolver look for them again. */
+  void findMissing() {
+    missing.removeIf(this::exists);
+  }
+
+  private boolean exists(String account) {
+    try {
+      connect(account).close();
+      return true;
+    } catch (IllegalArgumentException unknown) {
+      return false;
+    }
   }
 
   private InternalClient connect(String account) {

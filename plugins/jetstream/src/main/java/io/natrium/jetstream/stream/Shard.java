@@ -38,7 +38,7 @@ public final class Shard implements Executor {
      */
     RecordLog open(Executor owner) throws IOException;
 
-    /** Opens a client inside the server for an account, null if there is no such account. */
+    /** Opens a client inside the server for an account, which may come later. */
     InternalClient client(String account);
 
     /** Makes what has the consumers. */
@@ -172,16 +172,13 @@ public final class Shard implements Executor {
     return log;
   }
 
-  /** What sends to the clients of an account, null if there is no such account. */
+  /** What sends to the clients of an account. */
   public Outbox outbox(String account) {
     Outbox known = outboxes.get(account);
     if (known == null) {
-      InternalClient client = setting.client(account);
-      if (client != null) {
-        known = new Outbox(client);
-        outboxes.put(account, known);
-        allOutboxes.add(known);
-      }
+      known = new Outbox(setting.client(account));
+      outboxes.put(account, known);
+      allOutboxes.add(known);
     }
     return known;
   }
@@ -532,9 +529,7 @@ public final class Shard implements Executor {
     Stream stream = alarm.stream();
     if (stream.expiry().alarmed() == alarm.time()) {
       stream.expiry().alarmed(NEVER);
-      if (stream.outbox() == null) {
-        table.announce(stream);
-      }
+
       alarm(stream, stream.expire(now));
     }
   }

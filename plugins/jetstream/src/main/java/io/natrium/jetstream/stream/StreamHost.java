@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -325,6 +326,7 @@ public final class StreamHost {
     @Override
     public RecordLog open(Executor owner) throws IOException {
       workers = executors.pool("store", 2);
+      workers.scheduleWithFixedDelay(clients::findMissing, 1, 1, TimeUnit.SECONDS);
       journal =
           new JournalLog(
               directory,

@@ -25,7 +25,6 @@ final class Subscriptions implements StreamTable.Listener {
   /** The queue group of the replicas and mirrors that answer direct gets. */
   private static final String READERS = "_sys_";
 
-  private static final long SECOND = 1_000_000_000;
   private static final int MOST_MESSAGES = 100_000;
   private static final long MOST_BYTES = 128 << 20;
 
@@ -93,16 +92,12 @@ final class Subscriptions implements StreamTable.Listener {
   public void changed(Stream stream) {
     Interest interest = interests.computeIfAbsent(stream, this::interest);
     Outbox outbox = shard.outbox(stream.account());
-    if (outbox == null) {
-      shard.alarm(stream, shard.now() + SECOND); // its account may come with a reload
+    stream.outbox(outbox);
+    subscribe(outbox.client(), stream, interest);
+    if (stream.decides()) {
+      shard.sources().changed(stream.copying());
     } else {
-      stream.outbox(outbox);
-      subscribe(outbox.client(), stream, interest);
-      if (stream.decides()) {
-        shard.sources().changed(stream.copying());
-      } else {
-        shard.sources().paused(stream.copying());
-      }
+      shard.sources().paused(stream.copying());
     }
     accounts.apply(stream.account()).put(shard, stream, interest.publishes(), interest.gets());
   }
