@@ -69,7 +69,7 @@ func pushCost(exe string) {
 	a := newAccount()
 	s.push(a)
 	var tokens []string
-	for range accounts {
+	for range 2 * accounts {
 		tokens = append(tokens, must(newAccount().Encode(s.operator)))
 	}
 	c := s.connect(a.newUser())
@@ -78,15 +78,32 @@ func pushCost(exe string) {
 		must(c.Request("echo", nil, patience))
 	}
 	before := c.p99(func() { time.Sleep(3 * time.Second) })
-	began := time.Now()
-	during := c.p99(func() {
-		for _, token := range tokens {
-			if s.claims("UPDATE", token) != 200 {
-				panic("a push is refused")
+	disk := c.p99(func() { forceFiles(s.dir, tokens[:accounts/10]) })
+	fmt.Printf("p99 of requests: %v idle, %v while this program forces files to the disk\n", before, disk)
+	for round := range slices.Chunk(tokens, accounts) {
+		began := time.Now()
+		during := c.p99(func() {
+			for _, token := range round {
+				if s.claims("UPDATE", token) != 200 {
+					panic("a push is refused")
+				}
 			}
-		}
-	})
-	fmt.Printf("%s: %d pushes in %v; p99 of requests %v before, %v meanwhile\n", s.exe, accounts, time.Since(began), before, during)
+		})
+		fmt.Printf("%d pushes in %v: p99 %v, %.1f times idle\n", accounts, time.Since(began), during, float64(during)/float64(before))
+	}
+}
+
+// forceFiles gives the disk the work of durable pushes, without the server.
+func forceFiles(dir string, tokens []string) {
+	folder := must(os.Open(dir))
+	defer folder.Close()
+	for _, token := range tokens {
+		file := must(os.CreateTemp(dir, "token"))
+		must(file.WriteString(token))
+		check(file.Sync())
+		check(file.Close())
+		check(folder.Sync())
+	}
 }
 
 // p99 sends a request each millisecond while something else happens.
