@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 /** The users of one configuration, ready to be looked up. Immutable. */
 final class UserTable {
 
+  private static final Set<ConnectionType> WITH_OWN_BLOCK =
+      Set.of(ConnectionType.WEBSOCKET, ConnectionType.MQTT, ConnectionType.MQTT_WS);
   private static final String TOKEN_SHOWN = "[REDACTED]";
 
   private record Entry(UserSpec spec, Grant grant, Secret secret) {
@@ -94,7 +96,7 @@ final class UserTable {
         return entry == null ? null : claimByKey(entry, request, key.equals(noAuthUser));
       }
     }
-    if (!byName.isEmpty() && request.byCertificate()) {
+    if (!byName.isEmpty() && isByCertificate(request, certificateWays)) {
       Entry entry = byCertificate(request);
       return entry == null
           ? null
@@ -126,6 +128,16 @@ final class UserTable {
         && certificateWays.stream()
             .anyMatch(
                 way -> user.connectionTypes().isEmpty() || user.connectionTypes().contains(way));
+  }
+
+  /** The blocks {@code websocket} and {@code mqtt} have a {@code verify_and_map} of their own. */
+  private static boolean isByCertificate(AuthRequest request, Set<ConnectionType> certificateWays) {
+    boolean hasOwnBlock =
+        request.peer().endpoint().flatMap(Endpoint::access).isPresent()
+            && WITH_OWN_BLOCK.contains(request.connectionType());
+    return hasOwnBlock
+        ? certificateWays.contains(request.connectionType())
+        : request.byCertificate();
   }
 
   private static Claim claimByName(Entry entry, Credentials shown, boolean proven) {
