@@ -27,15 +27,20 @@ import io.natrium.spi.session.Subscription;
 import io.natrium.spi.session.WireSink;
 import io.natrium.spi.subject.Subjects;
 import io.natrium.spi.transport.CloseCause;
+import io.natrium.spi.transport.Endpoint;
 import io.natrium.spi.transport.Outbound;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A network client whose protocol a plugin speaks. Owned by the loop of its channel. */
 final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline.Peer {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ProtocolSession.class);
 
   private final SessionEnvironment environment;
   private final String protocol;
@@ -44,7 +49,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
   private final PublishPipeline pipeline;
   private final WireSink wire;
   private final PeerRights rights;
-  private final Registration timer;
+  private Registration timer;
   private Consumer<PublishResult> onJudged = result -> {};
   private Message routed;
   private long sids;
@@ -61,7 +66,15 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
     if (!session.enter()) {
       session.close(CloseReason.MAX_CONNECTIONS_EXCEEDED);
     }
-    this.timer = session.schedule(patience(), this::expire);
+    startClock();
+  }
+
+  /** The time for a login does not run out during a TLS handshake, which has its own timeout. */
+  private void startClock() {
+    boolean shakesHands =
+        session.channel().tls().isEmpty()
+            && session.channel().peer().endpoint().filter(Endpoint::tls).isPresent();
+    timer = session.schedule(patience(), shakesHands ? this::startClock : this::expire);
   }
 
   private Duration patience() {
@@ -84,6 +97,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
     ClientDescription described =
         new ClientDescription(
             session.id(), client.name(), client.language(), client.version(), client.protocol());
+    session.authorization().tls(session.channel().tls(), false);
     session.authorization().client(described);
     AuthRequest request =
         new AuthRequest(
@@ -95,6 +109,8 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
             false,
             described,
             patience());
+    timer.close();
+    startClock(); // the verdict may take as long again
     session.pause();
     environment
         .auth()
@@ -120,12 +136,14 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
       return AuthOutcome.ADMITTED;
     }
     if (admission == Admission.ACCOUNT_FULL) {
+      LOG.error("{} - maximum account active connections exceeded", session.label());
       closeSoon(CloseReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED);
       return AuthOutcome.REFUSED;
     }
     AuthDecision.Deny verdict =
         decision instanceof AuthDecision.Deny deny ? deny : new AuthDecision.Deny("no account");
     AuthError error = new AuthError(request.client(), request.credentials().shownAs(), verdict);
+    LOG.error("{} - {}", session.label(), error.text());
     environment.events().refused(session, error);
     closeSoon(error.reason());
     return AuthOutcome.REFUSED;

@@ -49,12 +49,7 @@ final class MqttListener {
 
   private Endpoint endpoint(int port) {
     return new Endpoint(
-        options.host(),
-        port,
-        options.tls().isPresent(),
-        List.of(),
-        Optional.empty(),
-        Optional.of(options.access()));
+        options.host(), port, false, List.of(), Optional.empty(), Optional.of(options.access()));
   }
 
   Endpoint endpoint() {
@@ -85,7 +80,13 @@ final class MqttListener {
         return ReloadPlan.reject("mqtt: " + wrong.getMessage());
       }
     }
-    return ReloadPlan.apply(() -> tls = to.tls());
+    return ReloadPlan.apply(
+        () -> {
+          tls = to.tls();
+          tls.map(TlsOptions::pinnedCerts)
+              .filter(keys -> !keys.isEmpty())
+              .ifPresent(accounts::requirePinned);
+        });
   }
 
   /** Writes what {@code VARZ} tells. */

@@ -2,6 +2,7 @@ package io.natrium.verify.mqtt;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.natrium.verify.process.ServerUnderTest;
@@ -28,7 +29,12 @@ class KilledServerTest {
     byte[] received;
     int sent;
     try (ServerUnderTest first = start(store);
-        MqttPeer peer = connect(first)) {
+        MqttPeer peer = connect(first);
+        MqttPeer lost = at(first).will("state/lost", "off").retainWill().open("lost");
+        MqttPeer back = at(first).keep(1).will("state/back", "off").retainWill().open("back")) {
+      at(first).will("state/left", "off").retainWill().open("left").leave();
+      at(first).open("left").leave();
+      assertTrue(lost.hasNothing() && back.hasNothing());
       peer.subscribe("a", 2);
       peer.publish("a", "received", 2, false);
       received = new MqttPeer.Body().number(peer.look().id(), 2).done();
@@ -52,7 +58,19 @@ class KilledServerTest {
       assertEquals(List.of("a u 2", "a last 1"), peer.receive(2));
       peer.subscribe("a", 1);
       assertEquals("a sent 1 retained", peer.receive().text());
+      assertWills(second);
       kill(second);
+    }
+  }
+
+  private static void assertWills(ServerUnderTest server) throws Exception {
+    try (MqttPeer back = at(server).keep(1).open("back")) {
+      back.subscribe("state/back", 0);
+      assertEquals("state/back off 0 retained", back.receive().text());
+      back.subscribe("state/left", 0);
+      assertTrue(back.hasNothing());
+      back.subscribe("state/lost", 0);
+      assertTrue(back.receive().text().startsWith("state/lost off"));
     }
   }
 
@@ -66,10 +84,12 @@ class KilledServerTest {
   }
 
   private static MqttPeer connect(ServerUnderTest server) throws Exception {
+    return at(server).keep(1).open("device");
+  }
+
+  private static MqttPeer.Connect at(ServerUnderTest server) throws Exception {
     String line = server.awaitLine("Listening for MQTT clients on ");
     server.awaitLine("Server is ready");
-    return new MqttPeer.Connect(Integer.parseInt(line.substring(line.lastIndexOf(':') + 1)))
-        .keep(1)
-        .open("device");
+    return new MqttPeer.Connect(Integer.parseInt(line.substring(line.lastIndexOf(':') + 1)));
   }
 }

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import javax.net.SocketFactory;
 
 /** An MQTT client that says exactly what it is told. One thread. */
 final class MqttPeer implements AutoCloseable {
@@ -106,9 +107,9 @@ final class MqttPeer implements AutoCloseable {
     }
   }
 
-  private MqttPeer(int port, int version) throws IOException {
+  private MqttPeer(SocketFactory sockets, int port, int version) throws IOException {
     this.version = version;
-    socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    socket = sockets.createSocket(InetAddress.getLoopbackAddress(), port);
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(PATIENCE);
     in = new DataInputStream(socket.getInputStream());
@@ -118,6 +119,7 @@ final class MqttPeer implements AutoCloseable {
   static final class Connect {
 
     private final int port;
+    private SocketFactory sockets = SocketFactory.getDefault();
     private int version = 4;
     private int flags = 2;
     private int keepAlive = 60;
@@ -128,6 +130,11 @@ final class MqttPeer implements AutoCloseable {
 
     Connect(int port) {
       this.port = port;
+    }
+
+    Connect over(SocketFactory others) {
+      sockets = others;
+      return this;
     }
 
     Connect version(int level) {
@@ -205,7 +212,7 @@ final class MqttPeer implements AutoCloseable {
     }
 
     MqttPeer open(String clientId) throws IOException {
-      MqttPeer peer = new MqttPeer(port, version);
+      MqttPeer peer = new MqttPeer(sockets, port, version);
       int all = flags | (user == null ? 0 : 0x80) | (password == null ? 0 : 0x40);
       Body body = new Body().text("MQTT").raw((byte) version, (byte) all).number(keepAlive, 2);
       if (version == 5) {
@@ -226,7 +233,7 @@ final class MqttPeer implements AutoCloseable {
 
   /** A peer that begins with these bytes. */
   static MqttPeer raw(int port, byte[] bytes) throws IOException {
-    MqttPeer peer = new MqttPeer(port, 4);
+    MqttPeer peer = new MqttPeer(SocketFactory.getDefault(), port, 4);
     peer.socket.getOutputStream().write(bytes);
     return peer;
   }

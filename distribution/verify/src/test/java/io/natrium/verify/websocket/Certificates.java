@@ -31,7 +31,7 @@ public final class Certificates {
     Files.write(folder.resolve("key.pem"), bytes(name + "-key.pem"));
   }
 
-  static byte[] bytes(String name) throws IOException {
+  public static byte[] bytes(String name) throws IOException {
     try (InputStream in = Certificates.class.getResourceAsStream("/tls/" + name)) {
       return in.readAllBytes();
     }
@@ -43,7 +43,7 @@ public final class Certificates {
   }
 
   /** Trusts the test authority and shows the certificate of a client. */
-  static SSLContext withClientCertificate() throws Exception {
+  public static SSLContext withClientCertificate() throws Exception {
     KeyStore own = KeyStore.getInstance("PKCS12");
     own.load(null, NO_PASSWORD);
     own.setKeyEntry(

@@ -13,6 +13,7 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * use elsewhere, it asks that server to hand the session over. Thread: any.
  */
 public final class ClientIdentifiers {
+  /** Stands before the hash of a server without a name, which has another one after each start. */
+  static final String UNNAMED = "_";
+
   private static final Logger LOG = LoggerFactory.getLogger(ClientIdentifiers.class);
   private static final String ALL_SERVERS = "all";
 
@@ -44,7 +48,7 @@ public final class ClientIdentifiers {
   private final InternalClient client;
   private final Requests requests;
   private final Wills wills;
-  private final String prefix;
+  private final Executor thread;
   private final String server;
   private final Map<String, Occupant> occupants = new ConcurrentHashMap<>();
   private final Cache<String, Integer> recent =
@@ -53,19 +57,24 @@ public final class ClientIdentifiers {
           .executor(Runnable::run)
           .build();
   private final LongAdder takeovers = new LongAdder();
+  private volatile String prefix;
 
   ClientIdentifiers(
-      InternalClient client,
-      Requests requests,
-      Wills wills,
-      String domain,
-      String server,
-      Executor thread) {
+      InternalClient client, Requests requests, Wills wills, String server, Executor thread) {
+
     this.client = client;
     this.requests = requests;
     this.wills = wills;
     this.server = server;
-    this.prefix = "$MQTT.takeover." + (domain.isEmpty() ? "" : domain + '.');
+    this.thread = thread;
+  }
+
+  /** Joins the servers that use the same JetStream, once its domain is known. */
+  void listen() {
+    if (prefix != null) {
+      return;
+    }
+    prefix = "$MQTT.takeover." + requests.domain().token();
     client.subscribe(prefix + server, null, thread, this::onHandover);
     client.subscribe(prefix + ALL_SERVERS, null, thread, this::onAnnounced);
   }
@@ -96,6 +105,23 @@ public final class ClientIdentifiers {
         return former.evict(ReasonCode.SESSION_TAKEN_OVER);
       }
     }
+  }
+
+  boolean occupyIfFree(String clientId, Occupant newcomer) {
+    return occupants.putIfAbsent(clientId, newcomer) == null;
+  }
+
+  /** Whether a record names this server, as it runs now or ran before. */
+  boolean isOwn(String holder) {
+    return holder.equals(server)
+        || (server.startsWith(UNNAMED) && holder.startsWith(UNNAMED) && !isOtherRunning(holder));
+  }
+
+  /** Whether a record names another server that this one can reach. */
+  public boolean isOtherRunning(String holder) {
+    return !holder.isEmpty()
+        && !holder.equals(server)
+        && client.hasLiteralInterest(prefix + holder);
   }
 
   /** Counts a connection that was closed for another one. */
@@ -177,6 +203,10 @@ public final class ClientIdentifiers {
         occupants.values().stream()
             .map(each -> each.evict(reason).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
+  }
+
+  void requirePinned(Set<String> keys) {
+    occupants.values().forEach(each -> each.requirePinned(keys));
   }
 
   int size() {

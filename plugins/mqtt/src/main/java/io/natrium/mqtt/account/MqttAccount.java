@@ -39,6 +39,7 @@ public final class MqttAccount {
   private final Wills wills;
   private final SharedGroups groups;
   private final ClientIdentifiers identifiers;
+  private final OrphanedSessions orphans;
   private final Map<IoLoop, LoopPublisher> publishers = new ConcurrentHashMap<>();
   private final AtomicReference<CompletableFuture<String>> ready = new AtomicReference<>();
 
@@ -64,7 +65,8 @@ public final class MqttAccount {
     applicationStreams = new ApplicationStreams(api);
     groups = new SharedGroups(api, options);
     wills = new Wills(client, api, retained, thread);
-    identifiers = new ClientIdentifiers(client, requests, wills, domain, server, thread);
+    identifiers = new ClientIdentifiers(client, requests, wills, server, thread);
+    orphans = new OrphanedSessions(this, options, thread);
     for (String event : List.of("CREATED.", "UPDATED.", "DELETED.", "RESTORE_COMPLETE.")) {
       String prefix = ADVISORY + event;
       client.subscribe(
@@ -131,20 +133,20 @@ public final class MqttAccount {
   /** Opens the streams, and gives the {@code home} of a {@link Sender}; fails without JetStream. */
   public CompletionStage<String> ready() {
     CompletableFuture<Void> begin = new CompletableFuture<>();
+    CompletableFuture<String> fresh = begin.thenCompose(now -> open());
     CompletableFuture<String> current =
         ready.updateAndGet(
-            known ->
-                known == null || known.isCompletedExceptionally()
-                    ? begin.thenCompose(now -> open())
-                    : known);
-    begin.complete(null);
+            known -> known == null || known.isCompletedExceptionally() ? fresh : known);
+    if (current == fresh) {
+      begin.complete(null);
+    }
     return current;
   }
 
   private CompletionStage<String> open() {
     MqttOptions.Sessions now = options.get().sessions();
     return new MqttStreams(api, now.replicas())
-        .open(now.domain())
+        .open()
         .thenComposeAsync(
             messages ->
                 retained
@@ -152,6 +154,13 @@ public final class MqttAccount {
                     .thenCombine(
                         applicationStreams.load(),
                         (indexed, listed) -> Sender.home(name, messages.text("created"))),
+            thread)
+        .thenApplyAsync(
+            home -> {
+              identifiers.listen();
+              orphans.search();
+              return home;
+            },
             thread);
   }
 
@@ -163,13 +172,15 @@ public final class MqttAccount {
   /** The publisher of a loop. Thread: that loop. */
   public LoopPublisher publisher(IoLoop loop) {
     return publishers.computeIfAbsent(
-        loop, first -> new LoopPublisher(client, newInbox(), loop, this::timeout));
+        loop,
+        first -> new LoopPublisher(client, newInbox(), loop, this::timeout, requests::domain));
   }
 
   /** Does what is due. Thread: the plugin's. */
   void onTime() {
     requests.expire();
     retained.onTime();
+    orphans.onTime();
     if (identifiers.size() > 0) {
       applicationStreams.retry();
     }

@@ -13,6 +13,7 @@ import io.natrium.spi.transport.TlsPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,7 +47,10 @@ public final class MqttAccounts {
   /** Makes it, without an account, and starts the plugin's thread. */
   public MqttAccounts(PluginContext context, Supplier<MqttOptions> options) {
     this.options = options;
-    server = AccountHash.of(context.server().name());
+    String name = context.server().name();
+    server =
+        (name.equals(context.server().id()) ? ClientIdentifiers.UNNAMED : "")
+            + AccountHash.of(name);
     sessions = context.sessions();
     known = context.accounts();
     thread = context.executors().pool("sessions", 1);
@@ -129,6 +133,11 @@ public final class MqttAccounts {
 
   private long sum(ToLongFunction<MqttAccount> counter) {
     return byName.values().stream().mapToLong(counter).sum();
+  }
+
+  /** Ends the connections whose certificates have none of these keys. */
+  public void requirePinned(Set<String> keys) {
+    byName.values().forEach(account -> account.identifiers().requirePinned(keys));
   }
 
   /** Tells all clients that the server goes away; completes when they are gone. */

@@ -1,5 +1,6 @@
 package io.natrium.mqtt.account;
 
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** The connection that uses a client identifier. Thread: any. */
@@ -17,4 +18,7 @@ public interface Occupant {
    * @return completes when another connection may resume the session
    */
   CompletionStage<Void> evict(int reason);
+
+  /** Ends the connection if its certificate has none of these keys (RLD-09). */
+  default void requirePinned(Set<String> keys) {}
 }

@@ -1,15 +1,14 @@
 package io.natrium.mqtt.account;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.mqtt.message.MessageOrigin;
 import io.natrium.mqtt.message.PublishedMessage;
 import io.natrium.mqtt.retained.RetainedMessages;
+import io.natrium.mqtt.session.AllowedWill;
+import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
-import io.natrium.spi.session.PeerRights;
 import io.natrium.spi.wire.Quoted;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,14 +39,7 @@ public final class Wills {
   private final Map<String, Delayed> delayed = new ConcurrentHashMap<>();
   private final AtomicLong waiting = new AtomicLong();
 
-  /** A will that may be published; {@code mapped} is its subject after the account's mappings. */
-  private record Allowed(Message message, String mapped, String user) {
-    int size() {
-      return BYTES_PER_WILL + message.buffer().length;
-    }
-  }
-
-  private record Delayed(Allowed will, ScheduledFuture<?> timer) {}
+  private record Delayed(AllowedWill will, ScheduledFuture<?> timer) {}
 
   Wills(
       InternalClient client,
@@ -60,39 +52,41 @@ public final class Wills {
     this.timer = timer;
   }
 
+  /** Publishes the will that a crash has left in a record, if there is one; never fails. */
+  public CompletionStage<?> publishOf(StoredSession orphan) {
+    return orphan.will().isEmpty()
+        ? CompletableFuture.completedStage(null)
+        : publish(orphan.clientId(), orphan.will().get(), orphan.expiry());
+  }
+
   /**
-   * Publishes a will, if its client may publish there. Thread: the client's loop.
+   * Publishes a will after its delay, or at the end of its session if that comes first.
    *
-   * @param delay seconds to wait
+   * @param expiry seconds for which the session is kept
    * @return completes when the will is stored or waits; never fails
    */
-  public CompletionStage<?> publish(String clientId, Message will, long delay, PeerRights rights) {
-    Allowed allowed = new Allowed(will, rights.mapped(will.subject()), rights.user());
-    byte[] subject = allowed.mapped().getBytes(UTF_8);
-    if (will.subject().startsWith("$MQTT.")
-        || !rights.mayPublish(subject, 0, subject.length)
-        || will.headerLength() + will.payloadLength() > rights.maxPayload()) {
-      LOG.error("The will of MQTT client {} may not be published", Quoted.of(clientId));
-    } else if (delay <= 0 || waiting.get() + allowed.size() > MOST_WAITING) {
+  public CompletionStage<?> publish(String clientId, AllowedWill allowed, long expiry) {
+    end(clientId, false); // a record that could not be changed brings its will twice
+    long delay = Math.min(allowed.delay(), expiry);
+    if (delay <= 0 || waiting.get() + weight(allowed) > MOST_WAITING) {
       return publish(allowed);
-    } else {
-      waiting.addAndGet(allowed.size());
-      delayed.compute(
-          clientId,
-          (id, none) ->
-              new Delayed(
-                  allowed,
-                  timer.schedule(
-                      () -> {
-                        end(id, true);
-                      },
-                      delay,
-                      TimeUnit.SECONDS)));
     }
+    waiting.addAndGet(weight(allowed));
+    delayed.compute(
+        clientId,
+        (id, none) ->
+            new Delayed(
+                allowed,
+                timer.schedule(
+                    () -> {
+                      end(id, true);
+                    },
+                    delay,
+                    TimeUnit.SECONDS)));
     return CompletableFuture.completedStage(null);
   }
 
-  private CompletableFuture<?> publish(Allowed will) {
+  private CompletableFuture<?> publish(AllowedWill will) {
     Message message = will.message();
     int qos = MessageOrigin.qos(message);
     List<CompletableFuture<?>> steps = new ArrayList<>();
@@ -134,11 +128,15 @@ public final class Wills {
     Delayed taken = delayed.remove(clientId);
     if (taken != null) {
       taken.timer().cancel(false);
-      waiting.addAndGet(-taken.will().size());
+      waiting.addAndGet(-weight(taken.will()));
     }
     return taken != null && publish
         ? publish(taken.will())
         : CompletableFuture.completedFuture(null);
+  }
+
+  private static int weight(AllowedWill will) {
+    return BYTES_PER_WILL + will.size();
   }
 
   int size() {

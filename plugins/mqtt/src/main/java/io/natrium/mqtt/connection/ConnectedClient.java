@@ -11,19 +11,25 @@ import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.mqtt.codec.SubscribePacket;
 import io.natrium.mqtt.inbound.ClientPublishes;
 import io.natrium.mqtt.message.PublishedMessage;
+import io.natrium.mqtt.message.Sender;
 import io.natrium.mqtt.outbound.ClientSubscriptions;
+import io.natrium.mqtt.session.AllowedWill;
 import io.natrium.mqtt.session.SessionConsumer;
 import io.natrium.mqtt.stream.LoopPublisher;
 import io.natrium.spi.session.CloseReason;
-import io.natrium.spi.session.Message;
+import io.natrium.spi.session.PeerRights;
+import io.natrium.spi.wire.Quoted;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A client that is connected: hands each packet to the part that it concerns. Owned by the loop.
  */
 final class ConnectedClient {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectedClient.class);
   private static final byte[] PING_RESPONSE = {(byte) PacketType.PINGRESP, 0};
 
   private final MqttConnection connection;
@@ -106,22 +112,30 @@ final class ConnectedClient {
   /** The connection ends; completes when another one may resume the session. */
   CompletionStage<?> leave() {
     streams.flush();
+    subscriptions.stop();
+    CompletionStage<?> published = publishWill(); // before the record loses it
     return CompletableFuture.allOf(
-        subscriptions.end(expiry).toCompletableFuture(),
-        publishes.end().toCompletableFuture(),
-        publishWill().toCompletableFuture());
+        published.toCompletableFuture(),
+        subscriptions.store(expiry).toCompletableFuture(),
+        publishes.end().toCompletableFuture());
   }
 
   private CompletionStage<?> publishWill() {
     if (will.isEmpty()) {
       return CompletableFuture.completedStage(null);
     }
+    Optional<AllowedWill> allowed = allowed(will.get(), client.sender(), client.rights());
+    if (allowed.isEmpty()) {
+      LOG.error("The will of MQTT client {} may not be published", Quoted.of(client.id()));
+      return CompletableFuture.completedStage(null);
+    }
+    return client.account().wills().publish(client.id(), allowed.get(), expiry);
+  }
+
+  /** The will of a CONNECT packet, empty if the client may not publish it now. */
+  static Optional<AllowedWill> allowed(ConnectPacket.Will will, Sender sender, PeerRights rights) {
     try {
-      Message message = PublishedMessage.of(will.get(), client.sender());
-      return client
-          .account()
-          .wills()
-          .publish(client.id(), message, Math.min(will.get().delay(), expiry), client.rights());
+      return AllowedWill.of(PublishedMessage.of(will, sender), will.delay(), rights);
     } catch (PacketException invalid) {
       throw new IllegalStateException("the login has checked the will", invalid);
     }

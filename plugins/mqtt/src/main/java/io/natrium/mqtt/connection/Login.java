@@ -17,6 +17,7 @@ import io.natrium.mqtt.inbound.TopicAliases;
 import io.natrium.mqtt.message.MessageOrigin;
 import io.natrium.mqtt.message.PublishedMessage;
 import io.natrium.mqtt.message.Sender;
+import io.natrium.mqtt.session.AllowedWill;
 import io.natrium.mqtt.session.LastingSession;
 import io.natrium.mqtt.session.SessionConsumer;
 import io.natrium.mqtt.session.SessionRecord;
@@ -32,6 +33,7 @@ import io.natrium.spi.transport.PeerInfo;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -61,6 +63,7 @@ final class Login implements Occupant {
   private Sender sender;
   private SessionRecord record;
   private LastingSession lasting;
+  private boolean storesWillAlone;
   private ConnectedClient connected;
 
   /** The latest step. The next connection with the identifier waits for its end. */
@@ -130,7 +133,6 @@ final class Login implements Occupant {
 
   private void awaitTurn() {
     account = accounts.of(connection.session().rights().account());
-    record = new SessionRecord(account.api(), accounts.options().sessions().domain(), hash);
     Runnable next = () -> connection.after(account.ready(), this::occupy);
     Duration penalty = account.identifiers().penalty(id);
     if (penalty.isZero()) {
@@ -141,6 +143,7 @@ final class Login implements Occupant {
   }
 
   private void occupy(String home) {
+    record = new SessionRecord(account.api(), hash);
     sender = new Sender(hash, home);
     since = System.currentTimeMillis();
     await(
@@ -149,6 +152,7 @@ final class Login implements Occupant {
             .occupy(id, this)
             .thenCompose(free -> load())
             .thenCompose(this::takeOver)
+            .thenCompose(this::publishOrphanedWill)
             .thenCompose(this::keepOrDelete),
         this::open);
   }
@@ -170,12 +174,25 @@ final class Login implements Occupant {
         .load(user(), accounts.options().sessions())
         .thenApply(
             found -> {
-              if (found.isPresent()
-                  && !(found.get().clientId().equals(id) && found.get().user().equals(user()))) {
+              if (found.isPresent() && !mayTake(found.get())) {
                 throw new SecurityException("the client identifier belongs to another user");
               }
               return found;
             });
+  }
+
+  /** A session that has ended with its server belongs to nobody. */
+  private boolean mayTake(StoredSession session) {
+    return (session.clientId().equals(id) && session.user().equals(user()))
+        || (session.expiry() == 0 && !account.identifiers().isOtherRunning(session.server()));
+  }
+
+  /** A record has a will only if its server did not see the end of the former connection. */
+  private CompletionStage<Optional<StoredSession>> publishOrphanedWill(
+      Optional<StoredSession> found) {
+    return found.isEmpty()
+        ? CompletableFuture.completedStage(found)
+        : account.wills().publishOf(found.get()).thenApply(published -> found);
   }
 
   /** A session that another server has in use changes once more when that server lets go. */
@@ -193,14 +210,26 @@ final class Login implements Occupant {
   }
 
   private void open(Optional<StoredSession> former) {
-    if (former.isEmpty() && connect.sessionExpiry() == 0) {
+    Optional<AllowedWill> will =
+        connect
+            .will()
+            .flatMap(it -> ConnectedClient.allowed(it, sender, connection.session().rights()))
+            .filter(AllowedWill::isStorable);
+    boolean clean = former.isEmpty() && connect.sessionExpiry() == 0;
+    if (clean && will.isEmpty()) {
       enter(false, SessionConsumer.Position.NONE);
       return;
     }
     StoredSession state =
         former
             .orElseGet(() -> StoredSession.empty(id, user()))
-            .at(accounts.server(), connect.sessionExpiry());
+            .at(accounts.server(), connect.sessionExpiry())
+            .withWill(will);
+    if (clean) {
+      storesWillAlone = true;
+      await(record.save(state), saved -> enter(false, SessionConsumer.Position.NONE));
+      return;
+    }
     lasting =
         new LastingSession(
             record,
@@ -278,6 +307,11 @@ final class Login implements Occupant {
     return gone;
   }
 
+  @Override
+  public void requirePinned(Set<String> keys) {
+    connection.later(() -> connection.requirePinned(keys));
+  }
+
   /** The connection ends. */
   void ended() {
     CompletionStage<?> left = step;
@@ -286,6 +320,9 @@ final class Login implements Occupant {
     } else if (lasting != null) {
       left =
           step.thenCompose(done -> lasting.save(lasting.state().at("", connect.sessionExpiry())));
+    }
+    if (storesWillAlone) {
+      left = left.thenCompose(done -> record.erase());
     }
     left.whenComplete(
         (done, failure) -> {

@@ -18,7 +18,18 @@ import java.util.concurrent.CompletionStage;
  */
 record MqttChannel(StreamChannel channel, PeerInfo peer) implements StreamChannel {
 
-  static MqttChannel of(StreamChannel channel, Endpoint endpoint) {
+  /** Makes it; {@code tls} says whether a handshake comes before the first packet. */
+  static MqttChannel of(StreamChannel channel, Endpoint plain, boolean tls) {
+    Endpoint endpoint =
+        tls
+            ? new Endpoint(
+                plain.host(),
+                plain.port(),
+                true,
+                plain.connectUrls(),
+                plain.pingInterval(),
+                plain.access())
+            : plain;
     PeerInfo known = channel.peer();
     return new MqttChannel(
         channel,

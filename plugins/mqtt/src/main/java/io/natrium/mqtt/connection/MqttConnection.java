@@ -26,6 +26,7 @@ import io.natrium.spi.transport.StreamChannel;
 import io.natrium.spi.transport.StreamHandler;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -67,6 +68,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
   private long maxPacket = Long.MAX_VALUE;
   private long heardAt;
   private int holds;
+  private boolean startedTls;
   private boolean paused;
   private boolean ended;
   private PacketException fault;
@@ -85,14 +87,16 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
 
   @Override
   public void onOpen(StreamChannel opened) {
-    channel = MqttChannel.of(opened, endpoint);
+    boolean tlsFirst = tls.isPresent() && !accounts.allowsNonTls();
+    channel = MqttChannel.of(opened, endpoint, tlsFirst);
     session = accounts.sessions().open(new SessionSpec("mqtt", channel));
-    if (tls.isPresent() && !accounts.allowsNonTls()) {
+    if (tlsFirst) {
       startTls(new byte[0]);
     }
   }
 
   private void startTls(byte[] received) {
+    startedTls = true;
     TlsOptions options = tls.orElseThrow();
     tls = Optional.empty();
     channel
@@ -108,6 +112,15 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
   @Override
   public String name() {
     return peer().host() + ':' + peer().port();
+  }
+
+  /** The WebSocket listener has pinned keys of its own. */
+  void requirePinned(Set<String> keys) {
+    if (startedTls && channel.tls().filter(agreed -> agreed.isPinned(keys)).isEmpty()) {
+      String why = "the certificate is not among the pinned ones any more";
+      LOG.info("{} - {}", name(), why);
+      end(ReasonCode.NOT_AUTHORIZED, why, CloseReason.TLS_HANDSHAKE_ERROR);
+    }
   }
 
   PeerInfo peer() {

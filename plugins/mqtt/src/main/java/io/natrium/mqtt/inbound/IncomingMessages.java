@@ -64,7 +64,7 @@ final class IncomingMessages {
   }
 
   private String subject(int id) {
-    return SessionRecord.incoming(client.lasting().state()) + id;
+    return SessionRecord.incoming(api, client.lasting().state()) + id;
   }
 
   /** Keeps a message and answers with PUBREC; one that came before stays as it is. */

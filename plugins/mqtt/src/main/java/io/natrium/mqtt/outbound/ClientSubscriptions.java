@@ -149,7 +149,7 @@ public final class ClientSubscriptions {
         former.close(); // the packet has the filter twice
       }
     }
-    filters.set(all());
+    updateFilters();
     List<CompletableFuture<?>> steps = new ArrayList<>();
     for (LiveSubscription each : opened) {
       if (each.hasConsumer() && byFilter.get(each.subscription().filter()) == each) {
@@ -161,6 +161,13 @@ public final class ClientSubscriptions {
       }
     }
     return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new));
+  }
+
+  private void updateFilters() {
+    List<TopicSubscription> all = all();
+    boolean independent = SessionFilters.areIndependent(all);
+    byFilter.values().forEach(each -> each.independent(independent));
+    filters.set(all);
   }
 
   private List<TopicSubscription> all() {
@@ -184,7 +191,7 @@ public final class ClientSubscriptions {
             reasons[index] = refusal(ReasonCode.QUOTA_EXCEEDED);
           }
         });
-    filters.set(all());
+    updateFilters();
     client.connection().holdUntil(save(), saved -> {});
   }
 
@@ -203,7 +210,7 @@ public final class ClientSubscriptions {
         reasons[i] = ReasonCode.NO_SUBSCRIPTION_EXISTED;
       }
     }
-    filters.set(all());
+    updateFilters();
     byte[] told = client.version() == 5 ? reasons : new byte[0];
     client.connection().holdUntil(save(), saved -> answer(PacketType.UNSUBACK, packet.id(), told));
   }
@@ -273,13 +280,8 @@ public final class ClientSubscriptions {
     deliveries.offerRoom();
   }
 
-  /**
-   * The connection ends.
-   *
-   * @param expiry seconds for which the session is kept
-   * @return completes when the session is stored or deleted
-   */
-  public CompletionStage<?> end(long expiry) {
+  /** The connection ends: the client gets no more messages. */
+  public void stop() {
     byFilter.values().forEach(LiveSubscription::leaveGroup);
     deliveries.end();
     if (shares != null) {
@@ -288,12 +290,21 @@ public final class ClientSubscriptions {
     if (replies != null) {
       replies.end();
     }
-    if (feed == null) {
-      return CompletableFuture.completedStage(null);
+    if (feed != null) {
+      feed.stop();
+      feed.acknowledge();
+      client.streams().flush();
     }
-    feed.stop();
-    feed.acknowledge();
-    client.streams().flush();
-    return client.lasting().save(feed.withProgress(deliveries.receivedUpTo()).at("", expiry));
+  }
+
+  /**
+   * Stores the session after {@link #stop}.
+   *
+   * @param expiry seconds for which the session is kept; 0 deletes it
+   */
+  public CompletionStage<?> store(long expiry) {
+    return feed == null
+        ? CompletableFuture.completedStage(null)
+        : client.lasting().save(feed.withProgress(deliveries.receivedUpTo()).at("", expiry));
   }
 }

@@ -29,6 +29,7 @@ final class LiveSubscription implements MessageSink {
   private final Deliveries deliveries;
   private final SessionFilters filters;
   private volatile TopicSubscription subscription;
+  private volatile boolean independent;
   private Subscription ofSubject;
   private Subscription ofParent;
   private Subscription ofGroup;
@@ -71,6 +72,11 @@ final class LiveSubscription implements MessageSink {
     if (parent != null && client.rights().mayReceive(parent, 0, parent.length)) {
       ofParent = session.subscribe(parent, group, this);
     }
+  }
+
+  /** See {@link SessionFilters#areIndependent}. */
+  void independent(boolean now) {
+    independent = now;
   }
 
   /** Takes part in the group; completes when its consumer is there. */
@@ -143,6 +149,10 @@ final class LiveSubscription implements MessageSink {
     if (subscription.isShared()) {
       matched.only(subscription);
       return subscription.matches(bytes, message.subjectOffset(), message.subjectLength());
+    }
+    if (independent) {
+      matched.only(subscription);
+      return !subscription.hides(bytes[message.subjectOffset()]);
     }
     boolean own = filters.hasNoLocal() && client.sender().published(message);
     filters.match(

@@ -6,6 +6,7 @@ import io.natrium.mqtt.message.Sparkplug;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.mqtt.stream.StreamFeed;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import java.util.List;
@@ -66,7 +67,7 @@ public final class RetainedMessages {
   private final NavigableMap<Long, Runnable> removals = new TreeMap<>();
 
   private volatile NavigableMap<String, RetainedEntry> index = new ConcurrentSkipListMap<>();
-  private RetainedFeed feed;
+  private StreamFeed feed;
   private CompletionStage<Void> loaded;
   private long position;
   private long sweptAt;
@@ -92,7 +93,12 @@ public final class RetainedMessages {
     NavigableMap<String, RetainedEntry> fresh = new ConcurrentSkipListMap<>();
     List<Long> storedBefore = List.copyOf(removals.keySet());
     position = 0;
-    feed = new RetainedFeed(client, (message, place) -> follow(fresh, message, place));
+    feed =
+        new StreamFeed(
+            client,
+            MqttStreams.RETAINED,
+            PREFIX,
+            (message, place) -> follow(fresh, message, place));
     loaded =
         feed.open(api, thread)
             .thenRun(
@@ -109,7 +115,7 @@ public final class RetainedMessages {
 
   /** Stops following the stream until the next {@link #open}. Thread: the plugin's. */
   public void close() {
-    RetainedFeed former = feed;
+    StreamFeed former = feed;
     feed = null;
     if (former != null) {
       former.close();

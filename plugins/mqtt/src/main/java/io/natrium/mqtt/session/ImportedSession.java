@@ -37,7 +37,14 @@ record ImportedSession(StreamApi api, JsonObject fields) {
     String id = fields.text("id");
     long expiry = fields.flag("clean") ? 0 : ConnectProperties.FOR_EVER;
     return new StoredSession(
-        id, user, AccountHash.of(id), expiry, "", StoredSession.Progress.NONE, subscriptions);
+        id,
+        user,
+        AccountHash.of(id),
+        expiry,
+        "",
+        StoredSession.Progress.NONE,
+        subscriptions,
+        Optional.empty());
   }
 
   private static byte[] filter(String subject) {

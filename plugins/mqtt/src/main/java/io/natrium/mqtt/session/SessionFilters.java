@@ -24,6 +24,12 @@ public final class SessionFilters {
     return noLocal;
   }
 
+  /** Whether a message that the router matches to one subscription needs no look at the others. */
+  public static boolean areIndependent(Collection<TopicSubscription> all) {
+    return all.stream()
+        .noneMatch(each -> each.isNoLocal() || (all.size() > 1 && each.hasWildcard()));
+  }
+
   /** Replaces the subscriptions. */
   public void set(Collection<TopicSubscription> all) {
     noLocal = all.stream().anyMatch(TopicSubscription::isNoLocal);

@@ -29,14 +29,13 @@ public final class SessionRecord {
   private volatile long sequence;
 
   /**
-   * Makes it.
+   * Makes it, once the streams are open.
    *
-   * @param domain of the JetStream, empty for none
    * @param client hash of the client identifier
    */
-  public SessionRecord(StreamApi api, String domain, String client) {
+  public SessionRecord(StreamApi api, String client) {
     this.api = api;
-    this.subject = "$MQTT.sess." + (domain.isEmpty() ? "" : domain + '.') + client;
+    this.subject = api.prefixOf(MqttStreams.SESSIONS) + client;
   }
 
   /**
@@ -83,7 +82,7 @@ public final class SessionRecord {
   }
 
   /** Writes the session. Without a connection it expires in the stream. */
-  CompletionStage<Void> save(StoredSession session) {
+  public CompletionStage<Void> save(StoredSession session) {
     String ttl =
         session.server().isEmpty() && session.expires()
             ? "Nats-TTL: " + session.expiry() + "s\r\n"
@@ -96,21 +95,24 @@ public final class SessionRecord {
 
   /** Deletes the session with the messages that wait for it and those that it has not released. */
   public CompletionStage<?> delete(StoredSession session) {
-    return api.delete(MqttStreams.SESSIONS, sequence)
+    return erase()
         .thenCompose(
-            deleted -> {
-              sequence = 0;
-              return CompletableFuture.allOf(
-                  SessionConsumer.delete(api, session.key()).toCompletableFuture(),
-                  api.request(
-                          "STREAM.PURGE." + MqttStreams.INCOMING,
-                          out -> out.name("filter").value(incoming(session) + '*'))
-                      .toCompletableFuture());
-            });
+            erased ->
+                CompletableFuture.allOf(
+                    SessionConsumer.delete(api, session.key()).toCompletableFuture(),
+                    api.request(
+                            "STREAM.PURGE." + MqttStreams.INCOMING,
+                            out -> out.name("filter").value(incoming(api, session) + '*'))
+                        .toCompletableFuture()));
+  }
+
+  /** Deletes the record alone, which is all that a clean session with a will has. */
+  public CompletionStage<Void> erase() {
+    return api.delete(MqttStreams.SESSIONS, sequence).thenRun(() -> sequence = 0);
   }
 
   /** What stands before the packet identifier in the subjects of unreleased messages. */
-  public static String incoming(StoredSession session) {
-    return "$MQTT.qos2.in." + session.key() + '.';
+  public static String incoming(StreamApi api, StoredSession session) {
+    return api.prefixOf(MqttStreams.INCOMING) + session.key() + '.';
   }
 }

@@ -10,6 +10,7 @@ import io.natrium.spi.subject.AccountHash;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -21,6 +22,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * @param expiry seconds for which it is kept after the connection
  * @param server hash of the name of the server to which its client is connected, empty for none
  * @param subscriptions in the order in which they were made
+ * @param will of the connection; a server publishes it if a crash ends the connection
  */
 public record StoredSession(
     String clientId,
@@ -29,7 +31,8 @@ public record StoredSession(
     long expiry,
     String server,
     Progress progress,
-    List<TopicSubscription> subscriptions) {
+    List<TopicSubscription> subscriptions,
+    Optional<AllowedWill> will) {
 
   /**
    * How far the client is in the stream of messages.
@@ -47,7 +50,8 @@ public record StoredSession(
         AccountHash.of(clientId)
             + '_'
             + Long.toString(ThreadLocalRandom.current().nextLong() >>> 24, 36);
-    return new StoredSession(clientId, user, key, 0, "", Progress.NONE, List.of());
+    return new StoredSession(
+        clientId, user, key, 0, "", Progress.NONE, List.of(), Optional.empty());
   }
 
   /** Reads one; throws a JsonException or a PacketException if the record is damaged. */
@@ -72,22 +76,32 @@ public record StoredSession(
         fields.number("expiry"),
         fields.text("server"),
         new Progress(fields.number("settled"), fields.number("received")),
-        subscriptions);
+        subscriptions,
+        fields.has("will")
+            ? AllowedWill.read(fields.object("will"), fields.text("user"))
+            : Optional.empty());
   }
 
-  /** The same with its client at a server, or at none. */
+  /** The same with its client at a server, or at none, and without a will. */
   public StoredSession at(String newServer, long newExpiry) {
-    return new StoredSession(clientId, user, key, newExpiry, newServer, progress, subscriptions);
+    return new StoredSession(
+        clientId, user, key, newExpiry, newServer, progress, subscriptions, Optional.empty());
+  }
+
+  /** The same with the will of its connection. */
+  public StoredSession withWill(Optional<AllowedWill> changed) {
+    return new StoredSession(clientId, user, key, expiry, server, progress, subscriptions, changed);
   }
 
   /** The same with other progress. */
   public StoredSession with(Progress changed) {
-    return new StoredSession(clientId, user, key, expiry, server, changed, subscriptions);
+    return new StoredSession(clientId, user, key, expiry, server, changed, subscriptions, will);
   }
 
   /** The same with other subscriptions. */
   public StoredSession with(Collection<TopicSubscription> changed) {
-    return new StoredSession(clientId, user, key, expiry, server, progress, List.copyOf(changed));
+    return new StoredSession(
+        clientId, user, key, expiry, server, progress, List.copyOf(changed), will);
   }
 
   /** Whether it ends some time after its connection. */
@@ -100,6 +114,7 @@ public record StoredSession(
     out.name("id").value(clientId).optional("user", user).name("key").value(key);
     out.name("expiry").value(expiry).optional("server", server);
     out.optional("settled", progress.settled()).optional("received", progress.received());
+    will.ifPresent(it -> it.write(out.name("will")));
     out.name("subscriptions").beginArray();
     for (TopicSubscription each : subscriptions) {
       out.beginObject().name("filter").value(each.filter()).name("options").value(each.options());

@@ -137,7 +137,7 @@ public record TopicSubscription(
   }
 
   /** A wildcard at the beginning does not match a dollar sign (section 4.7.2). */
-  private boolean hides(byte first) {
+  public boolean hides(byte first) {
     return first == '$' && (subject[0] == '*' || subject[0] == '>');
   }
 

@@ -42,6 +42,7 @@ public final class LoopPublisher {
   private final MessagePublisher publisher;
   private final IoLoop loop;
   private final Supplier<Duration> timeout;
+  private final Supplier<Domain> domain;
   private final byte[] reply;
 
   /** The open publishes, from number {@link #oldest} to before {@link #next}, in a ring. */
@@ -59,7 +60,12 @@ public final class LoopPublisher {
    * @param inbox a subject that nobody else uses
    */
   public LoopPublisher(
-      InternalClient client, String inbox, IoLoop loop, Supplier<Duration> timeout) {
+      InternalClient client,
+      String inbox,
+      IoLoop loop,
+      Supplier<Duration> timeout,
+      Supplier<Domain> domain) {
+    this.domain = domain;
     this.publisher = client.publisher();
     this.loop = loop;
     this.timeout = timeout;
@@ -161,7 +167,7 @@ public final class LoopPublisher {
           || Arrays.equals(message.buffer(), at, at + ERROR.length, ERROR, 0, ERROR.length)) {
         String refusal = HeaderBlock.of(message).strip() + new String(message.payload(), UTF_8);
         onLoop(() -> settle(number, refusal));
-      } else {
+      } else if (!domain.get().isForeign(message)) {
         add(number);
       }
     }

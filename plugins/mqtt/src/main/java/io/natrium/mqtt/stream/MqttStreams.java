@@ -50,17 +50,20 @@ public final class MqttStreams {
   }
 
   /** Creates the streams that are missing, and gives the information about {@link #MESSAGES}. */
-  public CompletionStage<JsonObject> open(String domain) {
-    String sessions = domain.isEmpty() ? "$MQTT.sess.>" : "$MQTT.sess." + domain + ".>";
+  public CompletionStage<JsonObject> open() {
+    return api.findDomain().thenCompose(this::open);
+  }
+
+  private CompletionStage<JsonObject> open(Domain domain) {
     Consumer<JsonOut> latest =
         out -> out.name(ALLOW_TTL).value(true).name("max_msgs_per_subject").value(1);
     Consumer<JsonOut> first =
         latest.andThen(
             out -> out.name("discard").value("new").name("discard_new_per_subject").value(true));
     return CompletableFuture.allOf(
-            openWithTtl(SESSIONS, sessions, latest),
+            openWithTtl(SESSIONS, "$MQTT.sess." + domain.token() + '>', latest),
             openWithTtl(RETAINED, "$MQTT.rmsgs.>", latest),
-            openWithTtl(INCOMING, "$MQTT.qos2.in.>", first))
+            openWithTtl(INCOMING, "$MQTT.qos2.in." + domain.token() + '>', first))
         .thenCombine(openMessages(), (others, messages) -> messages);
   }
 
@@ -80,14 +83,14 @@ public final class MqttStreams {
   }
 
   /** nats-server creates these streams without a time to live for messages. */
-  private CompletableFuture<JsonObject> openWithTtl(
-      String name, String subject, Consumer<JsonOut> more) {
+  private CompletableFuture<Void> openWithTtl(String name, String subject, Consumer<JsonOut> more) {
     return open(name, subject, more)
         .thenCompose(
             info ->
                 info.object("config").flag(ALLOW_TTL)
                     ? CompletableFuture.completedStage(info)
                     : api.update(info.object("config"), ALLOW_TTL, true))
+        .thenAccept(info -> api.onOpened(info.object("config")))
         .toCompletableFuture();
   }
 

@@ -29,6 +29,8 @@ public final class Requests {
   private final Map<String, Open> open = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
 
+  private volatile Domain domain = new Domain("");
+
   private record Open(String subject, long deadline, CompletableFuture<Message> answer) {}
 
   /**
@@ -66,8 +68,17 @@ public final class Requests {
     return answer;
   }
 
+  /** The domain whose acknowledgements count. */
+  public Domain domain() {
+    return domain;
+  }
+
+  void domain(Domain own) {
+    domain = own;
+  }
+
   private void answered(Message message) {
-    Open request = open.remove(message.subject());
+    Open request = domain.isForeign(message) ? null : open.remove(message.subject());
     if (request == null) {
       return;
     }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -26,6 +27,7 @@ public final class StreamApi {
   private final Requests requests;
   private final String prefix;
   private final Supplier<Duration> timeout;
+  private final Map<String, String> prefixes = new ConcurrentHashMap<>();
 
   /** A message of a stream and its sequence there. */
   public record Stored(long sequence, Message message) {}
@@ -39,6 +41,25 @@ public final class StreamApi {
     this.requests = requests;
     this.prefix = domain.isEmpty() ? "$JS.API." : "$JS." + domain + ".API.";
     this.timeout = timeout;
+  }
+
+  /** Asks JetStream for its domain, which the options of MQTT need not name. */
+  CompletionStage<Domain> findDomain() {
+    return request("INFO")
+        .thenApply(
+            info -> {
+              requests.domain(new Domain(info.text("domain")));
+              return requests.domain();
+            });
+  }
+
+  /** What the subjects of an open stream begin with. It has the domain in which it was created. */
+  public String prefixOf(String stream) {
+    return prefixes.get(stream);
+  }
+
+  void onOpened(JsonObject config) {
+    prefixes.put(config.text("name"), config.texts("subjects").get(0).replace(">", ""));
   }
 
   /** Asks for an operation. */

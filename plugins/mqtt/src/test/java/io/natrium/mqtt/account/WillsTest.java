@@ -3,9 +3,9 @@ package io.natrium.mqtt.account;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.mqtt.session.AllowedWill;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
-import io.natrium.spi.session.PeerRights;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -28,29 +28,20 @@ class WillsTest {
               published.incrementAndGet();
               return null;
             });
-    PeerRights rights =
-        answering(
-            PeerRights.class,
-            method ->
-                switch (method) {
-                  case "mayPublish" -> true;
-                  case "maxPayload" -> 1 << 20;
-                  default -> "gone";
-                });
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     try {
       Wills wills = new Wills(client, null, null, timer);
       byte[] payload = new byte[65_535];
-      Message will = Message.of("gone", null, null, payload);
-      wills.publish("first", will, 3600, rights);
+      AllowedWill will = new AllowedWill(Message.of("gone", null, null, payload), "gone", "", 3600);
+      wills.publish("first", will, 3600);
       assertEquals(0, published.get());
       for (int i = 0; i < WILLS; i++) {
-        wills.publish("client" + i, will, 3600, rights);
+        wills.publish("client" + i, will, 3600);
       }
       int early = published.get();
       assertTrue(early > 0 && early < WILLS / 2, early + " were published at once");
       wills.onReturn("first", false);
-      wills.publish("first", will, 3600, rights);
+      wills.publish("first", will, 3600);
       assertEquals(early, published.get());
     } finally {
       timer.shutdownNow();

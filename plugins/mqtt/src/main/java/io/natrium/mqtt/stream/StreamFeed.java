@@ -1,8 +1,5 @@
-package io.natrium.mqtt.retained;
+package io.natrium.mqtt.stream;
 
-import io.natrium.mqtt.stream.MqttStreams;
-import io.natrium.mqtt.stream.StoredPlace;
-import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.InternalClient;
@@ -18,16 +15,17 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
 /**
- * Reads the stream of retained messages from its beginning with an ephemeral consumer, and goes on
- * with each new message. A feed that misses a delivery or its heartbeats is broken for good. Owned
- * by the plugin's thread.
+ * Reads a stream from its beginning with an ephemeral consumer, and goes on with each new message.
+ * A feed that misses a delivery or its heartbeats is broken for good. Owned by the plugin's thread.
  */
-final class RetainedFeed implements MessageSink {
+public final class StreamFeed implements MessageSink {
   private static final Duration HEARTBEAT = Duration.ofSeconds(1);
   private static final long SILENCE_NANOS = 3 * HEARTBEAT.toNanos();
   private static final byte[] NOTHING = {};
 
   private final InternalClient client;
+  private final String stream;
+  private final String prefix;
   private final BiConsumer<Message, StoredPlace> listener;
   private final StoredPlace place = new StoredPlace();
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
@@ -37,19 +35,26 @@ final class RetainedFeed implements MessageSink {
   private boolean created;
   private boolean broken;
 
-  RetainedFeed(InternalClient client, BiConsumer<Message, StoredPlace> listener) {
+  /** Makes the feed of a stream whose subjects all begin with a prefix. */
+  public StreamFeed(
+      InternalClient client,
+      String stream,
+      String prefix,
+      BiConsumer<Message, StoredPlace> listener) {
     this.client = client;
+    this.stream = stream;
+    this.prefix = prefix;
     this.listener = listener;
   }
 
   /** Creates the consumer; completes when the listener has all messages that the stream had. */
-  CompletionStage<Void> open(StreamApi api, Executor thread) {
+  public CompletionStage<Void> open(StreamApi api, Executor thread) {
     String subject = "$MQTT.sub." + UUID.randomUUID();
     subscription = client.subscribe(subject, null, thread, this);
     api.request(
-            "CONSUMER.CREATE." + MqttStreams.RETAINED,
+            "CONSUMER.CREATE." + stream,
             out -> {
-              out.name("stream_name").value(MqttStreams.RETAINED).name("config").beginObject();
+              out.name("stream_name").value(stream).name("config").beginObject();
               out.name("deliver_subject").value(subject).name("ack_policy").value("none");
               out.name("deliver_policy").value("all").name("mem_storage").value(true);
               out.name("flow_control")
@@ -79,7 +84,7 @@ final class RetainedFeed implements MessageSink {
     if (broken) {
       return;
     }
-    if (!message.subject().startsWith(RetainedMessages.PREFIX) || !place.read(message)) {
+    if (!message.subject().startsWith(prefix) || !place.read(message)) {
       onStatus(message);
     } else if (place.number() != ++number) {
       broken = true;
@@ -106,14 +111,16 @@ final class RetainedFeed implements MessageSink {
     }
   }
 
-  boolean isBroken() {
+  /** Whether it has missed a delivery or its heartbeats. */
+  public boolean isBroken() {
     return broken || (created && System.nanoTime() - heardAt > SILENCE_NANOS);
   }
 
   /** Unsubscribes; JetStream then deletes the consumer. */
-  void close() {
+  public void close() {
     broken = true;
     client.unsubscribe(subscription);
-    caughtUp.completeExceptionally(new TimeoutException("the retained messages stopped coming"));
+    caughtUp.completeExceptionally(
+        new TimeoutException("the messages of " + stream + " stopped coming"));
   }
 }

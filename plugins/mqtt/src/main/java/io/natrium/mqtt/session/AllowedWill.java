@@ -1,0 +1,75 @@
+package io.natrium.mqtt.session;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.spi.json.JsonException;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.PeerRights;
+import java.util.Base64;
+import java.util.Optional;
+
+/**
+ * A will that its client may publish. Immutable.
+ *
+ * @param mapped its subject after the mappings of the account
+ * @param delay seconds that it waits while the session lasts
+ */
+public record AllowedWill(Message message, String mapped, String user, long delay) {
+  /** Each change of a session writes its will again. */
+  private static final int LARGEST_STORED = 16 << 10;
+
+  /** Checks a will; empty if the client may not publish it. Thread: the client's loop. */
+  public static Optional<AllowedWill> of(Message will, long delay, PeerRights rights) {
+    String mapped = rights.mapped(will.subject());
+    byte[] subject = mapped.getBytes(UTF_8);
+    boolean allowed =
+        !will.subject().startsWith("$MQTT.")
+            && rights.mayPublish(subject, 0, subject.length)
+            && will.headerLength() + will.payloadLength() <= rights.maxPayload();
+    return allowed
+        ? Optional.of(new AllowedWill(will, mapped, rights.user(), delay))
+        : Optional.empty();
+  }
+
+  /** Bytes of its message. */
+  public int size() {
+    return message.buffer().length;
+  }
+
+  /**
+   * Whether the record of a session may have it. Nobody checks permissions after a crash, so a
+   * record must not reach services such as the JetStream API.
+   */
+  public boolean isStorable() {
+    return size() <= LARGEST_STORED
+        && !message.subject().startsWith("$")
+        && !mapped.startsWith("$");
+  }
+
+  static Optional<AllowedWill> read(JsonObject fields, String user) {
+    Base64.Decoder base64 = Base64.getDecoder();
+    try {
+      Message message =
+          Message.of(
+              fields.text("subject"),
+              null,
+              base64.decode(fields.text("headers")),
+              base64.decode(fields.text("payload")));
+      return Optional.of(
+              new AllowedWill(message, fields.text("mapped"), user, fields.number("delay")))
+          .filter(AllowedWill::isStorable);
+    } catch (IllegalArgumentException damaged) {
+      throw new JsonException("its will is damaged: " + damaged.getMessage());
+    }
+  }
+
+  void write(JsonOut out) {
+    Base64.Encoder base64 = Base64.getEncoder();
+    out.beginObject().name("subject").value(message.subject()).name("mapped").value(mapped);
+    out.name("headers").value(base64.encodeToString(message.headers()));
+    out.name("payload").value(base64.encodeToString(message.payload()));
+    out.optional("delay", delay).endObject();
+  }
+}

@@ -1,0 +1,48 @@
+package io.natrium.mqtt.stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.spi.session.Message;
+import java.util.Arrays;
+
+/**
+ * The domain of the JetStream that keeps the state of an account. A hub and its leaf nodes may each
+ * have one, and then the streams of all of them answer a publish. Immutable.
+ */
+public final class Domain {
+  private static final byte[] ACKNOWLEDGEMENT = "{\"stream\":".getBytes(UTF_8);
+  private static final byte[] FIELD = "\"domain\":\"".getBytes(UTF_8);
+
+  private final String name;
+  private final byte[] value;
+
+  /** Makes the domain of a name, which is empty for none. */
+  Domain(String name) {
+    this.name = name;
+    this.value = (name + '"').getBytes(UTF_8);
+  }
+
+  /** The name and a dot, to stand in a subject; empty without a name. */
+  public String token() {
+    return name.isEmpty() ? "" : name + '.';
+  }
+
+  /** Whether an answer says that a stream of another domain has stored a message. */
+  boolean isForeign(Message answer) {
+    int end = answer.payloadOffset() + answer.payloadLength();
+    byte[] bytes = answer.buffer();
+    if (!has(ACKNOWLEDGEMENT, bytes, answer.payloadOffset(), end)) {
+      return false;
+    }
+    for (int at = answer.payloadOffset(); at < end; at++) {
+      if (bytes[at] == '"' && has(FIELD, bytes, at, end)) {
+        return !has(value, bytes, at + FIELD.length, end);
+      }
+    }
+    return !name.isEmpty();
+  }
+
+  private static boolean has(byte[] part, byte[] bytes, int at, int end) {
+    return Arrays.equals(bytes, at, Math.min(end, at + part.length), part, 0, part.length);
+  }
+}
