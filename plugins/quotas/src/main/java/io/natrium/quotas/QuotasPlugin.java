@@ -3,10 +3,14 @@ package io.natrium.quotas;
 import io.natrium.spi.Registration;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
+import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +48,15 @@ public final class QuotasPlugin implements ServerPlugin {
     inForce.add(context.interceptors().limit(limiter));
     inForce.add(context.monitoring().register(tenants));
     inForce.add(() -> sweeps.cancel(false));
+  }
+
+  /** Ends the questions to JetStream, which may be draining too. */
+  @Override
+  public CompletionStage<Void> drain(DrainReason reason, Duration grace) {
+    if (reason != DrainReason.LAME_DUCK) {
+      follow(QuotaOptions.DEFAULTS);
+    }
+    return CompletableFuture.completedStage(null);
   }
 
   @Override
