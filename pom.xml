@@ -44,6 +44,8 @@
     <module>distribution/edge</module>
     <module>distribution/bom</module>
     <module>distribution/embedded</module>
+    <module>distribution/testcontainers</module>
+    <module>distribution/spring-boot</module>
     <module>distribution/junit</module>
     <module>distribution/examples</module>
     <module>distribution/bench</module>
@@ -72,6 +74,8 @@
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.1</archunit.version>
     <jnats.version>2.26.2</jnats.version>
+    <spring-boot.version>4.2.0</spring-boot.version>
+    <testcontainers.version>2.0.5</testcontainers.version>
     <jmh.version>1.37</jmh.version>
 
     <!-- Quality gates; the profiles below choose newer versions for newer JDKs. -->
@@ -481,6 +485,62 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Sources, Javadoc and a CycloneDX SBOM beside each artifact. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+              <notimestamp>true</notimestamp>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <outputFormat>json</outputFormat>
+              <includeProvidedScope>false</includeProvidedScope>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>long</id>
       <properties>

@@ -15,6 +15,7 @@
   <properties>
     <!-- That of Spring Boot 3, to test beside. -->
     <other-netty.version>4.1.128.Final</other-netty.version>
+    <embedded.sources>false</embedded.sources>
   </properties>
 
   <dependencies>
@@ -101,6 +102,8 @@
             </goals>
             <configuration>
               <dependencyReducedPomLocation>${project.build.directory}/published.xml</dependencyReducedPomLocation>
+              <createSourcesJar>${embedded.sources}</createSourcesJar>
+              <shadeSourcesContent>true</shadeSourcesContent>
               <artifactSet>
                 <includes>
                   <include>io.natrium:natrium-plugin-tcp</include>
@@ -154,4 +157,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <properties>
+        <!-- The shade plugin joins the sources of what is in the jar. -->
+        <embedded.sources>true</embedded.sources>
+      </properties>
+    </profile>
+  </profiles>
 </project>

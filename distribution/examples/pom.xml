@@ -21,6 +21,7 @@
     <module>unix-socket</module>
     <module>own-build</module>
     <module>embedded</module>
+    <module>spring-orders</module>
   </modules>
 
   <build>

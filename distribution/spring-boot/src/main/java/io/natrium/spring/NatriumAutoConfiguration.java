@@ -1,0 +1,76 @@
+package io.natrium.spring;
+
+import io.natrium.kernel.NatsServer;
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import java.io.IOException;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.util.Assert;
+
+/**
+ * Makes the {@link Connection}. It leads to the first of these: a {@link NatsConnectionDetails}
+ * bean, {@code natrium.url}, an embedded server.
+ */
+@AutoConfiguration(
+    afterName =
+        "org.springframework.boot.testcontainers.service.connection.ServiceConnectionAutoConfiguration")
+@EnableConfigurationProperties(NatriumProperties.class)
+public final class NatriumAutoConfiguration {
+  private static final int FOR_EVER = -1;
+
+  @Bean
+  @ConditionalOnMissingBean
+  @ConditionalOnProperty("natrium.url")
+  NatsConnectionDetails natsConnectionDetails(NatriumProperties properties) {
+    Assert.hasText(properties.url(), "natrium.url is empty: name a server, or remove the property");
+    return properties::url;
+  }
+
+  @Bean
+  @ConditionalOnMissingBean(NatsConnectionDetails.class)
+  EmbeddedServer natriumEmbeddedServer(
+      NatriumProperties properties, ObjectProvider<NatsServerCustomizer> customizers)
+      throws IOException {
+    Assert.state(properties.server().enabled(), "natrium.server.enabled is false: set natrium.url");
+    return new EmbeddedServer(properties.server(), customizers.orderedStream().toList());
+  }
+
+  /** {@link EmbeddedServer} closes it, after the connection. */
+  @Bean(destroyMethod = "")
+  @ConditionalOnBean(EmbeddedServer.class)
+  NatsServer natsServer(EmbeddedServer embedded) {
+    return embedded.server();
+  }
+
+  @Bean
+  @ConditionalOnMissingBean
+  Connection natsConnection(
+      NatsConnectionDetails details,
+      NatriumProperties properties,
+      ObjectProvider<NatsOptionsCustomizer> customizers,
+      @Value("${spring.application.name:}") String application)
+      throws IOException, InterruptedException {
+    // A client that gives up leaves a closed bean, and only a restart replaces that.
+    Options.Builder options =
+        Options.builder()
+            .server(details.getUrl())
+            .connectionName(application)
+            .connectionTimeout(properties.connectionTimeout())
+            .maxReconnects(FOR_EVER);
+    if (details.getUsername() != null) {
+      options.userInfo(details.getUsername(), details.getPassword());
+    } else if (properties.username() != null) {
+      options.userInfo(properties.username(), properties.password());
+    }
+    customizers.orderedStream().forEach(customizer -> customizer.customize(options));
+    return Nats.connect(options.build());
+  }
+}

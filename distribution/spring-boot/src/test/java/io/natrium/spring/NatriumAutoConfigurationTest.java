@@ -1,0 +1,134 @@
+package io.natrium.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.natrium.kernel.NatsServer;
+import io.natrium.spi.monitor.HealthCheck;
+import io.natrium.spi.plugin.ServerPlugin;
+import io.nats.client.Connection;
+import io.nats.client.api.KeyValueConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+class NatriumAutoConfigurationTest {
+  private static final KeyValueConfiguration COLORS =
+      KeyValueConfiguration.builder().name("colors").build();
+
+  private final ApplicationContextRunner application =
+      new ApplicationContextRunner()
+          .withBean(
+              NatsOptionsCustomizer.class,
+              () -> options -> options.connectionTimeout(Duration.ofSeconds(30)))
+          .withConfiguration(
+              AutoConfigurations.of(
+                  NatriumAutoConfiguration.class,
+                  NatriumHealthAutoConfiguration.class,
+                  NatriumMetricsAutoConfiguration.class));
+
+  @Test
+  void shouldDeleteATemporaryStore() {
+    List<Path> stores = new ArrayList<>();
+    application.run(
+        context -> {
+          context.getBean(Connection.class).keyValueManagement().create(COLORS);
+          stores.add(Path.of(context.getBean(NatsServer.class).options().files().storeDir()));
+          assertThat(stores.get(0)).isNotEmptyDirectory();
+        });
+    assertThat(stores.get(0)).doesNotExist();
+  }
+
+  @Test
+  void shouldKeepANamedStoreOverARestart(@TempDir Path store) {
+    application
+        .withPropertyValues("natrium.server.store-dir=" + store)
+        .run(context -> context.getBean(Connection.class).keyValueManagement().create(COLORS))
+        .run(
+            context ->
+                assertThat(context.getBean(Connection.class).keyValueManagement().getBucketNames())
+                    .containsExactly("colors"));
+  }
+
+  @Test
+  void shouldLogInToTheServerOfTheUrlAndStartNone(@TempDir Path folder) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("server.conf"),
+            "host: 127.0.0.1, port: -1, authorization { user: ann, password: secret, timeout: 30 }");
+    ApplicationContextRunner ann =
+        application.withPropertyValues("natrium.username=ann", "natrium.password=secret");
+    ann.withPropertyValues("natrium.server.config-file=" + file)
+        .run(
+            first -> {
+              String url = "natrium.url=" + first.getBean(NatsConnectionDetails.class).getUrl();
+              ann.withPropertyValues(url)
+                  .run(
+                      second -> {
+                        assertThat(second).doesNotHaveBean(NatsServer.class);
+                        assertThat(first.getBean(NatsServer.class).connections()).isEqualTo(2);
+                      });
+            });
+  }
+
+  @Test
+  void shouldSayWhatIsWrongWithTheProperties() {
+    assertRefused("set natrium.url", "natrium.server.enabled=false");
+    assertRefused("natrium.url is empty", "natrium.url=");
+    assertRefused("unknown field \"max_paylod\"", "natrium.server.config=max_paylod: 1");
+    assertRefused("store_dir", "natrium.server.config=jetstream { store_dir: target/streams }");
+    assertRefused("stands alone", "natrium.server.config-file=a", "natrium.server.store-dir=b");
+  }
+
+  @Test
+  void shouldReportAProblemOfTheServerAndAClosedConnection() {
+    ServerPlugin troubled =
+        context ->
+            context
+                .monitoring()
+                .health("disk", request -> Optional.of(new HealthCheck.Problem("is full")));
+    application
+        .withPropertyValues("natrium.server.jetstream=false")
+        .withBean(NatsServerCustomizer.class, () -> server -> server.plugin("troubled", troubled))
+        .run(
+            context -> {
+              assertThat(context.getBean("natriumHealthIndicator", HealthIndicator.class).health())
+                  .isEqualTo(Health.down().withDetail("error", "disk: is full").build());
+              HealthIndicator client =
+                  context.getBean("natsHealthIndicator", HealthIndicator.class);
+              assertThat(client.health().getStatus()).isEqualTo(Status.UP);
+              context.getBean(Connection.class).close();
+              assertThat(client.health().getStatus()).isEqualTo(Status.DOWN);
+            });
+  }
+
+  @Test
+  void shouldDoWithoutActuatorAndMicrometer() {
+    application
+        .withClassLoader(new FilteredClassLoader(HealthIndicator.class, MeterBinder.class))
+        .run(
+            context ->
+                assertThat(context)
+                    .hasSingleBean(Connection.class)
+                    .doesNotHaveBean("natsHealthIndicator")
+                    .doesNotHaveBean("natsClientMetrics"));
+  }
+
+  private void assertRefused(String reason, String... properties) {
+    application
+        .withPropertyValues(properties)
+        .run(context -> assertThat(context).getFailure().hasStackTraceContaining(reason));
+  }
+}

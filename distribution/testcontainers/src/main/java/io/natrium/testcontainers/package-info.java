@@ -1,0 +1,2 @@
+/** The image of Natrium as a module of Testcontainers. */
+package io.natrium.testcontainers;
