@@ -7,6 +7,8 @@ fi
 # The configuration may hold passwords.
 chgrp natrium /etc/natrium/natrium.conf
 install -d -o natrium -g natrium -m 750 /var/lib/natrium
+# The cache of the former version is of no use, and the service may not delete it.
+rm -rf /usr/lib/natrium/cache
 (umask 022 && /usr/bin/natrium cache >/dev/null) || echo 'natrium: starts are slow until root runs "natrium cache"' >&2
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload

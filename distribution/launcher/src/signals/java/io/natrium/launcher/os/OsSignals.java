@@ -39,6 +39,16 @@ public final class OsSignals implements SignalHandler {
     return true;
   }
 
+  /**
+   * Sends TERM to this process. The wrapper of the Windows service calls it, since Windows cannot
+   * send that signal from outside. Does not block.
+   *
+   * @param ignored the wrapper demands the signature of a main method
+   */
+  public static void terminate(String[] ignored) {
+    Signal.raise(new Signal("TERM"));
+  }
+
   @Override
   public void handle(Signal signal) {
     switch (signal.getName()) {
