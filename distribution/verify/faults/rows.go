@@ -49,7 +49,7 @@ var rows = []row{
 	{"8", "full disks", disks, fullDisks},
 	{"9", "fsync fails", nil, failing("fsync,fdatasync,msync")},
 	{"10", "writes fail", nil, failing("pwrite64,pwritev")},
-	{"11", "bit flip in a message, stopped and running", nil, inTurn(damaged(element, flipBit), rot)},
+	{"11", "bit flip in a message, killed, stopped and running", nil, inTurn(damaged(element, flipBit), rotAtRest, rot)},
 	{"12", "bit flip in metadata", nil, damaged("max_msgs_per_subject", flipBit)},
 	{"13", "truncated files", nil, damaged(element, truncate)},
 	{"14", "stale block", nil, damaged(element, staleBlock)},
@@ -186,6 +186,13 @@ func damaged(text string, change func(*os.File, int64)) fault {
 		follower.kill()
 		follower.damage(text, change)
 	}
+}
+
+// rotAtRest follows a clean stop, after which no Raft log has a second copy of the message.
+func rotAtRest(c *cluster, _ *workloads) {
+	_, follower, _ := c.roles()
+	follower.end(syscall.SIGTERM)
+	follower.damage(element, flipBit)
 }
 
 func rot(c *cluster, _ *workloads) {
