@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
 final class Election {
 
   private static final Logger LOG = LoggerFactory.getLogger(Election.class);
+  private static final Comparator<Probe> BY_LOG =
+      Comparator.comparing(Probe::last).thenComparingInt(each -> each.condition().rank);
 
   private final Group group;
   private final GroupHost host;
@@ -93,8 +95,15 @@ final class Election {
 
   /** The members of the group. A member that has lost its log learns them from the others. */
   private Members members() {
-    boolean isBehind = !log.canLead() && furthest != null && !log.last().reaches(furthest.last());
-    return isBehind ? furthest.members() : group.members();
+    if (log.canLead() || furthest == null) {
+      return group.members();
+    }
+    // Damage may have taken a change of the members from the middle of the log.
+    LogPosition known = group.members().equals(log.members()) ? log.applied() : log.last();
+    boolean knowsBetter = furthest.hasWholeLog() && furthest.last().reaches(known);
+    return knowsBetter || !log.last().reaches(furthest.last())
+        ? furthest.members()
+        : group.members();
   }
 
   private boolean mayStand() {
@@ -169,7 +178,7 @@ final class Election {
 
   /** Takes a probe while this member knows no leader. */
   void take(String sender, Probe probe) {
-    if (furthest == null || probe.last().reaches(furthest.last())) {
+    if (furthest == null || BY_LOG.compare(probe, furthest) >= 0) {
       furthest = probe;
     }
     if (probe.term() > log.term()) {
@@ -241,8 +250,7 @@ final class Election {
     long committed = all.values().stream().mapToLong(Probe::committed).max().orElseThrow();
     Comparator<Probe> order =
         Comparator.comparing((Probe each) -> each.hasWholeLog() && each.last().index() >= committed)
-            .thenComparing(Probe::last)
-            .thenComparingInt(each -> each.condition().rank);
+            .thenComparing(BY_LOG);
     return Collections.max(all.entrySet(), Map.Entry.comparingByValue(order)).getKey();
   }
 }

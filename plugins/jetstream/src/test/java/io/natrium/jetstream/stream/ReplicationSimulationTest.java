@@ -29,10 +29,13 @@ class ReplicationSimulationTest {
     LongStream.rangeClosed(1, 10_000).forEach(ReplicationSimulationTest::run);
   }
 
-  /** A removal after two promotions; a damaged member that had missed changes of the members. */
+  /**
+   * A removal after two promotions; a damaged member that had missed changes of the members, or
+   * lost one.
+   */
   @Test
   void passesTheSeedsThatOnceFailed() {
-    LongStream.of(21, 39).forEach(ReplicationSimulationTest::run);
+    LongStream.of(21, 39, 4329).forEach(ReplicationSimulationTest::run);
   }
 
   @Test
