@@ -83,7 +83,7 @@ final class Documents {
   String write(String name, MonitorRequest request) {
     JsonOut out = new JsonOut(LARGEST);
     documents.byName(name).ifPresent(document -> document.answer(request, out));
-    return out.text();
+    return out.isEmpty() ? "" : out.text();
   }
 
   /** Answers a request for a page below the root. */
