@@ -152,6 +152,11 @@ final class Configuration implements ConfigSections {
     }
   }
 
+  @Override
+  public synchronized void forgetFormer(String pluginId) {
+    former.remove(pluginId);
+  }
+
   private ConfigMap tree(String pluginId, Source source) {
     ConfigMap inForce = current().reading().root();
     if (source == Source.FORMER) {

@@ -36,11 +36,13 @@ record LeavingSessions(Connections connections) implements Departures {
       }
     }
     if (!leaving.isEmpty()) {
-      LOG.info("Closing {} connections of {}{}", leaving.size(), schemes, protocols);
+      List<String> names = new ArrayList<>(schemes);
+      names.addAll(protocols);
+      LOG.info("Closing {} connections of {}", leaving.size(), names);
       try {
         close(leaving, grace);
       } catch (RuntimeException e) { // of a transport whose loops have ended already
-        LOG.warn("Connections of {}{} cannot be closed: {}", schemes, protocols, e.toString());
+        LOG.warn("Connections of {} cannot be closed: {}", names, e.toString());
       }
     }
     return () -> endForgotten(schemes);

@@ -73,6 +73,18 @@ class PluginOptionsTest {
     public void stop() {}
   }
 
+  /** A build that fails before it reads any options. */
+  public static final class BrokenClerk implements ServerPlugin {
+
+    @Override
+    public void declare(Declaration declaration) {
+      throw new IllegalStateException("cannot declare");
+    }
+
+    @Override
+    public void start(PluginContext context) {}
+  }
+
   /** The block of the clerk. */
   public static final class WordSection implements ConfigSection<String> {
 
@@ -176,6 +188,18 @@ class PluginOptionsTest {
       write("broken", "");
       assertEquals(Outcome.FAILED, server.reloadPlugin("clerk", GRACE).join().outcome());
       assertEquals("three", word(server), "the former build has its former options");
+    }
+  }
+
+  @Test
+  void shouldStayWhenANewBuildFailsBeforeItReadsThem() throws Exception {
+    write("one", "");
+    try (NatsServer server = fromJar()) {
+      write("two", "");
+      assertEquals(Outcome.DONE, server.reloadPlugin("clerk", GRACE).join().outcome());
+      PluginJar.of("clerk", BrokenClerk.class).write(folder.resolve("plugins"), "clerk.jar");
+      assertEquals(Outcome.FAILED, server.reloadPlugin("clerk", GRACE).join().outcome());
+      assertEquals("two", word(server));
     }
   }
 

@@ -30,6 +30,9 @@ public interface ConfigSections {
   /** Takes back all sections of a plugin and forgets their objects. */
   void release(String pluginId);
 
+  /** Makes {@link Source#FORMER} mean the options in force, until the plugin reads the file. */
+  default void forgetFormer(String pluginId) {}
+
   /**
    * Reads the sections of a plugin that joins a running server.
    *

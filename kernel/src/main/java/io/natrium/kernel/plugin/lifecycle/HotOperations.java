@@ -141,6 +141,7 @@ final class HotOperations {
     Set<HostedPlugin> affected = table.affectedBy(old);
     List<String> stopped = takeDown(old, affected, DrainReason.RELOAD, grace);
     HostedPlugin plugin = unit == null ? old : exchange(old, unit);
+    environment.sections().forgetFormer(id); // the new build may fail before it reads the file
     plugin.readOptionsFrom(Source.FILE);
     // one that keeps its classes has declared before, and has options that it can keep as well
     List<String> problems = plugin.is(PluginState.STOPPED) ? plugin.readOptions() : List.of();
