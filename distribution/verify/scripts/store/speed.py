@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """Times a mirror at full speed, a backup while publishing goes on, and what encryption and compression cost."""
 import argparse
+import contextlib
+import functools
 import random
 import subprocess
 import tempfile
@@ -18,23 +20,35 @@ def timed(server, work):
 
 
 def mirror(server, count):
+    """The time until the origin and its mirror have all messages."""
+    def work():
+        server.nats(PUBLISH.format('O', count, ''))
+        lags.append(count - server.client.state('M')['messages'])
+        wait_for(lambda: server.client.state('M')['messages'] == count, 'the mirror')
+    lags = []
     server.client.add_stream('O')
     server.client.add_stream('M', mirror={'name': 'O'})
-    published = timed(server, lambda: server.nats(PUBLISH.format('O', count, '')))
-    behind = timed(server, lambda: wait_for(lambda: server.client.state('M')['messages'] == count, 'the mirror'))
-    return f'publishing {published}; the mirror ends later by {behind}'
+    took = timed(server, work)
+    for name in 'MO':
+        server.client.api('STREAM.DELETE.' + name)
+    return f'{took}; it lacked {lags[0]} messages when the publisher ended'
 
 
-def backup(server, work, count):
+def fill(server, count):
     """Half of each message is random, and half repeats."""
     server.client.add_stream('B')
-    for _ in range(count // 1000):
-        server.client.socket.sendall(b''.join(b'PUB B 1000\r\n%s\r\n' % (random.randbytes(500) * 2) for _ in range(1000)))
+    payloads = [random.randbytes(500) * 2 for _ in range(5000)]  # more than a window of S2
+    for _ in range(count // len(payloads)):
+        server.client.socket.sendall(b''.join(b'PUB B 1000\r\n%s\r\n' % each for each in payloads))
         server.client.publish('B', then=id)
-        server.client.settle(8)
+        server.client.settle(1)
     server.client.settle()
+
+
+def backup(server, _):
     load = server.command('bench js pub sync B --stream B --no-progress --msgs 10000000 --sleep 1ms')
-    with subprocess.Popen(load, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as publisher:
+    with (tempfile.TemporaryDirectory() as work,
+          subprocess.Popen(load, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as publisher):
         try:
             before = server.client.state('B')['messages']
             took = timed(server, lambda: server.nats(f'stream backup B {work}/backup --no-progress'))
@@ -43,27 +57,36 @@ def backup(server, work, count):
             publisher.kill()
 
 
-def publishing(server, count, compression):
+def publishing(server, count, compression='none'):
     server.client.add_stream(compression, compression=compression)
     return timed(server, lambda: server.nats(PUBLISH.format(compression, count, '--size 512')))
+
+
+# what is timed, with how many messages, and the keys of the block jetstream
+MODES = {
+    'mirror': (mirror, 250_000, ''),
+    'backup': (backup, 1_000_000, ''),
+    'encrypted': (publishing, 150_000, 'key: secret, cipher: aes'),
+    'compressed': (functools.partial(publishing, compression='s2'), 150_000, ''),
+}
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('commands', nargs='+', help='commands of the servers; they take turns')
-    parser.add_argument('--messages', type=int, default=1_000_000)
-    parser.add_argument('--rounds', type=int, default=1)
+    parser.add_argument('--modes', nargs='+', choices=MODES, default=MODES)
+    parser.add_argument('--rounds', type=int, default=3, help='with the same servers; a JVM compiles during the first')
     options = parser.parse_args()
-    for command in options.commands * options.rounds:
-        print(command)
-        with tempfile.TemporaryDirectory() as work:
-            with Server(command, work + '/plain') as server:
-                print('  mirror:', mirror(server, options.messages // 2))
-                print('  backup:', backup(server, work, options.messages))
-            with Server(command, work + '/encrypted', 'key: secret, cipher: aes') as server:
-                publishing(server, options.messages // 5, 'none')  # warms up
-                for compression in ('none', 's2'):
-                    print(f'  encrypted, compression {compression}:', publishing(server, options.messages // 5, compression), flush=True)
+    for mode in options.modes:
+        measure, count, keys = MODES[mode]
+        with tempfile.TemporaryDirectory() as work, contextlib.ExitStack() as running:
+            servers = [running.enter_context(Server(command, f'{work}/{number}', keys))
+                       for number, command in enumerate(options.commands)]
+            if measure is backup:
+                for server in servers:
+                    fill(server, count)
+            for command, server in list(zip(options.commands, servers)) * options.rounds:
+                print(f'{mode}, {command}: {measure(server, count)}', flush=True)
 
 
 if __name__ == '__main__':

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -201,7 +202,8 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
     CompletableFuture<Message> answer = waiting.remove(message.subject());
     if (answer != null) {
       Message copy = message.copy();
-      answer.completeAsync(() -> copy);
+      // With two processors, completeAsync of JDK 17 starts a thread for each answer.
+      ForkJoinPool.commonPool().execute(() -> answer.complete(copy));
     }
   }
 

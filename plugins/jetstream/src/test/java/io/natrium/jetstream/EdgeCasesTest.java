@@ -132,6 +132,22 @@ class EdgeCasesTest {
   }
 
   @Test
+  void refusesASubjectThatIsTooLongToMatch() throws Exception {
+    String config = "{'name':'S','subjects':['s" + ".*".repeat(2048) + "']}";
+    assertEquals(10052, ask("$JS.API.STREAM.CREATE.S", config).object("error").number("err_code"));
+  }
+
+  @Test
+  void countsAMessageOnceThatSeveralFiltersOfAConsumerMatch() throws Exception {
+    api("STREAM.CREATE.S", "{'name':'S','subjects':['s.>']}");
+    api(
+        "CONSUMER.CREATE.S.C",
+        "{'stream_name':'S','config':{'filter_subjects':['s.a.*','s.*.b']}}");
+    ask("s.a.b", "");
+    assertEquals(1, api("CONSUMER.INFO.S.C", "").number("num_pending"));
+  }
+
+  @Test
   void shouldTakeTheLongestDurationsForNever() throws Exception {
     stream("'allow_msg_ttl':true,'max_age':%1$d,'duplicate_window':%1$d".formatted(FOREVER));
     request("s.a", "Nats-TTL: 2400000h\r\nNats-Msg-Id: 1", "x");

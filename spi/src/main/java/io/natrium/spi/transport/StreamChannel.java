@@ -47,10 +47,10 @@ public interface StreamChannel {
    * counts as clear again, and {@link #startTls} makes a handshake with that peer. Thread: loop.
    *
    * @param certificateName the name that the certificate of that peer has to show
-   * @throws UnsupportedOperationException if the transport does not dial through proxies
+   * @return false, and nothing changes, if the transport does not dial through proxies
    */
-  default void tunnel(String certificateName) {
-    throw new UnsupportedOperationException("this transport has no tunnels");
+  default boolean tunnel(String certificateName) {
+    return false;
   }
 
   /** The result of the handshake, empty while the channel is in clear. Thread: loop. */

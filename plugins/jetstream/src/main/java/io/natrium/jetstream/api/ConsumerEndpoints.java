@@ -8,14 +8,16 @@ import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
-import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.consumer.AccountConsumers.Listing;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.wire.Quoted;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Requests about consumers. Thread: any. */
@@ -200,8 +202,9 @@ final class ConsumerEndpoints {
 
   private CompletionStage<Consumer<JsonOut>> reset(ApiCall call) {
     long sequence = call.read(fields -> fields.unsigned("seq"));
-    return consumers(call)
-        .reset(call.stream(), call.consumer(), sequence)
+    AccountConsumers consumers = consumers(call);
+    return SourcingConsumers.identifyIfAsked(call)
+        .thenCompose(told -> consumers.reset(call.stream(), call.consumer(), sequence))
         .thenApply(
             reset ->
                 out -> {
@@ -210,34 +213,41 @@ final class ConsumerEndpoints {
                 });
   }
 
-  private static CompletionStage<Page<ConsumerInfo>> page(ApiCall call, int limit) {
+  private static CompletionStage<Consumer<JsonOut>> page(
+      ApiCall call, int limit, BiConsumer<Listing, JsonOut> elements) {
     int offset = call.readOptional(Page::offset);
-    return consumers(call).list(call.stream()).thenApply(all -> Page.of(all, offset, limit));
+    return consumers(call)
+        .list(call.stream(), offset, limit)
+        .thenApply(
+            part ->
+                out -> {
+                  new Page<>(part.total(), Math.min(offset, part.total()), limit, part.running())
+                      .write(out);
+                  elements.accept(part, out.name("consumers"));
+                });
   }
 
   private static CompletionStage<Consumer<JsonOut>> names(ApiCall call) {
-    return page(call, Page.NAMES)
-        .thenApply(
-            page ->
-                out -> {
-                  page.write(out);
-                  out.name("consumers")
-                      .values(page.elements().stream().map(ConsumerInfo::name).toList());
-                });
+    return page(
+        call,
+        Page.NAMES,
+        (part, out) -> {
+          List<String> names = new ArrayList<>(part.offline().keySet());
+          part.running().forEach(info -> names.add(info.name()));
+          out.values(names);
+        });
   }
 
   private CompletionStage<Consumer<JsonOut>> list(ApiCall call) {
-    return page(call, Page.DESCRIPTIONS)
-        .thenApply(
-            page ->
-                out -> {
-                  page.write(out);
-                  out.name("consumers").beginArray();
-                  page.elements()
-                      .forEach(
-                          info -> json.in(call.account().name()).writeElement(info, true, out));
-                  out.endArray();
-                });
+    ConsumerInfoJson own = json.in(call.account().name());
+    return page(
+        call,
+        Page.DESCRIPTIONS,
+        (part, out) -> {
+          out.beginArray();
+          part.running().forEach(info -> own.writeElement(info, true, out));
+          Page.writeOffline(part.offline(), out.endArray());
+        });
   }
 
   private CompletionStage<Consumer<JsonOut>> info(ApiCall call) {

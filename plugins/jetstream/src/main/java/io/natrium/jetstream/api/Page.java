@@ -3,6 +3,7 @@ package io.natrium.jetstream.api;
 import io.natrium.jetstream.config.JsonFields;
 import io.natrium.spi.json.JsonOut;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A part of a long list.
@@ -35,5 +36,12 @@ record Page<T>(int total, int offset, int limit, List<T> elements) {
   /** Writes the numbers. */
   void write(JsonOut out) {
     out.name("total").value(total).name("offset").value(offset).name("limit").value(limit);
+  }
+
+  /** Writes the elements that have no description, with the reason for each name (VER-03). */
+  static void writeOffline(Map<String, String> reasons, JsonOut out) {
+    if (!reasons.isEmpty()) {
+      out.optional("missing", reasons.keySet()).name("offline").tree(reasons);
+    }
   }
 }

@@ -52,7 +52,17 @@ final class SourcingConsumers {
     if (!wanted.direct() && !wanted.sourcing()) {
       return CompletableFuture.completedStage(null);
     }
-    String expected = call.request().header(IDENTITY);
+    return tellIdentity(call, call.request().header(IDENTITY));
+  }
+
+  /** Tells the same to a reset that has the header, whichever stream it expects (CON-30). */
+  static CompletionStage<Void> identifyIfAsked(ApiCall call) {
+    return call.request().header(IDENTITY) == null
+        ? CompletableFuture.completedStage(null)
+        : tellIdentity(call, "");
+  }
+
+  private static CompletionStage<Void> tellIdentity(ApiCall call, String expected) {
     return call.served()
         .streams()
         .info(call.stream())

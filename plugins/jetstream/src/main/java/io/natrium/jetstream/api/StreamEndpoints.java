@@ -14,6 +14,7 @@ import io.natrium.jetstream.stream.StreamInfo;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -181,10 +182,13 @@ final class StreamEndpoints {
     Page<String> page = page(call, Page.DESCRIPTIONS);
     AccountStreams streams = call.served().streams();
     List<CompletableFuture<StreamInfo>> infos = new ArrayList<>();
+    Map<String, String> offline = new TreeMap<>();
     for (String name : page.elements()) {
+      offline.put(name, streams.offline(name));
       // One that has been deleted meanwhile is left out.
       infos.add(streams.info(name).exceptionally(gone -> null).toCompletableFuture());
     }
+    offline.values().removeIf(String::isEmpty);
     return CompletableFuture.allOf(infos.toArray(CompletableFuture[]::new))
         .thenApply(
             ready ->
@@ -197,6 +201,7 @@ final class StreamEndpoints {
                     }
                   }
                   out.endArray();
+                  Page.writeOffline(offline, out);
                 });
   }
 
@@ -214,7 +219,7 @@ final class StreamEndpoints {
 
     /** The answer, which is complete but for the page. */
     Details details(StoredMessages messages) {
-      Map<String, Long> counts = new TreeMap<>();
+      Map<String, Long> counts = new HashMap<>(); // the API sorts them, so that no stream waits
       if (!subjects.isEmpty()) {
         messages.subjects(subjects, counts::put);
       }
@@ -239,7 +244,7 @@ final class StreamEndpoints {
             details,
             (info, known) ->
                 out -> {
-                  List<String> subjects = List.copyOf(known.subjects().keySet());
+                  List<String> subjects = known.subjects().keySet().stream().sorted().toList();
                   Page<String> page = Page.of(subjects, question.offset(), SUBJECTS);
                   if (subjects.isEmpty()) {
                     new Page<>(0, 0, 0, List.of()).write(out);

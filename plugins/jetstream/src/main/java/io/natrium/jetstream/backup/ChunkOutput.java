@@ -31,7 +31,14 @@ final class ChunkOutput extends OutputStream {
   private final String answers;
   private final Subscription subscription;
   private final Semaphore window;
+  private final int size;
+  private final Message message = new Message();
+
+  /**
+   * The payload, and behind it the subject and the reply subject, so that sending copies nothing.
+   */
   private final byte[] chunk;
+
   private int length;
   private int sent;
 
@@ -47,9 +54,9 @@ final class ChunkOutput extends OutputStream {
     this.client = client;
     this.to = to;
     this.answers = answers;
-    chunk = new byte[(int) within(chunkSize, CHUNK, MOST_CHUNK)];
-    window =
-        new Semaphore((int) Math.max(1, within(windowSize, WINDOW, MOST_WINDOW) / chunk.length));
+    size = (int) within(chunkSize, CHUNK, MOST_CHUNK);
+    chunk = new byte[size + (to + reply(Integer.MIN_VALUE)).getBytes(UTF_8).length];
+    window = new Semaphore((int) Math.max(1, within(windowSize, WINDOW, MOST_WINDOW) / size));
     subscription = client.subscribe(answers + ".>", null, answer -> window.release());
   }
 
@@ -79,14 +86,18 @@ final class ChunkOutput extends OutputStream {
   public void write(byte[] bytes, int from, int count) throws IOException {
     int done = 0;
     while (done < count) {
-      int part = Math.min(count - done, chunk.length - length);
+      int part = Math.min(count - done, size - length);
       System.arraycopy(bytes, from + done, chunk, length, part);
       length += part;
       done += part;
-      if (length == chunk.length) {
+      if (length == size) {
         send();
       }
     }
+  }
+
+  private String reply(int number) {
+    return answers + '.' + size + '.' + number;
   }
 
   private void send() throws IOException {
@@ -94,8 +105,12 @@ final class ChunkOutput extends OutputStream {
       if (!window.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
         throw new IOException("No Flow Response");
       }
-      String reply = answers + '.' + length + '.' + ++sent;
-      if (client.publish(Message.of(to, reply, null, chunk)) == PublishResult.NO_INTEREST) {
+      byte[] subjects = (to + reply(++sent)).getBytes(UTF_8);
+      int split = to.getBytes(UTF_8).length;
+      System.arraycopy(subjects, 0, chunk, size, subjects.length);
+      message.wrap(chunk).headers(0, 0).payload(0, size);
+      message.subject(size, split).reply(size + split, subjects.length - split);
+      if (client.publish(message) == PublishResult.NO_INTEREST) {
         throw new IOException("No Interest");
       }
       length = 0;

@@ -43,7 +43,7 @@ public final class StreamBackup {
   }
 
   /** Bytes of messages that are read at a time, so that the stream's thread goes on soon. */
-  private static final int PIECE = 256 << 10;
+  private static final int PIECE = 512 << 10;
 
   private final AccountStreams streams;
   private final StreamInfo info;

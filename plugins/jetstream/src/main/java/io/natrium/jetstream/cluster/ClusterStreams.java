@@ -128,6 +128,11 @@ record ClusterStreams(String account, Node node, Decisions decisions, StreamLead
   }
 
   @Override
+  public String offline(String name) {
+    return local().offline(name);
+  }
+
+  @Override
   public Usage usage() {
     return local().usage();
   }

@@ -285,33 +285,38 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
         !single.isEmpty() && !Subjects.isValid(single)
             || !filters.stream().allMatch(Subjects::isValid),
         "invalid subject");
-    for (int i = 0; i < filters.size(); i++) {
-      for (int j = 0; j < filters.size(); j++) {
+    List<String> close = filters.stream().filter(Overlaps.among(filters)::contains).toList();
+    for (int i = 0; i < close.size(); i++) {
+      for (int j = 0; j < close.size(); j++) {
         ErrorCode.CONSUMER_OVERLAPPING_SUBJECT_FILTERS.when(
-            i != j && Subjects.covers(filters.get(i), filters.get(j)));
+            i != j && Subjects.covers(close.get(i), close.get(j)));
       }
     }
   }
 
   private static void start(ConsumerConfig config) {
     DeliverPolicy policy = config.deliverPolicy();
-    String name = JsonFields.text(policy).replace('_', ' ');
     boolean sequence = policy == DeliverPolicy.BY_START_SEQUENCE;
     boolean time = policy == DeliverPolicy.BY_START_TIME;
     boolean hasSequence = config.optStartSeq() != 0;
     boolean hasTime = config.optStartTime().isPresent();
-    String given = "consumer delivery policy is deliver %s, but optional start %s is also set";
-    String missing = "consumer delivery policy is deliver %s, but optional %s is not set";
-    CONSUMER_INVALID_POLICY.when(
-        sequence && !hasSequence, missing.formatted(name, "start sequence"));
-    CONSUMER_INVALID_POLICY.when(time && !hasTime, missing.formatted(name, "start time"));
-    CONSUMER_INVALID_POLICY.when(!sequence && hasSequence, given.formatted(name, "sequence"));
-    CONSUMER_INVALID_POLICY.when(!time && hasTime, given.formatted(name, "time"));
-    CONSUMER_INVALID_POLICY.when(
-        policy == DeliverPolicy.LAST_PER_SUBJECT
-            && config.filterSubject().isEmpty()
-            && config.filterSubjects().isEmpty(),
-        missing.formatted(name, "filter subject"));
+    contradicts(policy, sequence && !hasSequence, "start sequence is not set");
+    contradicts(policy, time && !hasTime, "start time is not set");
+    contradicts(policy, !sequence && hasSequence, "start sequence is also set");
+    contradicts(policy, !time && hasTime, "start time is also set");
+    boolean hasFilter = !config.filterSubject().isEmpty() || !config.filterSubjects().isEmpty();
+    contradicts(
+        policy,
+        policy == DeliverPolicy.LAST_PER_SUBJECT && !hasFilter,
+        "filter subject is not set");
+  }
+
+  private static void contradicts(DeliverPolicy policy, boolean isSo, String fact) {
+    if (isSo) {
+      String name = JsonFields.text(policy).replace('_', ' ');
+      throw CONSUMER_INVALID_POLICY.exception(
+          "consumer delivery policy is deliver " + name + ", but optional " + fact);
+    }
   }
 
   private static void groups(ConsumerConfig config) {

@@ -194,6 +194,7 @@ public enum ErrorCode {
   STREAM_EXPECTED_LAST_SEQ_PER_SUBJECT_INVALID(
       400, 10193, "missing sequence for expected last sequence per subject"),
   STREAM_OFFLINE_REASON(500, 10194, "stream is offline: {}"),
+  CONSUMER_OFFLINE_REASON(500, 10195, "consumer is offline: {}"),
   CONSUMER_PRIORITY_GROUP_WITHOUT_POLICY(
       400, 10196, "consumer can not have priority groups when policy is none"),
   CONSUMER_PRIORITY_TIMEOUT_WITHOUT_POLICY(

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Checks a configuration by itself and fills in defaults. Who asks for pedantry gets an error where
@@ -21,6 +22,9 @@ final class StreamCheck {
   static final int MAX_NAME = 255;
   static final int MAX_DESCRIPTION = 4 * 1024;
   static final int MAX_METADATA = 128 * 1024;
+
+  /** As for a client with the usual max_control_line: a match recurses for each token. */
+  private static final int MAX_SUBJECT = 4096;
 
   private static final int MAX_REPLICAS = 5;
   private static final Duration SHORTEST = Duration.ofMillis(100);
@@ -208,9 +212,11 @@ final class StreamCheck {
       config = config.toBuilder().subjects(List.of(config.name())).build();
     }
     List<String> subjects = config.subjects();
+    Set<String> overlapping = Overlaps.among(subjects);
     for (int i = 0; i < subjects.size(); i++) {
       String subject = subjects.get(i);
       refuse(!Subjects.isValid(subject), "invalid subject");
+      refuse(length(subject) > MAX_SUBJECT, "subject is longer than " + MAX_SUBJECT + " bytes");
       refuse(
           subject.equals(">") && !config.noAck(),
           "capturing all subjects requires no-ack to be true");
@@ -219,6 +225,9 @@ final class StreamCheck {
           "capturing all subjects requires replicas of 1");
       if (!config.noAck()) {
         reserved(subject);
+      }
+      if (!overlapping.contains(subject)) {
+        continue;
       }
       for (String other : subjects.subList(i + 1, subjects.size())) {
         if (Subjects.isValid(other) && Subjects.overlap(subject, other)) {

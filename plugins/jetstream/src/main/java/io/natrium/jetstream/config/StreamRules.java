@@ -3,6 +3,7 @@ package io.natrium.jetstream.config;
 import static io.natrium.jetstream.config.ErrorCode.STREAM_INVALID_CONFIG;
 
 import io.natrium.spi.subject.Subjects;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -22,6 +23,9 @@ public record StreamRules(
     AccountLimits account,
     ConfiguredStreams streams,
     Optional<ToLongFunction<Storage>> reserved) {
+
+  /** For so few subjects, comparing each pair is faster than sorting. */
+  private static final int FEW_SUBJECTS = 16;
 
   /**
    * Checks a new stream.
@@ -168,6 +172,13 @@ public record StreamRules(
   }
 
   private static void overlap(StreamConfig config, List<StreamConfig> others) {
+    if (config.subjects().size() > FEW_SUBJECTS) {
+      List<String> all = new ArrayList<>(config.subjects());
+      others.forEach(other -> all.addAll(other.subjects()));
+      ErrorCode.STREAM_SUBJECT_OVERLAP.when(
+          config.subjects().stream().anyMatch(Overlaps.among(all)::contains));
+      return;
+    }
     for (StreamConfig other : others) {
       for (String taken : other.subjects()) {
         for (String subject : config.subjects()) {

@@ -1,12 +1,6 @@
 package io.natrium.jetstream.config;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
-import io.natrium.spi.wire.Quoted;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -35,25 +29,6 @@ public final class Versions {
   public static boolean suffice(String headers) {
     String level = headers.isEmpty() ? null : HeaderBlock.value(headers, "Nats-Required-Api-Level");
     return level == null || level.matches("[0-9]{1,9}") && Integer.parseInt(level) <= LEVEL;
-  }
-
-  /**
-   * The fields of a stored configuration (VER-03).
-   *
-   * @throws UncheckedIOException if it needs a higher level: this build would apply the records of
-   *     the stream by other rules, and its next checkpoint would drop the fields that it does not
-   *     know
-   */
-  public static JsonFields stored(byte[] json) {
-    JsonObject config = JsonObject.read(new String(json, UTF_8));
-    String level = config.object("metadata").text(REQUIRED);
-    if (!level.isEmpty() && Integer.parseInt(level) > LEVEL) {
-      throw new UncheckedIOException(
-          new IOException(
-              "%s in the store needs API level %s, this build has %d. Start the newer build that wrote it"
-                  .formatted(Quoted.of(config.text("name")), level, LEVEL)));
-    }
-    return new JsonFields(config);
   }
 
   private static Map<String, String> required(Map<String, String> metadata, int level) {

@@ -3,6 +3,7 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.config.ConsumerConfig;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -33,6 +34,14 @@ public interface AccountConsumers {
   record Reset(ConsumerInfo info, long sequence) {}
 
   /**
+   * A part of the consumers of a stream, in the order of their names.
+   *
+   * @param total how many consumers the stream has
+   * @param offline why the consumers that do not run are offline, by name
+   */
+  record Listing(int total, List<ConsumerInfo> running, Map<String, String> offline) {}
+
+  /**
    * Creates or changes a consumer.
    *
    * @param config checked against the rules that need no other consumer; an empty name gets one. A
@@ -56,6 +65,9 @@ public interface AccountConsumers {
 
   /** All consumers of a stream, by name. Direct ones are not among them. */
   CompletionStage<List<ConsumerInfo>> list(String stream);
+
+  /** At most {@code limit} of the same consumers, without the first {@code offset}. */
+  CompletionStage<Listing> list(String stream, int offset, int limit);
 
   /** The consumers of mirrors and sources that run at this server. */
   CompletionStage<List<ConsumerInfo>> listDirect(String stream);

@@ -309,7 +309,8 @@ final class Consumer {
     if (subscribers != null
         && subscribers.answered(on)
         && config.ackPolicy() == AckPolicy.FLOW_CONTROL
-        && sequence > 0) {
+        && sequence > 0
+        && number <= state.deliveredNumber()) { // else it speaks of a former consumer of this name
       settlement.settleAll(Math.min(sequence, state.deliveredSequence()), now);
     }
   }

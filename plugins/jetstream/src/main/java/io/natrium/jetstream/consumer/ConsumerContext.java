@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.store.Record;
+import io.natrium.jetstream.stream.HeapBudget;
 import io.natrium.jetstream.stream.StoredMessages;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -19,6 +20,7 @@ import java.util.function.Supplier;
  * @param largest bytes of the largest message there may be
  * @param record what a consumer reads into during its run
  * @param added makes messages with one header more during a run
+ * @param heap counts what the consumers take
  */
 record ConsumerContext(
     String stream,
@@ -31,4 +33,5 @@ record ConsumerContext(
     String flowPrefix,
     long largest,
     Record record,
-    AddedHeader added) {}
+    AddedHeader added,
+    HeapBudget heap) {}

@@ -15,8 +15,13 @@ public final class ConsumerDirectory {
    * The consumers of a stream, and where they are.
    *
    * @param replica null unless the stream is replicated
+   * @param offline null unless the stream is offline
    */
-  record Place(StreamConsumers consumers, Shard shard, ReplicatedConsumers replica) {
+  record Place(
+      StreamConsumers consumers,
+      Shard shard,
+      ReplicatedConsumers replica,
+      OfflineConsumers offline) {
 
     /** Whether this server runs the consumers. */
     boolean isRunning() {

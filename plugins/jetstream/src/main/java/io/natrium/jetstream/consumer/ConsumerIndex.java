@@ -6,14 +6,17 @@ import io.natrium.jetstream.stream.ByteKey;
 import io.natrium.jetstream.stream.StoredMessages;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
  * The consumers of a stream by what they filter, so that a message touches only those that want it:
- * a tree of the tokens of all filter subjects. Owned by the stream's thread.
+ * a tree of the tokens of all filter subjects. Clients choose its depth, so nothing here recurses.
+ * Owned by the stream's thread.
  */
 final class ConsumerIndex {
 
@@ -21,11 +24,18 @@ final class ConsumerIndex {
 
   private final StoredMessages messages;
   private final Map<List<String>, FilterGroup> groups = new HashMap<>();
-  private final Node root = new Node();
+  private final Node root = new Node(null, null);
   private final ByteKey probe = new ByteKey();
+
+  /** The nodes that match the tokens so far; empty between searches. */
+  private final Deque<Node> reached = new ArrayDeque<>(2);
+
   private FilterGroup everything;
   private FilterGroup[] matched = new FilterGroup[4];
   private int count;
+
+  /** Number of the search under way. */
+  private long search;
 
   ConsumerIndex(StoredMessages messages) {
     this.messages = messages;
@@ -46,7 +56,7 @@ final class ConsumerIndex {
         everything = group;
       }
       for (String subject : group.subjects()) {
-        place(root, subject.getBytes(UTF_8), 0, group, true);
+        place(subject.getBytes(UTF_8), group, true);
       }
     }
   }
@@ -61,29 +71,29 @@ final class ConsumerIndex {
         everything = null;
       }
       for (String subject : group.subjects()) {
-        place(root, subject.getBytes(UTF_8), 0, group, false);
+        place(subject.getBytes(UTF_8), group, false);
       }
     }
   }
 
-  /** Puts a group under a subject or takes it out; gives whether the node is of no use any more. */
-  private boolean place(Node node, byte[] subject, int from, FilterGroup group, boolean add) {
-    if (from > subject.length) {
-      node.ending = add ? with(node.ending, group) : without(node.ending, group);
-      return node.isEmpty();
+  /** Puts a group under a subject, or takes it out with the nodes that only it has used. */
+  private void place(byte[] subject, FilterGroup group, boolean add) {
+    Node node = root;
+    int from = 0;
+    while (from < subject.length && !Subjects.isToken(subject, from, subject.length, '>')) {
+      int end = Subjects.tokenEnd(subject, from, subject.length);
+      node = node.child(new ByteKey(subject, from, end));
+      from = end + 1;
     }
-    int end = Subjects.tokenEnd(subject, from, subject.length);
-    if (Subjects.isToken(subject, from, end, '>') && end == subject.length) {
+    if (from < subject.length) {
       node.open = add ? with(node.open, group) : without(node.open, group);
-      return node.isEmpty();
+    } else {
+      node.ending = add ? with(node.ending, group) : without(node.ending, group);
     }
-    ByteKey token = new ByteKey(subject, from, end);
-    Node next = add ? node.next.computeIfAbsent(token, key -> new Node()) : node.next.get(token);
-    if (place(next, subject, end + 1, group, add)) {
-      node.next.remove(token);
+    for (; node != root && node.isEmpty(); node = node.parent) {
+      node.parent.next.remove(node.token);
+      node.parent.wildcard = node.parent.next.get(ANY);
     }
-    node.wildcard = node.next.get(ANY);
-    return node.isEmpty();
   }
 
   private static FilterGroup[] with(FilterGroup[] groups, FilterGroup group) {
@@ -105,9 +115,9 @@ final class ConsumerIndex {
     return groups.values();
   }
 
-  /** The only group, null if there are several or none. */
+  /** The group without a filter if there is no other group, else null. */
   FilterGroup lone() {
-    return groups.size() == 1 ? groups.values().iterator().next() : null;
+    return groups.size() == 1 ? everything : null;
   }
 
   /**
@@ -117,12 +127,13 @@ final class ConsumerIndex {
    */
   int match(Message message) {
     count = 0;
+    search++;
     if (everything != null) {
       found(everything);
     }
     if (groups.size() > count) {
       int end = message.subjectOffset() + message.subjectLength();
-      match(root, message.buffer(), message.subjectOffset(), end);
+      match(message.buffer(), message.subjectOffset(), end);
     }
     return count;
   }
@@ -131,20 +142,27 @@ final class ConsumerIndex {
     return matched[index];
   }
 
-  private void match(Node node, byte[] subject, int from, int end) {
-    if (from > end) {
-      found(node.ending);
-      return;
+  private void match(byte[] subject, int start, int end) {
+    reached.add(root);
+    int from = start;
+    while (from <= end && !reached.isEmpty()) {
+      int to = Subjects.tokenEnd(subject, from, end);
+      probe.set(subject, from, to);
+      for (int left = reached.size(); left > 0; left--) {
+        Node node = reached.remove();
+        found(node.open);
+        Node next = node.next.get(probe);
+        if (next != null) {
+          reached.add(next);
+        }
+        if (node.wildcard != null && node.wildcard != next) { // the token itself may be a star
+          reached.add(node.wildcard);
+        }
+      }
+      from = to + 1;
     }
-    found(node.open);
-    int to = Subjects.tokenEnd(subject, from, end);
-    probe.set(subject, from, to);
-    Node next = node.next.get(probe);
-    if (next != null) {
-      match(next, subject, to + 1, end);
-    }
-    if (node.wildcard != null) {
-      match(node.wildcard, subject, to + 1, end);
+    while (!reached.isEmpty()) {
+      found(reached.remove().ending);
     }
   }
 
@@ -155,6 +173,9 @@ final class ConsumerIndex {
   }
 
   private void found(FilterGroup group) {
+    if (!group.isNewIn(search)) {
+      return;
+    }
     if (count == matched.length) {
       matched = Arrays.copyOf(matched, count * 2);
     }
@@ -167,9 +188,22 @@ final class ConsumerIndex {
     private static final FilterGroup[] NONE = {};
 
     private final Map<ByteKey, Node> next = new HashMap<>(2);
+    private final Node parent;
+    private final ByteKey token;
     private Node wildcard;
     private FilterGroup[] ending = NONE;
     private FilterGroup[] open = NONE;
+
+    private Node(Node parent, ByteKey token) {
+      this.parent = parent;
+      this.token = token;
+    }
+
+    private Node child(ByteKey key) {
+      Node child = next.computeIfAbsent(key, any -> new Node(this, key));
+      wildcard = next.get(ANY);
+      return child;
+    }
 
     private boolean isEmpty() {
       return next.isEmpty() && ending.length == 0 && open.length == 0;

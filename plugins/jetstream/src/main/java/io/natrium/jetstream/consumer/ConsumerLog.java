@@ -175,7 +175,7 @@ final class ConsumerLog {
       each.incomplete = false;
       Consumer consumer = each.consumer();
       packed.clear();
-      ConsumerRecord.write(consumer.config(), consumer.created(), consumer.state(), packed);
+      ConsumerRecord.write(each.json(), consumer.created(), consumer.state(), packed);
       add(RecordType.CONSUMER, each, packed, now);
     }
   }
@@ -183,9 +183,15 @@ final class ConsumerLog {
   /** Adds a record with all of a consumer that does not run, and returns it borrowed. */
   Record write(long stream, ConsumerRecord consumer, long now) {
     packed.clear();
-    ConsumerRecord.write(consumer.config(), consumer.created(), consumer.state(), packed);
+    consumer.write(packed);
     add(RecordType.CONSUMER, stream, consumer.name(), packed, now);
     return record;
+  }
+
+  /** Adds a record that deletes a consumer that does not run. */
+  void writeDeleted(long stream, String consumer, long now) {
+    packed.clear();
+    add(RecordType.CONSUMER_DELETED, stream, consumer, packed, now);
   }
 
   /** Adds a record that says that a consumer is gone. */

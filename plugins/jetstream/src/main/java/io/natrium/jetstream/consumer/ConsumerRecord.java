@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerConfigJson;
-import io.natrium.jetstream.config.Versions;
+import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.store.Packed;
 import io.natrium.jetstream.store.Record;
 import io.natrium.spi.json.JsonOut;
@@ -19,17 +19,40 @@ import java.util.Arrays;
  * @param name name of the consumer
  * @param created when the consumer was created, in ns since 1970
  */
-record ConsumerRecord(String name, ConsumerConfig config, long created, ConsumerState state) {
+record ConsumerRecord(
+    String name, StoredConfig<ConsumerConfig> stored, long created, ConsumerState state) {
 
   private static final int VERSION = 1;
 
+  ConsumerRecord(String name, ConsumerConfig config, long created, ConsumerState state) {
+    this(name, new StoredConfig<>(config, null), created, state);
+  }
+
+  ConsumerConfig config() {
+    return stored.known();
+  }
+
   /** Writes the payload. */
-  static void write(ConsumerConfig config, long created, ConsumerState state, Packed into) {
+  void write(Packed into) {
+    if (stored.unsupported() == null) {
+      write(json(config()), created, state, into);
+    } else {
+      write(stored.unsupported().json().getBytes(UTF_8), created, state, into);
+    }
+  }
+
+  /** A configuration as the record has it. */
+  static byte[] json(ConsumerConfig config) {
     JsonOut json = new JsonOut();
     ConsumerConfigJson.write(config, json);
+    return json.bytes();
+  }
+
+  /** Writes the payload of a running consumer. */
+  static void write(byte[] config, long created, ConsumerState state, Packed into) {
     into.put(VERSION);
     into.put(created);
-    into.put(json.bytes());
+    into.put(config);
     state.write(into);
   }
 
@@ -47,8 +70,8 @@ record ConsumerRecord(String name, ConsumerConfig config, long created, Consumer
     Packed from = new Packed(message.buffer(), message.payloadOffset(), message.payloadLength());
     from.get(); // the version; fields are only ever added at the end
     long created = from.get();
-    ConsumerConfig config = ConsumerConfigJson.read(Versions.stored(from.getBlock()));
-    AckPolicy policy = config.ackPolicy();
+    StoredConfig<ConsumerConfig> config = StoredConfig.ofConsumer(from.getText());
+    AckPolicy policy = config.known().ackPolicy();
     return new ConsumerRecord(message.subject(), config, created, new ConsumerState(policy, from));
   }
 }

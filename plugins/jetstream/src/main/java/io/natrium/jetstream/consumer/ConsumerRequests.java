@@ -64,20 +64,46 @@ public final class ConsumerRequests implements AccountConsumers {
           if (on.log().written() == before) {
             return CompletableFuture.completedStage(result); // only in memory, or no change
           }
-          CompletableFuture<T> stored = new CompletableFuture<>();
-          on.log()
-              .whenStored(
-                  problem -> {
-                    if (problem == null) {
-                      stored.complete(result);
-                    } else {
-                      stored.completeExceptionally(
-                          ErrorCode.CONSUMER_STORE_FAILED.exception(problem.getMessage()));
-                    }
-                  });
-          return stored;
+          return whenStored(on.log(), result);
         };
     return read(stream, storing).thenCompose(Function.identity());
+  }
+
+  private static <T> CompletionStage<T> whenStored(ConsumerLog log, T result) {
+    CompletableFuture<T> stored = new CompletableFuture<>();
+    log.whenStored(
+        problem -> {
+          if (problem == null) {
+            stored.complete(result);
+          } else {
+            stored.completeExceptionally(
+                ErrorCode.CONSUMER_STORE_FAILED.exception(problem.getMessage()));
+          }
+        });
+    return stored;
+  }
+
+  private boolean isOffline(String stream) {
+    return !streams.offline(stream).isEmpty();
+  }
+
+  /** Does something with the consumers of an offline stream, unless a group has them. */
+  private <T> CompletionStage<T> atOffline(
+      String stream, Function<ConsumerDirectory.Place, T> body) {
+    return streams.peek(
+        stream,
+        messages -> {
+          ConsumerDirectory.Place place = places.get(messages);
+          ErrorCode.STREAM_OFFLINE_REASON.when(place.offline() == null, streams.offline(stream));
+          return body.apply(place);
+        });
+  }
+
+  private static CompletionStage<Void> deleteOffline(ConsumerDirectory.Place place, String name) {
+    ErrorCode.CONSUMER_NOT_FOUND.when(!place.offline().reasons().containsKey(name));
+    ConsumerLog log = place.consumers().log();
+    log.writeDeleted(place.offline().stream(), name, place.shard().now());
+    return whenStored(log, null);
   }
 
   @Override
@@ -103,6 +129,10 @@ public final class ConsumerRequests implements AccountConsumers {
 
   @Override
   public CompletionStage<Void> delete(String stream, String name) {
+    if (isOffline(stream)) {
+      return atOffline(stream, place -> deleteOffline(place, name))
+          .thenCompose(Function.identity());
+    }
     return change(
         stream,
         (on, now) -> {
@@ -113,6 +143,13 @@ public final class ConsumerRequests implements AccountConsumers {
 
   @Override
   public CompletionStage<ConsumerInfo> info(String stream, String name) {
+    if (isOffline(stream)) {
+      return atOffline(
+          stream,
+          place -> {
+            throw ErrorCode.CONSUMER_OFFLINE_REASON.exception(place.offline().reason(name));
+          });
+    }
     return read(stream, (on, now) -> on.info(name, now));
   }
 
@@ -130,6 +167,24 @@ public final class ConsumerRequests implements AccountConsumers {
         place -> {
           long now = place.shard().now();
           return place.isRunning() ? place.consumers().list(now) : place.replica().list(now);
+        });
+  }
+
+  @Override
+  public CompletionStage<Listing> list(String stream, int offset, int limit) {
+    if (isOffline(stream)) {
+      return atOffline(stream, place -> place.offline().list(offset, limit));
+    }
+    return at(
+        stream,
+        place -> {
+          long now = place.shard().now();
+          if (place.isRunning()) {
+            return new Listing(
+                place.consumers().count(), place.consumers().list(offset, limit, now), Map.of());
+          }
+          List<ConsumerInfo> all = place.replica().list(now);
+          return new Listing(all.size(), all.stream().skip(offset).limit(limit).toList(), Map.of());
         });
   }
 

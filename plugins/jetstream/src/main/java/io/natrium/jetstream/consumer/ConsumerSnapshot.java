@@ -79,7 +79,7 @@ public record ConsumerSnapshot(
    */
   public Record record(long stream, long created) {
     Packed packed = new Packed();
-    ConsumerRecord.write(config, created, new ConsumerState(this), packed);
+    new ConsumerRecord(config.name(), config, created, new ConsumerState(this)).write(packed);
     byte[] payload = packed.toArray();
     return new Record()
         .set(RecordType.CONSUMER, stream, 1, created)

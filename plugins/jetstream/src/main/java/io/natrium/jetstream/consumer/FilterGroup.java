@@ -21,6 +21,7 @@ final class FilterGroup {
   private final List<ScheduledConsumer> hungry = new ArrayList<>();
   private final List<ScheduledConsumer> full = new ArrayList<>();
   private long stored;
+  private long lastSearch;
   private int slowest;
   private long nothingBelow = Long.MAX_VALUE;
 
@@ -36,6 +37,13 @@ final class FilterGroup {
 
   StoredMessages.Filter filter() {
     return filter;
+  }
+
+  /** True once for each search of the index: {@code a.*} and {@code *.b} both match {@code a.b}. */
+  boolean isNewIn(long search) {
+    boolean isNew = search != lastSearch;
+    lastSearch = search;
+    return isNew;
   }
 
   /** The consumers. */

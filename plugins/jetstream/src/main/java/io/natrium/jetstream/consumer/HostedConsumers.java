@@ -39,6 +39,7 @@ public final class HostedConsumers implements ShardConsumers {
   private final Map<Long, Hosted> streams = new ConcurrentHashMap<>();
   private final Map<String, AccountOutlet> accounts = new HashMap<>();
   private final Map<Long, ReplicatedConsumers> replicas = new ConcurrentHashMap<>();
+  private final Map<Long, RecoveredConsumers> offline = new HashMap<>();
 
   /** The logs of replicated streams that have something to write. */
   private final Set<ConsumerLog> dueLogs = new LinkedHashSet<>();
@@ -90,7 +91,8 @@ public final class HostedConsumers implements ShardConsumers {
             "$JS.FC." + origin,
             config.maxMsgSize() > 0 ? config.maxMsgSize() : 1 << 20,
             record,
-            added);
+            added,
+            stream.heap());
     long number = stream.number();
     StreamConsumers consumers =
         new StreamConsumers(
@@ -98,7 +100,9 @@ public final class HostedConsumers implements ShardConsumers {
     ConsumerTraffic traffic = new ConsumerTraffic(consumers, outlet);
     streams.put(
         number, new Hosted(consumers, new ConsumerSubscriptions(shard, outlet, name, traffic)));
-    directory.streams().put(stream.messages(), new ConsumerDirectory.Place(consumers, shard, null));
+    directory
+        .streams()
+        .put(stream.messages(), new ConsumerDirectory.Place(consumers, shard, null, null));
     return consumers;
   }
 
@@ -112,7 +116,7 @@ public final class HostedConsumers implements ShardConsumers {
     replicas.put(stream, replica);
     directory
         .streams()
-        .put(consumers.messages(), new ConsumerDirectory.Place(consumers, shard, replica));
+        .put(consumers.messages(), new ConsumerDirectory.Place(consumers, shard, replica, null));
     return replica;
   }
 
@@ -154,6 +158,7 @@ public final class HostedConsumers implements ShardConsumers {
       gone.consumers().close(deleted ? Status.CONSUMER_DELETED : Status.SERVER_SHUTDOWN);
     }
     replicas.remove(stream);
+    offline.remove(stream);
     if (found != null && deleted) {
       found.forget(stream);
     }
@@ -177,10 +182,31 @@ public final class HostedConsumers implements ShardConsumers {
   @Override
   public void apply(Record stored) {
     if (found == null) {
+      if (stored.type() == RecordType.CONSUMER_DELETED && offline.containsKey(stored.stream())) {
+        offline.get(stored.stream()).take(stored);
+      }
       log.onApplied(stored.sequence());
     } else {
       found.take(stored);
     }
+  }
+
+  @Override
+  public String stopIfUnsupported(long stream, String ofStream) {
+    ReplicatedConsumers replica = replicas.get(stream);
+    if (replica != null) {
+      return ofStream.isEmpty() ? replica.obstacle() : ofStream;
+    }
+    String reason = ofStream.isEmpty() ? found.obstacle(stream) : ofStream;
+    if (!reason.isEmpty()) {
+      OfflineConsumers stopped = new OfflineConsumers(stream, reason, found.split(stream));
+      offline.put(stream, stopped.kept());
+      StreamConsumers none = streams.get(stream).consumers();
+      directory
+          .streams()
+          .put(none.messages(), new ConsumerDirectory.Place(none, shard, null, stopped));
+    }
+    return reason;
   }
 
   @Override
@@ -194,7 +220,7 @@ public final class HostedConsumers implements ShardConsumers {
   private List<StreamConsumers> unreplicated() {
     return streams.values().stream()
         .map(Hosted::consumers)
-        .filter(each -> !replicas.containsKey(each.number()))
+        .filter(each -> !replicas.containsKey(each.number()) && !offline.containsKey(each.number()))
         .toList();
   }
 
@@ -206,10 +232,12 @@ public final class HostedConsumers implements ShardConsumers {
 
   @Override
   public void describe(long stream, java.util.function.Consumer<Record> states) {
+    if (offline.containsKey(stream)) {
+      offline.get(stream).write(states);
+    }
     for (ScheduledConsumer each : streams.get(stream).consumers().all()) {
       Packed packed = new Packed();
-      ConsumerRecord.write(
-          each.config(), each.consumer().created(), each.consumer().state(), packed);
+      ConsumerRecord.write(each.json(), each.consumer().created(), each.consumer().state(), packed);
       record.set(RecordType.CONSUMER, stream, 0, shard.now());
       states.accept(ConsumerRecord.fill(record, each.name(), packed));
     }
@@ -217,6 +245,7 @@ public final class HostedConsumers implements ShardConsumers {
 
   @Override
   public void checkpoint() {
+    offline.values().forEach(each -> each.write(shard.log()::add));
     replicas.values().forEach(each -> each.write(shard.log()::add));
     if (found == null) {
       log.checkpoint(all(), shard.now());

@@ -4,6 +4,7 @@ import io.natrium.jetstream.store.Packed;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordType;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.wire.Quoted;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -73,6 +74,25 @@ final class RecoveredConsumers {
     return count;
   }
 
+  /** Why each consumer of a stream is unsupported, empty if it is not; by name. */
+  Map<String, String> reasons(long stream) {
+    Map<String, String> reasons = new TreeMap<>();
+    streams
+        .getOrDefault(stream, Map.of())
+        .forEach((name, each) -> reasons.put(name, each.consumer.stored().reason()));
+    return reasons;
+  }
+
+  /** Names a consumer that takes its stream offline, in the words of nats-server; else empty. */
+  String obstacle(long stream) {
+    for (Found each : streams.getOrDefault(stream, Map.of()).values()) {
+      if (each.consumer.stored().unsupported() != null) {
+        return "stopped - unsupported consumer " + Quoted.of(each.consumer.name());
+      }
+    }
+    return "";
+  }
+
   /** Takes the consumers of one stream out. */
   RecoveredConsumers split(long stream) {
     RecoveredConsumers part = new RecoveredConsumers();
@@ -90,7 +110,7 @@ final class RecoveredConsumers {
     for (Found each : streams.getOrDefault(stream, Map.of()).values()) {
       ConsumerRecord consumer = each.consumer;
       Packed payload = new Packed();
-      ConsumerRecord.write(consumer.config(), consumer.created(), consumer.state(), payload);
+      consumer.write(payload);
       Record record = new Record().set(RecordType.CONSUMER, stream, each.number, 0);
       to.accept(ConsumerRecord.fill(record, consumer.name(), payload));
     }

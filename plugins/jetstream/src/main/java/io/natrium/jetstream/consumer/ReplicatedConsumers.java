@@ -53,6 +53,11 @@ final class ReplicatedConsumers implements ConsumerReplica {
     return isRunning ? running.count() : count;
   }
 
+  /** See {@link RecoveredConsumers#obstacle}. */
+  String obstacle() {
+    return committed.obstacle(running.number());
+  }
+
   /** The consumers as they are committed, while they do not run. */
   List<ConsumerInfo> list(long now) {
     ConsumerLog own = log;

@@ -37,7 +37,7 @@ final class RetentionCheck {
   /** Whether a message has to stay; {@code unmatched} is the answer if no filter matches it. */
   private boolean isNeeded(long sequence, boolean unmatched) {
     FilterGroup lone = index.lone();
-    if (lone != null && lone.subjects().isEmpty()) {
+    if (lone != null) {
       return lone.needs(sequence);
     }
     if (!messages.read(sequence, record)) {

@@ -2,6 +2,7 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.consumer.Consumer.Outcome;
+import io.natrium.jetstream.stream.HeapBudget;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -16,8 +17,17 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /** Messages that it may deliver before others have their turn. */
   private static final int TURN = 256;
 
+  /** Bytes of heap that a consumer takes beside its configuration. */
+  private static final int OVERHEAD = 1500;
+
   private final StreamConsumers home;
   private final Consumer consumer;
+
+  /** Its configuration, kept because all streams wait while a checkpoint writes every consumer. */
+  private byte[] json;
+
+  /** Bytes that the budget of the heap counts for it. */
+  private long weight;
 
   /** Whether it is in the list of its group of those who wait for messages. */
   private boolean hungry;
@@ -34,6 +44,29 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   ScheduledConsumer(StreamConsumers home, Consumer consumer) {
     this.home = home;
     this.consumer = consumer;
+  }
+
+  /** Bytes of heap that a consumer with a configuration takes. */
+  static long weight(byte[] json) {
+    return OVERHEAD + HeapBudget.weight(json);
+  }
+
+  /** Follows a new configuration of the consumer. */
+  void configured(byte[] changed, HeapBudget heap) {
+    release(heap);
+    json = changed;
+    weight = weight(changed);
+    heap.add(weight);
+  }
+
+  /** Gives back its share of the heap. Idempotent. */
+  void release(HeapBudget heap) {
+    heap.add(-weight);
+    weight = 0;
+  }
+
+  byte[] json() {
+    return json;
   }
 
   Consumer consumer() {

@@ -211,11 +211,14 @@ final class StreamConsumers implements StreamListener {
     }
     ConsumerConfig complete = complete(wanted);
     if (most > 0
+        && !complete.direct()
+        && !complete.sourcing()
         && count() >= most
         && consumers.values().stream().filter(this::counts).count() >= most) {
       throw ErrorCode.MAXIMUM_CONSUMERS_LIMIT.exception();
     }
     checkWorkQueue(name, complete);
+    requireRoom(complete, 0);
     FilterGroup group = index.group(filters(complete));
     boolean onePerSubject = config.maxMsgsPerSubject() == 1;
     Start start = Start.of(complete, messages, group.filter(), onePerSubject);
@@ -269,6 +272,7 @@ final class StreamConsumers implements StreamListener {
     FilterGroup group = index.group(filters(complete));
     Consumer consumer = new Consumer(context, name, complete, created, state, group, now);
     ScheduledConsumer scheduled = new ScheduledConsumer(this, consumer);
+    scheduled.configured(ConsumerRecord.json(complete), context.heap());
     consumers.put(name, scheduled);
     byte[] key = name.getBytes(UTF_8);
     byName.put(new ByteKey(key, 0, key.length), scheduled);
@@ -324,6 +328,8 @@ final class StreamConsumers implements StreamListener {
           known.name(),
           old.priorityGroups());
     }
+    requireRoom(changed, ScheduledConsumer.weight(known.json()));
+    known.configured(ConsumerRecord.json(changed), context.heap());
     consumer.configure(changed, now);
     if (!changed.pauseUntil().equals(old.pauseUntil())) {
       context.events().paused(consumer, consumer.pausedUntil() > now);
@@ -336,6 +342,10 @@ final class StreamConsumers implements StreamListener {
     }
     log.writeAll(known, now);
     schedule.wake(known);
+  }
+
+  private void requireRoom(ConsumerConfig wanted, long freed) {
+    context.heap().require(ScheduledConsumer.weight(ConsumerRecord.json(wanted)) - freed);
   }
 
   private void checkWorkQueue(String name, ConsumerConfig wanted) {
@@ -421,6 +431,7 @@ final class StreamConsumers implements StreamListener {
 
   private void end(ScheduledConsumer each, String status) {
     schedule.remove(each);
+    each.release(context.heap());
     each.consumer().close(status);
   }
 
@@ -441,8 +452,14 @@ final class StreamConsumers implements StreamListener {
 
   /** All consumers at this moment, but the direct ones. */
   List<ConsumerInfo> list(long now) {
+    return list(0, Integer.MAX_VALUE, now);
+  }
+
+  List<ConsumerInfo> list(int offset, int limit, long now) {
     return consumers.values().stream()
         .filter(this::isShown)
+        .skip(offset)
+        .limit(limit)
         .map(each -> each.info(false, now))
         .toList();
   }
@@ -502,6 +519,7 @@ final class StreamConsumers implements StreamListener {
       ConsumerConfig complete = complete(each.config());
       ErrorCode.CONSUMER_NAME_IN_USE.when(consumers.containsKey(complete.name()));
       checkWorkQueue(complete.name(), complete);
+      requireRoom(complete, 0);
       restore(new ConsumerRecord(complete.name(), complete, now, new ConsumerState(each)), now);
       log.writeAll(existing(complete.name()), now);
     }

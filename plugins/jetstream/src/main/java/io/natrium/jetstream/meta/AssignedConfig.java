@@ -1,13 +1,9 @@
 package io.natrium.jetstream.meta;
 
-import io.natrium.jetstream.config.JsonFields;
+import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
-import io.natrium.jetstream.config.Versions;
-import io.natrium.spi.json.JsonException;
-import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
-import io.natrium.spi.wire.Quoted;
 
 /**
  * The configuration of a stream in the meta group. A newer release may have written it, so a server
@@ -27,29 +23,7 @@ public record AssignedConfig(String json, StreamConfig known, String unsupported
 
   /** Reads a configuration of any release. */
   public static AssignedConfig read(String json) {
-    JsonObject object = JsonObject.read(json);
-    try {
-      JsonFields fields = new JsonFields(object);
-      StreamConfig config = StreamConfigJson.read(fields);
-      int level = Versions.requiredLevel(config.metadata());
-      String problem =
-          level > Versions.LEVEL
-              ? "unsupported - required API level: "
-                  + level
-                  + ", current API level: "
-                  + Versions.LEVEL
-              : fields
-                  .unknown()
-                  .map(name -> "unsupported - config error: unknown field " + Quoted.of(name))
-                  .orElse("");
-      return new AssignedConfig(json, config, problem);
-    } catch (JsonException newer) {
-      StreamConfig outline =
-          StreamConfig.builder()
-              .name(object.text("name"))
-              .subjects(object.texts("subjects"))
-              .build();
-      return new AssignedConfig(json, outline, "unsupported - config error: " + newer.getMessage());
-    }
+    StoredConfig<StreamConfig> stored = StoredConfig.ofStream(json);
+    return new AssignedConfig(json, stored.known(), stored.reason());
   }
 }

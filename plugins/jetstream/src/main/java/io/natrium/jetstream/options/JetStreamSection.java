@@ -23,6 +23,8 @@ import java.util.function.Consumer;
 public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
 
   private static final String REFUSED = "config reload not supported for ";
+  private static final int LEAST_IO = 4;
+  private static final int MOST_IO = 8192;
 
   private final Consumer<JetStreamOptions> changed;
 
@@ -67,7 +69,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
 
   private static JetStreamOptions read(ConfigFields fields, ConfigMap root) {
 
-    fields.skip("max_concurrent_io");
+    checkConcurrentIo(fields);
 
     JetStreamOptions standard = JetStreamOptions.ENABLED;
     JetStreamOptions options =
@@ -88,6 +90,18 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
             ClusterSettings.read(fields, root));
     fields.finish();
     return options;
+  }
+
+  /** Three threads use the files of the store, so it keeps every limit that is valid (STO-11). */
+  private static void checkConcurrentIo(ConfigFields fields) {
+    String key = "max_concurrent_io";
+    long limit = fields.integer(key).orElse(LEAST_IO);
+    if (limit < LEAST_IO || limit > MOST_IO) {
+      fields.error(
+          key,
+          "Expected an absolute size for \"%s\" between %d and %d, got %d"
+              .formatted(key, LEAST_IO, MOST_IO, limit));
+    }
   }
 
   private static boolean tarBackups(ConfigFields fields) {

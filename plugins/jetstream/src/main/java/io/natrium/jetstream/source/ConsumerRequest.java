@@ -48,7 +48,7 @@ record ConsumerRequest(CopyingStream copying, Origin origin, String domain) {
     if (level > 0) {
       headers.append("Nats-Required-Api-Level: ").append(level).append("\r\n");
     }
-    if (level >= LEVEL && !position.identity().isEmpty()) {
+    if (level >= LEVEL) {
       headers.append("Nats-Stream-Identity: ").append(position.identity()).append("\r\n");
     }
     byte[] block = level == 0 ? null : headers.append("\r\n").toString().getBytes(UTF_8);

@@ -1,7 +1,6 @@
 package io.natrium.jetstream.source;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
@@ -44,12 +43,18 @@ final class Copier {
   private final Copy copy = new Copy();
 
   /** The last message that was copied, in effect or not. */
-  private SourcePosition position;
+  private long copied;
+
+  /** The identity of the stream that had that message. */
+  private String copiedFrom;
 
   private byte[] consumer = {};
 
   /** Number of the last delivery. */
   private long delivered;
+
+  /** The sequence behind which the consumer delivers next. */
+  private long reached;
 
   private long lag;
   private ApiError refusal;
@@ -70,13 +75,13 @@ final class Copier {
   /** Goes on behind what is in effect. */
   void resume() {
     SourcePosition stored = copying.position(origin.name());
-    position =
-        origin.isMirror() ? new SourcePosition(copying.next() - 1, stored.identity()) : stored;
+    copied = origin.isMirror() ? copying.next() - 1 : stored.sequence();
+    copiedFrom = stored.identity();
   }
 
   /** Last message of the origin that was copied. */
   long sequence() {
-    return position.sequence();
+    return copied;
   }
 
   long lag() {
@@ -98,7 +103,7 @@ final class Copier {
 
   /** Behind which message the next consumer is to begin. */
   SourcePosition begin() {
-    return isProving ? new SourcePosition(position.sequence() - 1, "") : position;
+    return isProving ? new SourcePosition(copied - 1, "") : new SourcePosition(copied, copiedFrom);
   }
 
   /**
@@ -107,11 +112,12 @@ final class Copier {
    * message again.
    */
   void createdAnew() {
-    if (origin.isMirror() && position.sequence() > 0) {
+    if (origin.isMirror() && copied > 0) {
       isProving = true;
       refusal = origin.failed(ANEW);
     } else {
-      position = new SourcePosition(0, "");
+      copied = 0;
+      copiedFrom = "";
     }
   }
 
@@ -125,8 +131,18 @@ final class Copier {
   void begin(byte[] name, long before, String newIdentity) {
     consumer = name;
     delivered = 0;
+    reached = before;
     identity = newIdentity;
     answers.clear();
+    if (!origin.isMirror()) {
+      copy.sourcedFrom(origin, identity);
+    }
+    // The origin resets a consumer that the user has made whichever stream the request expects.
+    boolean isAnother =
+        !identity.isEmpty() && !copiedFrom.isEmpty() && !identity.equals(copiedFrom);
+    if (isAnother && !(origin.isMirror() && before == copied)) {
+      createdAnew();
+    }
     if (!isProving) {
       accept(before);
     }
@@ -135,14 +151,15 @@ final class Copier {
   private void accept(long before) {
     refusal = null;
     if (origin.isMirror()) {
-      if (before > position.sequence()) {
+      if (before > copied) {
         copying.skipTo(before);
       }
-      if (!identity.isEmpty() && !identity.equals(position.identity())) {
+      if (!identity.isEmpty() && !identity.equals(copiedFrom)) {
         copying.identify(origin.name(), identity);
       }
     }
-    position = new SourcePosition(Math.max(before, position.sequence()), identity);
+    copied = Math.max(before, copied);
+    copiedFrom = identity;
   }
 
   /** Takes a message of the consumer. */
@@ -154,24 +171,25 @@ final class Copier {
       return Outcome.FINE; // of a former one
     }
     long number = delivery.number();
-    if (number != delivered + 1) {
-      return number > delivered ? Outcome.MISSED : Outcome.FINE;
-    }
     long sequence = delivery.sequence();
+    if (number != delivered + 1 || sequence <= reached) {
+      return Outcome.MISSED; // also if the consumer was reset, or created anew
+    }
     Outcome outcome = isProving ? prove() : Outcome.FINE;
-    if (outcome == Outcome.FINE && sequence > position.sequence()) {
+    if (outcome == Outcome.FINE && sequence > copied) {
       outcome = store(message, sequence, now);
     }
     if (outcome == Outcome.FINE) {
       delivered = number;
-      position = new SourcePosition(Math.max(sequence, position.sequence()), identity);
+      reached = sequence;
+      copied = Math.max(sequence, copied);
       behind(delivery.pending());
     }
     return outcome;
   }
 
   private Outcome prove() {
-    if (delivery.sequence() != position.sequence() || delivery.time() != copying.lastTime()) {
+    if (delivery.sequence() != copied || delivery.time() != copying.lastTime()) {
       refusal = origin.failed(ANEW);
       return Outcome.REFUSED;
     }
@@ -181,35 +199,17 @@ final class Copier {
   }
 
   private Outcome store(Message message, long sequence, long now) {
-    String subject = origin.transforms().isEmpty() ? null : origin.transform(message.subject());
-    Copied copied;
-    if (origin.isMirror()) {
-      Message mirrored = subject == null ? copy.of(message) : copy.make(message, subject, null);
-      copied = copying.mirror(mirrored, sequence, delivery.time(), now);
-    } else {
-      copied = copying.source(copy.make(message, subject, header(message, sequence)), now);
-    }
-    refusal = copied == Copied.REFUSED ? copying.refusal() : null;
-    return switch (copied) {
+    byte[] subject = origin.transform(message);
+    Copied result =
+        origin.isMirror()
+            ? copying.mirror(copy.mirrored(message, subject), sequence, delivery.time(), now)
+            : copying.source(copy.sourced(message, subject, sequence), now);
+    refusal = result == Copied.REFUSED ? copying.refusal() : null;
+    return switch (result) {
       case STORED -> Outcome.FINE;
       case WAIT -> Outcome.WAIT;
       case REFUSED -> Outcome.REFUSED;
     };
-  }
-
-  /** Says where a message is from. */
-  private byte[] header(Message message, long sequence) {
-    String header =
-        origin.stream()
-            + ' '
-            + sequence
-            + ' '
-            + origin.filters()
-            + ' '
-            + origin.destinations()
-            + ' '
-            + message.subject();
-    return (identity.isEmpty() ? header : header + ' ' + identity).getBytes(UTF_8);
   }
 
   private static boolean isControl(Message message) {
@@ -221,16 +221,16 @@ final class Copier {
 
   private Outcome control(Message message) {
     if (message.replyLength() > 0) {
-      answers.asked(message.reply(), delivered, position.sequence());
+      answers.asked(message.reply(), delivered, reached);
       return Outcome.FINE;
     }
     String block = HeaderBlock.of(message);
     String last = HeaderBlock.value(block, "Nats-Last-Consumer");
-    if (last != null && !last.equals("0") && !last.equals(Long.toString(delivered))) {
+    if (last != null && !last.equals(Long.toString(delivered))) {
       return Outcome.MISSED;
     }
     String stalled = HeaderBlock.value(block, "Nats-Consumer-Stalled");
-    if (stalled != null && !answers.stalls(stalled, delivered, position.sequence())) {
+    if (stalled != null && !answers.stalls(stalled, delivered, reached)) {
       refusal = ErrorCode.SOURCE_CONSUMER_STALLED.with();
       return Outcome.REFUSED;
     }

@@ -3,6 +3,7 @@ package io.natrium.jetstream.source;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.stream.Answer;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 
@@ -23,27 +24,38 @@ final class Copy {
   private byte[] bytes = new byte[512];
   private int end;
 
-  /**
-   * A copy with the same subject.
-   *
-   * @param message borrowed for the call; it is returned itself if nothing has to change
-   */
-  Message of(Message message) {
-    return hasControls(message) ? make(message, null, null) : message;
+  // The header of a source: these three parts, with the sequence and the subject between them.
+  private byte[] stream = {};
+  private byte[] filters = {};
+  private byte[] identity = {};
+
+  /** Sets what {@link #sourced} says of the origin, whose identity may be empty. */
+  void sourcedFrom(Origin origin, String newIdentity) {
+    stream = (' ' + origin.stream() + ' ').getBytes(UTF_8);
+    filters = (' ' + origin.filters() + ' ' + origin.destinations() + ' ').getBytes(UTF_8);
+    identity = (newIdentity.isEmpty() ? "" : ' ' + newIdentity).getBytes(UTF_8);
   }
 
   /**
-   * A copy.
+   * A copy for a mirror.
    *
-   * @param subject its subject, null for that of the message
-   * @param origin value of the header that says where it is from, null for none
+   * @param message borrowed for the call; it is returned itself if nothing has to change
+   * @param renamed the subject of the copy, null for that of the message
    */
-  Message make(Message message, String subject, byte[] origin) {
+  Message mirrored(Message message, byte[] renamed) {
+    return renamed != null || hasControls(message) ? make(message, renamed, 0) : message;
+  }
+
+  /** A copy for a source likewise, which names the sequence of the message in the origin. */
+  Message sourced(Message message, byte[] renamed, long sequence) {
+    return make(message, renamed, sequence);
+  }
+
+  private Message make(Message message, byte[] renamed, long sequence) {
     byte[] from = message.buffer();
-    byte[] renamed = subject == null ? null : subject.getBytes(UTF_8);
     int subjectLength = renamed == null ? message.subjectLength() : renamed.length;
     int most = subjectLength + message.headerLength() + message.payloadLength() + 64;
-    most += origin == null ? 0 : origin.length;
+    most += stream.length + filters.length + message.subjectLength() + identity.length;
     if (bytes.length < most) {
       bytes = new byte[most * 2];
     }
@@ -53,8 +65,8 @@ final class Copy {
     } else {
       put(renamed, 0, subjectLength);
     }
-    if (message.headerLength() > 0 || origin != null) {
-      putHeaders(message, origin);
+    if (message.headerLength() > 0 || sequence > 0) {
+      putHeaders(message, sequence);
     }
     int headers = end - subjectLength;
     put(from, message.payloadOffset(), message.payloadLength());
@@ -62,7 +74,7 @@ final class Copy {
     return copy.payload(subjectLength + headers, message.payloadLength());
   }
 
-  private void putHeaders(Message message, byte[] origin) {
+  private void putHeaders(Message message, long sequence) {
     int start = end;
     put(VERSION, 0, VERSION.length);
     byte[] from = message.buffer();
@@ -70,15 +82,18 @@ final class Copy {
     int line = lineEnd(from, message.headerOffset(), to);
     while (line < to) {
       int next = lineEnd(from, line, to);
-      if (next - line > LINE_END.length && !isControl(from, line, next, origin != null)) {
+      if (next - line > LINE_END.length && !isControl(from, line, next, sequence > 0)) {
         put(from, line, next - line);
       }
       line = next;
     }
-    if (origin != null) {
+    if (sequence > 0) {
       put(SOURCE, 0, SOURCE.length);
-      bytes[end++] = ' ';
-      put(origin, 0, origin.length);
+      put(stream, 0, stream.length);
+      end = Answer.putNumber(bytes, end, sequence);
+      put(filters, 0, filters.length);
+      put(from, message.subjectOffset(), message.subjectLength());
+      put(identity, 0, identity.length);
       put(LINE_END, 0, LINE_END.length);
     }
     if (end == start + VERSION.length) {

@@ -1,16 +1,13 @@
 package io.natrium.jetstream.source;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamSource;
 import io.natrium.jetstream.config.SubjectTransform;
+import io.natrium.jetstream.stream.TransformedSubjects;
+import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.AccountHash;
-import io.natrium.spi.subject.Subjects;
-import io.natrium.spi.subject.TransformException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -23,7 +20,7 @@ import java.util.function.Function;
  *     domain
  * @param filters subjects that are taken, as copies name them
  * @param destinations what these become, likewise
- * @param transforms with an empty destination where a subject stays
+ * @param transforms those that change a subject; owned by the shard
  */
 record Origin(
     StreamSource source,
@@ -31,12 +28,9 @@ record Origin(
     String stream,
     String filters,
     String destinations,
-    List<Transform> transforms) {
+    List<TransformedSubjects> transforms) {
 
   private static final String API = "$JS.API";
-
-  /** A filter, and what the subjects become, null if they stay. */
-  record Transform(byte[] filter, io.natrium.spi.subject.SubjectTransform change) {}
 
   /** Reads what a configuration says. */
   static Origin of(StreamSource source, boolean isMirror) {
@@ -51,8 +45,11 @@ record Origin(
     if (changes.isEmpty()) {
       return new Origin(source, isMirror, stream, all(source.filterSubject()), ">", List.of());
     }
-    List<Transform> transforms = new ArrayList<>();
-    changes.forEach(change -> transforms.add(transform(change)));
+    List<TransformedSubjects> transforms =
+        changes.stream()
+            .filter(change -> !change.dest().isEmpty())
+            .map(TransformedSubjects::new)
+            .toList();
     return new Origin(
         source,
         isMirror,
@@ -60,18 +57,6 @@ record Origin(
         join(changes, SubjectTransform::src),
         join(changes, SubjectTransform::dest),
         transforms);
-  }
-
-  private static Transform transform(SubjectTransform change) {
-    try {
-      return new Transform(
-          all(change.src()).getBytes(UTF_8),
-          change.dest().isEmpty()
-              ? null
-              : io.natrium.spi.subject.SubjectTransform.of(change.src(), change.dest()));
-    } catch (TransformException e) {
-      throw new IllegalArgumentException("the configuration was not checked", e);
-    }
   }
 
   private static String join(
@@ -89,18 +74,14 @@ record Origin(
   }
 
   /** What the subject of a message becomes, null if it stays. */
-  String transform(String subject) {
-    for (Transform transform : transforms) {
-      if (transform.change() != null && matches(transform.filter(), subject)) {
-        return transform.change().apply(subject);
+  byte[] transform(Message message) {
+    for (int i = 0; i < transforms.size(); i++) {
+      byte[] subject = transforms.get(i).of(message);
+      if (subject.length > 0) {
+        return subject;
       }
     }
     return null;
-  }
-
-  private static boolean matches(byte[] filter, String subject) {
-    byte[] bytes = subject.getBytes(UTF_8);
-    return Subjects.matches(filter, bytes, 0, bytes.length);
   }
 
   /** The subject of a request to its API. */

@@ -15,6 +15,7 @@ import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.NoRespondersException;
 import io.natrium.spi.session.Subscription;
+import io.natrium.spi.subject.Subjects;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -173,7 +174,7 @@ final class OriginConsumer {
     JsonFields config = consumer.object("config").orElseThrow(() -> new JsonException("no config"));
     name = consumer.text("name");
     String to = config.text("deliver_subject");
-    if (name.isEmpty() || to.isEmpty()) {
+    if (name.isEmpty() || !Subjects.isValidLiteral(to)) {
       throw new JsonException("no name or deliver subject");
     }
     if (!origin.source().consumerName().isEmpty()

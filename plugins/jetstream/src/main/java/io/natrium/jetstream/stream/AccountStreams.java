@@ -56,6 +56,9 @@ public interface AccountStreams extends ConfiguredStreams {
     }
   }
 
+  /** Why a stream only keeps what it has (VER-03); empty if it runs, or is not there. */
+  String offline(String name);
+
   /** What all streams take at this moment. Thread: any, at once. */
   Usage usage();
 
@@ -116,6 +119,9 @@ public interface AccountStreams extends ConfiguredStreams {
    */
   <T> CompletionStage<T> read(String name, Function<StoredMessages, T> body);
 
-  /** Like {@link #read}, but does not wait until what was published before is in effect. */
+  /**
+   * Like {@link #read}, but does not wait until what was published before is in effect, and also
+   * reads an offline stream.
+   */
   <T> CompletionStage<T> peek(String name, Function<StoredMessages, T> body);
 }

@@ -8,7 +8,7 @@ import io.natrium.spi.json.JsonOut;
 import java.util.Arrays;
 
 /** What a publisher is told. A flyweight that belongs to the shard. */
-final class Answer {
+public final class Answer {
 
   private static final byte[] DUPLICATE = ",\"duplicate\": true}".getBytes(US_ASCII);
 
@@ -126,7 +126,7 @@ final class Answer {
   }
 
   /** Writes a number in decimal digits; gives the offset behind it. */
-  static int putNumber(byte[] into, int offset, long number) {
+  public static int putNumber(byte[] into, int offset, long number) {
     int end = offset + 1;
     for (long rest = number / 10; rest > 0; rest /= 10) {
       end++;

@@ -9,6 +9,7 @@ import io.natrium.jetstream.config.StreamConfig;
  * @param number its number in the log, never used twice
  * @param config its configuration at this moment
  * @param messages its messages
+ * @param heap what all streams of the server and their consumers may take
  */
 public record HostedStream(
-    String account, long number, StreamConfig config, StoredMessages messages) {}
+    String account, long number, StreamConfig config, StoredMessages messages, HeapBudget heap) {}

@@ -4,7 +4,9 @@ import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.store.Record;
+import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import java.util.List;
@@ -29,6 +31,9 @@ final class LocalStreams implements AccountStreams {
   private record Place(
       Shard shard, Stream stream, StreamConfig config, MessageSink publishes, MessageSink gets) {}
 
+  /** Bytes of heap that an empty stream takes. */
+  private static final int EMPTY_STREAM = 16 << 10;
+
   private final String account;
   private final StorageUsage bytes;
   private final Shards shards;
@@ -46,13 +51,31 @@ final class LocalStreams implements AccountStreams {
 
   /** A stream is there, or has another configuration. On the thread of its shard. */
   void put(Shard shard, Stream stream, MessageSink publishes, MessageSink gets) {
-    places.put(stream.name(), new Place(shard, stream, stream.config(), publishes, gets));
+    Place former =
+        places.put(stream.name(), new Place(shard, stream, stream.config(), publishes, gets));
+    bytes.heap().add(growth(former, stream.config()));
+  }
+
+  /** Bytes of heap that a configuration takes more than that of a place, which may be null. */
+  private static long growth(Place former, StreamConfig config) {
+    if (former == null) {
+      return weight(config);
+    }
+    return former.config().equals(config) ? 0 : weight(config) - weight(former.config());
+  }
+
+  private static long weight(StreamConfig config) {
+    JsonOut json = new JsonOut();
+    StreamConfigJson.write(config, json);
+    return EMPTY_STREAM + HeapBudget.weight(json.bytes());
   }
 
   /** A stream is gone. On the thread of its shard. */
   void remove(Stream stream) {
-    places.computeIfPresent(
-        stream.name(), (name, place) -> place.stream() == stream ? null : place);
+    Place place = places.get(stream.name());
+    if (place != null && place.stream() == stream && places.remove(stream.name(), place)) {
+      bytes.heap().add(-weight(place.config()));
+    }
   }
 
   /** A stream; other threads may read only what never changes, and its replica. */
@@ -76,6 +99,11 @@ final class LocalStreams implements AccountStreams {
   }
 
   @Override
+  public String offline(String name) {
+    return find(name).map(Stream::offline).orElse("");
+  }
+
+  @Override
   public Usage usage() {
     return new Usage(
         bytes.get(Storage.MEMORY),
@@ -91,6 +119,7 @@ final class LocalStreams implements AccountStreams {
           ? info(config.name())
           : CompletableFuture.failedStage(ErrorCode.STREAM_NAME_IN_USE.exception());
     }
+    bytes.heap().require(weight(config));
     Shard shard = shards.of(config);
     CompletableFuture<Long> created = new CompletableFuture<>();
     shard.execute(
@@ -101,8 +130,16 @@ final class LocalStreams implements AccountStreams {
     return created.thenApply(number -> shard.info(shard.table().get(number), true));
   }
 
-  /** Does something with a stream on the thread of its shard. */
+  /** Does something with a running stream on the thread of its shard. */
   private <T> CompletionStage<T> with(String name, Function<Place, CompletionStage<T>> body) {
+    String offline = offline(name);
+    return offline.isEmpty()
+        ? evenOffline(name, body)
+        : CompletableFuture.failedStage(ErrorCode.STREAM_OFFLINE_REASON.exception(offline));
+  }
+
+  private <T> CompletionStage<T> evenOffline(
+      String name, Function<Place, CompletionStage<T>> body) {
     Place place = places.get(name);
     if (place == null) {
       return CompletableFuture.failedStage(ErrorCode.STREAM_NOT_FOUND.exception());
@@ -150,13 +187,19 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public CompletionStage<StreamInfo> update(StreamConfig config) {
-    return change(config.name(), (stream, ticket, now) -> stream.update(config, ticket, now))
+    return change(
+            config.name(),
+            (stream, ticket, now) -> {
+              bytes.heap().require(weight(config) - weight(stream.config()));
+              stream.update(config, ticket, now);
+            })
         .thenCompose(changed -> info(config.name()));
   }
 
   @Override
   public CompletionStage<Void> delete(String name) {
-    return with(name, place -> place.shard().delete(place.stream())).thenAccept(ignored -> {});
+    return evenOffline(name, place -> place.shard().delete(place.stream()))
+        .thenAccept(ignored -> {});
   }
 
   @Override
@@ -202,18 +245,22 @@ final class LocalStreams implements AccountStreams {
   @Override
   public boolean publish(String name, Message message) {
     Place place = places.get(name);
-    if (place != null) {
+    boolean takes = place != null && place.stream().offline().isEmpty();
+    if (takes) {
       place.publishes().onMessage(message);
       place.publishes().onBatchEnd();
     }
-    return place != null;
+    return takes;
   }
 
   /** Has a stream answer a direct get; false unless its only replica is here and allows that. */
   boolean directGet(String name, Message request) {
     Place place = places.get(name);
     boolean answers =
-        place != null && place.config().allowDirect() && place.config().numReplicas() <= 1;
+        place != null
+            && place.stream().offline().isEmpty()
+            && place.config().allowDirect()
+            && place.config().numReplicas() <= 1;
     if (answers) {
       place.gets().onMessage(request);
       place.gets().onBatchEnd();

@@ -346,7 +346,6 @@ final class PublishCheck {
     return subjects.find(message.buffer(), message.subjectOffset(), message.subjectLength());
   }
 
-  /** The message that was published with the same id, 0 if there is none. */
   /** The sequence of an earlier message with the same id, 0 if the window has none. */
   long duplicate(PublishHeaders headers, long now) {
     if (!headers.has(MSG_ID) || isTrusted) {

@@ -35,7 +35,10 @@ final class Republisher {
   private Republisher(String stream, Republish republish) {
     this.stream = stream.getBytes(UTF_8);
     headersOnly = republish.headersOnly();
-    subjects = new TransformedSubjects(new SubjectTransform(republish.src(), republish.dest()));
+    subjects =
+        new TransformedSubjects(
+            new SubjectTransform(republish.src(), republish.dest()),
+            subject -> Subjects.isValidLiteral(subject) && !ConsumerRules.isReserved(subject));
   }
 
   /** What publishes the messages of a stream again, null if it does not want that. */
@@ -55,9 +58,7 @@ final class Republisher {
   void publish(Record stored, long last, Outbox outbox) {
     Message message = stored.message();
     byte[] subject = subjects.of(message);
-    if (subject.length == 0
-        || !Subjects.isValidLiteral(subject, 0, subject.length)
-        || ConsumerRules.isReserved(new String(subject, UTF_8))) {
+    if (subject.length == 0) {
       return;
     }
     int payload = message.payloadLength();

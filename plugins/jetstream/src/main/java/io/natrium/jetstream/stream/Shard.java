@@ -105,7 +105,7 @@ public final class Shard implements Executor {
       new PriorityQueue<>((one, other) -> Long.compare(one.time(), other.time()));
   private RecordLog log;
   private StreamTable table;
-  private ShardConsumers consumers = ShardConsumers.NONE;
+  private ShardConsumers consumers;
   private ShardSources sources = ShardSources.NONE;
 
   /** Null unless the server is in a cluster. */
@@ -438,8 +438,8 @@ public final class Shard implements Executor {
       expire(alarms.poll());
     }
     boolean isBusy = runConsumers();
-    if (consumers.due() == 0) {
-      // What is committed in memory is in effect at once, and consumers may have waited for it.
+    if (consumers.due() == 0 || !log.isEmpty() && replicas == null) {
+      // What is committed in memory is in effect at once, and may wake consumers or add records.
       isBusy = runConsumers();
     }
     sources.run(now);

@@ -11,15 +11,6 @@ import java.util.function.Consumer;
  */
 public interface ShardConsumers {
 
-  /** A shard whose streams have no consumers. */
-  ShardConsumers NONE =
-      new ShardConsumers() {
-        @Override
-        public StreamListener add(HostedStream stream) {
-          return StreamListener.NOBODY;
-        }
-      };
-
   /**
    * A stream was created, or found in the log. While the log recovers, records of its consumers
    * follow.
@@ -29,35 +20,40 @@ public interface ShardConsumers {
   StreamListener add(HostedStream stream);
 
   /** Takes the consumers of a stream out of the shard's records, because the stream has a group. */
-  default ConsumerReplica replicate(long stream) {
-    throw new UnsupportedOperationException("A shard without consumers replicates nothing");
-  }
+  ConsumerReplica replicate(long stream);
 
   /** The configuration of a stream was changed. */
-  default void configure(long stream, StreamConfig changed) {}
+  void configure(long stream, StreamConfig changed);
 
   /** A stream is gone, because it was deleted or the server stops. */
-  default void remove(long stream, boolean deleted) {}
+  void remove(long stream, boolean deleted);
 
   /** How many consumers a stream has. Thread: any; a snapshot. */
-  default int count(long stream) {
-    return 0;
-  }
+  int count(long stream);
 
   /** Takes the state of a consumer at the last checkpoint; see {@code RecordLog.Applier}. */
-  default void restore(Record record) {}
+  void restore(Record record);
 
   /** Takes a record about a consumer; see {@code RecordLog.Applier}. */
-  default void apply(Record record) {}
+  void apply(Record record);
+
+  /**
+   * Keeps the consumers of a stream from running if the stream or one of them needs a newer release
+   * (VER-03). Call it before they would begin to run.
+   *
+   * @param reason why the stream itself is unsupported, empty if it is not
+   * @return why the stream is offline, empty if it is not
+   */
+  String stopIfUnsupported(long stream, String reason);
 
   /** The log has given everything; what is found in it may go on. */
-  default void recovered(long now) {}
+  void recovered(long now);
 
   /** Adds a record with the state of every consumer. */
-  default void checkpoint() {}
+  void checkpoint();
 
   /** Nothing of what was added and not applied is stored. */
-  default void rejected(IOException cause) {}
+  void rejected(IOException cause);
 
   /**
    * Does what is due and adds records; called for each batch of messages, and when {@link #due}
@@ -65,18 +61,14 @@ public interface ShardConsumers {
    *
    * @return whether there is more to do at once
    */
-  default boolean run(long now) {
-    return false;
-  }
+  boolean run(long now);
 
   /** The shard ends: tells clients that wait, and adds records of all that has none yet. */
-  default void end(long now) {}
+  void end(long now);
 
   /** When {@link #run} is to be called at the latest, in ns since 1970; 0 for now. */
-  default long due() {
-    return Long.MAX_VALUE;
-  }
+  long due();
 
   /** Passes a record with the state of each consumer of a stream, borrowed for the call. */
-  default void describe(long stream, Consumer<Record> states) {}
+  void describe(long stream, Consumer<Record> states);
 }

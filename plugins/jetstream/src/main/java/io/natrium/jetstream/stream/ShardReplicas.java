@@ -95,6 +95,7 @@ final class ShardReplicas {
       throw ErrorCode.STREAM_NOT_FOUND.exception();
     }
     if (stream.replica() == null) {
+      ErrorCode.STREAM_OFFLINE_REASON.when(!stream.offline().isEmpty(), stream.offline());
       stream.writeSettled(shard.now());
       log.open(stream.number(), spec, true);
       stream.replica().adopt(spec.isFounder() && spec.peers().size() == 1);

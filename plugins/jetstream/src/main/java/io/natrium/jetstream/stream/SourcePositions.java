@@ -21,6 +21,9 @@ final class SourcePositions {
 
   private final Map<String, Position> byName = new HashMap<>();
 
+  /** Where each word of the header ends. */
+  private final int[] ends = new int[FIELDS + 1];
+
   /** Copies of one source mostly come in a row. */
   private Position latest;
 
@@ -65,7 +68,7 @@ final class SourcePositions {
    * name of the source is made of the first, third and fourth word.
    */
   void note(byte[] bytes, int from, int length) {
-    int[] ends = new int[FIELDS + 1];
+
     int to = from + length;
     int found = 0;
     for (int at = from; at < to && found < FIELDS; at++) {
@@ -79,7 +82,7 @@ final class SourcePositions {
     if (found < 3) {
       return; // from a server that did not say enough
     }
-    Position position = find(bytes, from, ends);
+    Position position = find(bytes, from);
     position.sequence = number(bytes, ends[0] + 1, ends[1]);
     int identity = found == FIELDS ? ends[FIELDS - 1] + 1 : to;
     if (!Arrays.equals(bytes, identity, to, position.identity, 0, position.identity.length)) {
@@ -87,7 +90,7 @@ final class SourcePositions {
     }
   }
 
-  private Position find(byte[] bytes, int from, int[] ends) {
+  private Position find(byte[] bytes, int from) {
     int filter = ends[1] + 1;
     Position last = latest;
     if (last == null

@@ -3,6 +3,7 @@ package io.natrium.jetstream.stream;
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.Retention;
+import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordLog;
@@ -48,6 +49,8 @@ final class Stream {
   private final Entry entry = new Entry();
 
   private StreamConfig config;
+  private StoredConfig<StreamConfig> storedConfig;
+  private volatile String offline;
 
   /** The configuration once what is in flight is in effect, null if the stream will be gone. */
   private StreamConfig upcoming;
@@ -87,6 +90,8 @@ final class Stream {
     this.log = log;
     this.usage = usage;
     config = state.config();
+    storedConfig = state.stored();
+    offline = storedConfig.reason();
     messages = new StreamMessages(log, number, config.storage());
     messages.settlement(this::settle);
     publishing = new Publishing(number, config, messages, ids, usage);
@@ -139,9 +144,18 @@ final class Stream {
     replica = newReplica;
   }
 
+  /** Why it only keeps what it has (VER-03), empty if it runs. Thread: any. */
+  String offline() {
+    return offline;
+  }
+
+  void offline(String reason) {
+    offline = reason;
+  }
+
   /** Whether it may add records. */
   boolean decides() {
-    return replica == null || replica.decides();
+    return offline.isEmpty() && (replica == null || replica.decides());
   }
 
   /** Whether no other replica can have a later state. */
@@ -179,6 +193,10 @@ final class Stream {
       outbox = newOutbox;
       ingest.advisories(new Advisories(newOutbox.client(), domain));
     }
+  }
+
+  HeapBudget heap() {
+    return usage.heap();
   }
 
   Expiry expiry() {
@@ -273,9 +291,10 @@ final class Stream {
     }
   }
 
-  /** Whether a new message may remove an old one, depending on how many there are. */
+  /** Whether a new message or configuration may remove an old message to keep a limit. */
   private boolean displaces() {
-    return config.maxMsgsPerSubject() > 0
+    return !config.equals(upcoming)
+        || config.maxMsgsPerSubject() > 0
         || config.discard() == Discard.OLD && (config.maxMsgs() > 0 || config.maxBytes() > 0);
   }
 
@@ -367,7 +386,9 @@ final class Stream {
     if (config.maxMsgsPerSubject() > 0) {
       messages.keep(subject, config.maxMsgsPerSubject());
     }
-    keepWithinLimits();
+    if (config.discard() == Discard.OLD) {
+      messages.keepWithin(config.maxMsgs(), config.maxBytes());
+    }
     expiry.noteAge(stored.time());
   }
 
@@ -411,15 +432,6 @@ final class Stream {
       messages.purge(messages.choice(List.of(message.subject())), Long.MAX_VALUE, 1);
     } else {
       messages.keep(subject, 1);
-    }
-  }
-
-  private void keepWithinLimits() {
-    if (config.discard() == Discard.OLD) {
-      while (config.maxMsgs() > 0 && messages.count() > config.maxMsgs()
-          || config.maxBytes() > 0 && messages.bytes() > config.maxBytes()) {
-        messages.removeFirst();
-      }
     }
   }
 
@@ -493,9 +505,12 @@ final class Stream {
 
   private void configure(StreamState state) {
     sources.read(state.sources());
+    storedConfig = state.stored();
+    offline = storedConfig.reason();
     StreamConfig changed = state.config();
     republisher = Republisher.of(changed);
     boolean isTighter = changed.maxMsgsPerSubject() != config.maxMsgsPerSubject();
+    upcoming = changed.equals(upcoming) ? changed : upcoming; // so that they compare at once
     config = changed;
     publishing.configure(changed);
     ingest.configure(changed);
@@ -504,7 +519,9 @@ final class Stream {
     if (isTighter && changed.maxMsgsPerSubject() > 0) {
       messages.keepOfEach(changed.maxMsgsPerSubject());
     }
-    keepWithinLimits();
+    if (changed.discard() == Discard.OLD) {
+      messages.keepWithin(changed.maxMsgs(), changed.maxBytes());
+    }
   }
 
   private void delete() {
@@ -554,7 +571,7 @@ final class Stream {
     return new StreamState(
             account,
             created,
-            config,
+            storedConfig,
             messages.count(),
             messages.lastSequence(),
             messages.lastTime(),

@@ -273,6 +273,13 @@ final class StreamMessages implements StoredMessages {
     remove(first, false);
   }
 
+  /** Removes the oldest messages while there is more than a limit that is positive. */
+  void keepWithin(long mostMessages, long mostBytes) {
+    while (mostMessages > 0 && count > mostMessages || mostBytes > 0 && bytes > mostBytes) {
+      removeFirst();
+    }
+  }
+
   /** Removes the oldest messages of each subject, so that some are left. */
   void keepOfEach(long most) {
     for (int subject = 0; subject < subjects.end(); subject++) {

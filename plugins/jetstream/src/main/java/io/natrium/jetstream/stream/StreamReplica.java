@@ -211,6 +211,9 @@ final class StreamReplica implements ReplicatedState {
 
   @Override
   public void lead() {
+    if (shard.table().stopIfUnsupported(stream)) {
+      return;
+    }
     stream.rejected();
     hasHandedOver = false;
     role = Role.LEADER;

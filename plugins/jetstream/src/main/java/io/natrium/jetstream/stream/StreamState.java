@@ -2,9 +2,9 @@ package io.natrium.jetstream.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
-import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.store.Packed;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordType;
@@ -16,7 +16,7 @@ import io.natrium.spi.session.Message;
  *
  * @param account account that it belongs to
  * @param created ns since 1970
- * @param config its configuration
+ * @param stored its configuration
  * @param messages how many messages it had
  * @param last sequence of the last message that was stored
  * @param lastTime time of that message
@@ -29,7 +29,7 @@ import io.natrium.spi.session.Message;
 record StreamState(
     String account,
     long created,
-    StreamConfig config,
+    StoredConfig<StreamConfig> stored,
     long messages,
     long last,
     long lastTime,
@@ -49,7 +49,22 @@ record StreamState(
   /** The state of a stream that knows more of other streams than before. */
   static StreamState of(String account, long created, StreamConfig config, byte[] sources) {
     long last = Math.max(0, config.firstSeq() - 1);
-    return new StreamState(account, created, config, 0, last, 0, 0, NONE, NONE, NONE, sources);
+    return new StreamState(
+        account,
+        created,
+        new StoredConfig<>(config, null),
+        0,
+        last,
+        0,
+        0,
+        NONE,
+        NONE,
+        NONE,
+        sources);
+  }
+
+  StreamConfig config() {
+    return stored.known();
   }
 
   /** Makes a record of the state. */
@@ -57,9 +72,13 @@ record StreamState(
     Packed packed = new Packed();
     packed.put(account.getBytes(UTF_8));
     packed.put(created);
-    JsonOut json = new JsonOut();
-    StreamConfigJson.write(config, json);
-    packed.put(json.bytes());
+    if (stored.unsupported() == null) {
+      JsonOut json = new JsonOut();
+      StreamConfigJson.write(config(), json);
+      packed.put(json.bytes());
+    } else {
+      packed.putText(stored.unsupported().json());
+    }
     packed.put(messages);
     packed.put(last);
     packed.put(lastTime);
@@ -80,7 +99,7 @@ record StreamState(
     return new StreamState(
         new String(packed.getBlock(), UTF_8),
         packed.get(),
-        StreamConfigJson.read(Versions.stored(packed.getBlock())),
+        StoredConfig.ofStream(packed.getText()),
         packed.get(),
         packed.get(),
         packed.get(),

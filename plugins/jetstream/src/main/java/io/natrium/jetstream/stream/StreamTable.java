@@ -62,7 +62,7 @@ final class StreamTable implements RecordLog.Applier {
   /** Streams of whose messages the log has some that consumers have settled. */
   private final Set<Stream> settled = new LinkedHashSet<>();
 
-  private ShardConsumers consumers = ShardConsumers.NONE;
+  private ShardConsumers consumers;
   private Consumer<Stream> onAdded = stream -> {};
   private Stream[] streams = new Stream[8];
   private int end = 1;
@@ -147,16 +147,31 @@ final class StreamTable implements RecordLog.Applier {
     isRecovering = false;
     for (Stream stream : all()) {
       stream.recovered();
+      stopIfUnsupported(stream);
       listener.changed(stream);
       if (!stream.messages().losses().isEmpty()) {
         reportLosses(stream);
       }
-      if (stream.config().isRestoring() && stream.replica() == null) {
+      if (stream.config().isRestoring() && stream.replica() == null && stream.decides()) {
         LOG.warn("Stream {} is deleted: the server ended while it was restored", stream.name());
         stream.delete(0, now);
       }
     }
     consumers.recovered(now);
+  }
+
+  /** Takes a stream offline if it or one of its consumers needs a newer release; true if it is. */
+  boolean stopIfUnsupported(Stream stream) {
+    stream.offline(consumers.stopIfUnsupported(stream.number(), stream.offline()));
+    if (stream.offline().isEmpty()) {
+      return false;
+    }
+    LOG.warn(
+        "Stream '{} > {}' is offline: {}. Start the release that wrote it, or delete what is unsupported and restart",
+        stream.account(),
+        stream.name(),
+        stream.offline());
+    return true;
   }
 
   private void add(long number, StreamState state) {
@@ -171,7 +186,8 @@ final class StreamTable implements RecordLog.Applier {
     stream.onDue(time -> listener.alarm(stream, time));
     stream.listener(
         consumers.add(
-            new HostedStream(stream.account(), number, stream.config(), stream.messages())));
+            new HostedStream(
+                stream.account(), number, stream.config(), stream.messages(), stream.heap())));
     onAdded.accept(stream);
     if (!isRecovering) {
       stream.recovered();
@@ -227,9 +243,6 @@ final class StreamTable implements RecordLog.Applier {
     try {
       put(stored, position);
     } catch (RuntimeException e) {
-      if (isRecovering && e instanceof UncheckedIOException) {
-        throw e; // the store is not one for this build
-      }
       // One record that a fault makes fail must not keep all others from taking effect.
       LOG.error(
           "JetStream cannot apply {} {} of stream {}",

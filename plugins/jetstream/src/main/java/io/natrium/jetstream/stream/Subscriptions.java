@@ -40,6 +40,9 @@ final class Subscriptions implements StreamTable.Listener {
       StreamConfig config = stream.config();
       StreamReplica replica = stream.replica();
       Map<String, MessageSink> wanted = new LinkedHashMap<>();
+      if (!stream.offline().isEmpty()) {
+        return wanted;
+      }
       if (replica == null || replica.takesPublishes()) {
         config.subjects().forEach(subject -> wanted.put(subject, publishes));
       }

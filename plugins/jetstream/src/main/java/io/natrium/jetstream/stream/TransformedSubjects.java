@@ -8,9 +8,10 @@ import io.natrium.spi.subject.Subjects;
 import io.natrium.spi.subject.TransformException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** What subjects become by a transform. Remembers what it has worked out. Owner: the shard. */
-final class TransformedSubjects {
+public final class TransformedSubjects {
 
   private static final int MOST = 1024;
   private static final int LONGEST = 256;
@@ -20,11 +21,18 @@ final class TransformedSubjects {
 
   private final io.natrium.spi.subject.SubjectTransform transform;
   private final byte[] source;
+  private final Predicate<String> allowed;
   private final Map<ByteKey, byte[]> known = new HashMap<>();
   private final ByteKey probe = new ByteKey();
 
   /** Makes it of a transform that has passed the rules. */
-  TransformedSubjects(SubjectTransform wanted) {
+  public TransformedSubjects(SubjectTransform wanted) {
+    this(wanted, subject -> true);
+  }
+
+  /** The same, for which a subject whose result is not allowed has none. */
+  TransformedSubjects(SubjectTransform wanted, Predicate<String> allowed) {
+    this.allowed = allowed;
     try {
       transform = io.natrium.spi.subject.SubjectTransform.of(wanted.src(), wanted.dest());
     } catch (TransformException impossible) {
@@ -34,7 +42,7 @@ final class TransformedSubjects {
   }
 
   /** What the subject of a message becomes; empty if the transform is not for it. */
-  byte[] of(Message message) {
+  public byte[] of(Message message) {
     int from = message.subjectOffset();
     int length = message.subjectLength();
     probe.set(message.buffer(), from, from + length);
@@ -44,7 +52,8 @@ final class TransformedSubjects {
     }
     result = NONE;
     if (Subjects.matches(source, message.buffer(), from, length)) {
-      result = transform.apply(message.subject()).getBytes(UTF_8);
+      String subject = transform.apply(message.subject());
+      result = allowed.test(subject) ? subject.getBytes(UTF_8) : NONE;
     }
     if (length <= LONGEST && transform.isStable()) {
       if (known.size() == MOST) {

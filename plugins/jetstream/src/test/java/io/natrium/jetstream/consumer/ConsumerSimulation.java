@@ -11,6 +11,7 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.store.Record;
+import io.natrium.jetstream.stream.HeapBudget;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.time.Duration;
@@ -86,7 +87,8 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
             "$JS.FC.",
             1 << 20,
             new Record(),
-            new AddedHeader());
+            new AddedHeader(),
+            new HeapBudget(64 << 20));
     StreamConfig config = StreamConfig.builder().name("S").retention(retention).build();
     consumers = new StreamConsumers(config, 7, context, index, kept, schedule, writer, () -> {});
     traffic = new ConsumerTraffic(consumers, this);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.store.Record;
+import io.natrium.jetstream.stream.HeapBudget;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +61,8 @@ final class Fixture implements ConsumerEvents {
         "$JS.FC.",
         1 << 20,
         new Record(),
-        new AddedHeader());
+        new AddedHeader(),
+        new HeapBudget(64 << 20));
   }
 
   /** Stores messages with these payloads. */

@@ -10,6 +10,7 @@ import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.DeliverPolicy;
+import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
@@ -165,5 +166,17 @@ class StreamConsumersTest {
     return (consumers.info("A", it.now).pending() - one)
         + " "
         + (consumers.info("B", it.now).pending() - other);
+  }
+
+  @Test
+  void shouldTakeFiltersOfAnyDepthWhileTheHeapHasRoom() {
+    UnaryOperator<ConsumerConfig.Builder> deep =
+        config -> config.filterSubject("a.".repeat(150_000) + 'a');
+    create("ONE", Action.ANY, deep);
+    assertEquals(
+        ErrorCode.INSUFFICIENT_RESOURCES.with(),
+        assertThrows(ApiException.class, () -> create("TWO", Action.ANY, deep)).error());
+    consumers.delete("ONE", it.now);
+    create("TWO", Action.ANY, deep);
   }
 }

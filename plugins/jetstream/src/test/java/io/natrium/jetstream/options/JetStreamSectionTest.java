@@ -93,6 +93,14 @@ class JetStreamSectionTest {
   }
 
   @Test
+  void shouldRefuseALimitOfConcurrentIoThatTheStoreCannotKeep() {
+    read(map("max_concurrent_io", 4));
+    assertFalse(problems.hasErrors());
+    read(map("max_concurrent_io", 2));
+    assertTrue(problems.toString().contains("between 4 and 8192, got 2"));
+  }
+
+  @Test
   void shouldReadWhatAnAccountMayUse() {
     AccountLimitsReader reader = new AccountLimitsReader(problems);
     assertEquals(Optional.of(AccountLimits.NONE), reader.read(value("enabled")));

@@ -78,4 +78,30 @@ class CopiesTest {
                 .allMatch(each -> each.number("seq") == 1));
     assertEquals(1, server.state("ONE").number("messages"));
   }
+
+  @Test
+  void copiesDoNotCountForTheLimitOfConsumers() throws Exception {
+    server.api("STREAM.CREATE.L", "{'name':'L','max_consumers':1}");
+    server.api("CONSUMER.CREATE.L.C", "{'stream_name':'L','config':{'durable_name':'C'}}");
+    server.ask("L", "one");
+    server.api("STREAM.CREATE.M", "{'name':'M','mirror':{'name':'L'}}");
+    await(() -> server.state("M").number("messages") == 1);
+  }
+
+  @Test
+  void sourceWithAConsumerOfTheUserNoticesANewOrigin() throws Exception {
+    for (int life = 1; life <= 2; life++) {
+      server.api("STREAM.DELETE.Q", "");
+      server.api("STREAM.CREATE.Q", "{'name':'Q','retention':'workqueue'}");
+      server.api(
+          "CONSUMER.CREATE.Q.C",
+          "{'stream_name':'Q','config':{'durable_name':'C','deliver_subject':'to','ack_policy':'flow_control'}}");
+      server.api(
+          "STREAM.CREATE.S",
+          "{'name':'S','sources':[{'name':'Q','consumer':{'name':'C','deliver_subject':'to'}}]}");
+      server.ask("Q", "job");
+      long expected = life;
+      await(() -> server.state("S").number("messages") == expected);
+    }
+  }
 }

@@ -34,16 +34,18 @@ class CopyTest {
     Message plain = message(null, "Nats-Stream-Source: X 1 > > a.b", "Color: red");
     Message expecting = message(null, "Nats-Expected-Stream: S", "Nats-Batch-Id: 1");
     Copy copy = new Copy();
-    assertSame(plain, copy.of(plain));
-    assertEquals("a.b||body", text(copy.of(expecting)));
+    assertSame(plain, copy.mirrored(plain, null));
+    assertEquals("a.b||body", text(copy.mirrored(expecting, null)));
     Message both = message(null, "Nats-Expected-Stream: S", "Nats-Stream-Source: X", "Color: red");
-    assertEquals("a.b|NATS/1.0/Nats-Stream-Source: X/Color: red//|body", text(copy.of(both)));
     assertEquals(
-        "c|NATS/1.0/Color: red/Nats-Stream-Source: O 7//|body",
-        text(copy.make(both, "c", "O 7".getBytes(UTF_8))));
+        "a.b|NATS/1.0/Nats-Stream-Source: X/Color: red//|body", text(copy.mirrored(both, null)));
+    copy.sourcedFrom(new Origin(null, false, "O", "a.*", "c", List.of()), "id");
     assertEquals(
-        "a.b|NATS/1.0/Nats-Stream-Source: O 8//|body",
-        text(copy.make(message(null), null, "O 8".getBytes(UTF_8))));
+        "c|NATS/1.0/Color: red/Nats-Stream-Source: O 7 a.* c a.b id//|body",
+        text(copy.sourced(both, "c".getBytes(UTF_8), 7)));
+    assertEquals(
+        "a.b|NATS/1.0/Nats-Stream-Source: O 8 a.* c a.b id//|body",
+        text(copy.sourced(message(null), null, 8)));
   }
 
   @Test
@@ -77,8 +79,8 @@ class CopyTest {
             "");
     Origin origin = Origin.of(source, false);
     assertEquals("WQ:dpDEksoe a.*\fc b.$1\f>", origin.name());
-    assertEquals("b.x", origin.transform("a.x"));
-    assertEquals(null, origin.transform("c"));
+    assertEquals("b.b", new String(origin.transform(message(null)), UTF_8));
+    assertEquals(null, origin.transform(Message.of("c", null, null, new byte[0])));
     assertEquals("RI.JS.API.CONSUMER.INFO", origin.api("CONSUMER.INFO"));
     assertEquals("RI.DELIVER.SYNC.S.id", origin.deliverSubject("id"));
   }

@@ -51,14 +51,9 @@ class ShardTest {
     shard.close().toCompletableFuture().join();
   }
 
-  private static final class ThrowingConsumers implements ShardConsumers {
+  private static final class ThrowingConsumers extends NoConsumers {
 
     private volatile boolean throwsNow;
-
-    @Override
-    public StreamListener add(HostedStream stream) {
-      return StreamListener.NOBODY;
-    }
 
     @Override
     public boolean run(long now) {

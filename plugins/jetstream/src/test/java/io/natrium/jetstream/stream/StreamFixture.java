@@ -28,6 +28,7 @@ final class StreamFixture implements StreamTable.Listener {
   Stream stream;
 
   StreamFixture(UnaryOperator<StreamConfig.Builder> config) {
+    table.consumers(new NoConsumers());
     log.recover(table);
     table.recovered(now);
     StreamConfig made =

@@ -2,8 +2,6 @@ package io.natrium.jetstream.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.Retention;
@@ -80,7 +78,7 @@ class StreamRecoveryTest {
 
     @Override
     public ShardConsumers consumers(Shard shard) {
-      return ShardConsumers.NONE;
+      return new NoConsumers();
     }
 
     @Override
@@ -329,22 +327,6 @@ class StreamRecoveryTest {
       again = open(store);
       compare(before, describe(again), "after a restart in round " + round);
       again.close().toCompletableFuture().join();
-    }
-  }
-
-  @Test
-  void shouldRefuseAStreamThatNeedsAHigherLevelAndKeepIt() throws IOException {
-    Path store = directory.resolve("store");
-    StreamConfig config =
-        StreamConfig.builder().name("NEW").metadata(Map.of("_nats.req.level", "99")).build();
-    Shard shard = open(store);
-    freeze(
-        shard,
-        () -> shard.table().create(StreamState.of("A", 1, config), new CompletableFuture<>(), 1));
-    shard.close().toCompletableFuture().join();
-    for (int start = 0; start < 2; start++) {
-      String problem = assertThrows(Exception.class, () -> open(store)).getMessage();
-      assertTrue(problem.contains("needs API level 99"), problem);
     }
   }
 }

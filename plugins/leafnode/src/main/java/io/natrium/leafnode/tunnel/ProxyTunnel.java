@@ -37,6 +37,8 @@ public final class ProxyTunnel extends HttpTunnel {
     if (!status.startsWith("200")) {
       throw new IOException("proxy CONNECT failed: " + Quoted.of(status));
     }
-    channel().tunnel(hub.certificateName());
+    if (!channel().tunnel(hub.certificateName())) {
+      throw new IOException("the transport does not dial through proxies");
+    }
   }
 }

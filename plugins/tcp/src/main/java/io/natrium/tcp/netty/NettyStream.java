@@ -194,9 +194,10 @@ public final class NettyStream extends ChannelInboundHandlerAdapter implements S
   }
 
   @Override
-  public void tunnel(String certificateName) {
+  public boolean tunnel(String certificateName) {
     tunnelledTo = certificateName;
     upgrade = null;
+    return true;
   }
 
   @Override

@@ -95,8 +95,14 @@ public final class BlockEncoder {
           return;
         }
       }
-      literal(in, written, i);
       int end = matchEnd(in, match + MIN_MATCH, i + MIN_MATCH, to);
+      while (i > written
+          && match > from
+          && in[i - 1] == in[match - 1]) { // a step has passed its start
+        i--;
+        match--;
+      }
+      literal(in, written, i);
       copy(i - match, end - i);
       i = end;
       written = end;

@@ -34,8 +34,12 @@ public final class S2OutputStream extends OutputStream {
         encode();
       }
       int piece = Math.min(end - i, pending.length - length);
-      System.arraycopy(bytes, i, pending, length, piece);
-      length += piece;
+      if (piece == pending.length) {
+        out.write(encoded, 0, frames.encode(bytes, i, i + piece, encoded, 0));
+      } else {
+        System.arraycopy(bytes, i, pending, length, piece);
+        length += piece;
+      }
       i += piece;
     }
   }
