@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Stands in for nats-server in suites that start one server with `-c FILE`, and makes it one of a cluster of three.
 
-SERVER names the real program. The two others have the same file with other names, ports and stores, and end with the first.
+MEMBER names the real program. The two others have the same file with other names, ports and stores, and end with the first.
 The first one's log says "Server is ready" only when the cluster is healthy.
 """
 import os
@@ -53,7 +53,7 @@ def join_cluster(program, file):
 
 
 if __name__ == '__main__':
-    server, arguments = os.environ['SERVER'], sys.argv[1:]
+    server, arguments = os.environ['MEMBER'], sys.argv[1:]
     if len(arguments) == 2 and arguments[0] == '-c':
         arguments[1] = join_cluster(server, pathlib.Path(arguments[1]))
     os.execv(server, [server, *arguments])
