@@ -42,6 +42,9 @@ public record PeerInfo(
   /** Attribute of a peer that was dialled: the name that its certificate has to show. */
   public static final String CERTIFICATE_NAME = "certificate_name";
 
+  /** Attribute of a peer that was dialled: the numeric address that answered for its name. */
+  public static final String ADDRESS = "address";
+
   public PeerInfo {
     Objects.requireNonNull(scheme, "scheme");
     Objects.requireNonNull(host, "host");

@@ -8,6 +8,8 @@ import io.natrium.shared.link.Backoff;
 import io.natrium.shared.link.DialThread;
 import io.natrium.shared.link.config.LinkUrl;
 import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.transport.DialSpec;
+import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.StreamHandler;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -47,6 +49,12 @@ final class RouteDialer {
     private final Backoff backoff = new Backoff();
     private boolean over;
     private boolean tried;
+
+    /**
+     * Where the last connection led: a name may stand for several servers. Null after a failure.
+     */
+    private String address;
+
     private int turn;
 
     Goal(LinkUrl url, boolean explicit, int gossipMode, String serverId) {
@@ -192,13 +200,23 @@ final class RouteDialer {
     }
     LOG.debug("Trying to connect to route on {}", goal.url);
     RouteTarget target = new RouteTarget(goal.url, goal.explicit, goal.gossipMode, account.get());
-    thread.dial(
-        goal.url.dialSpec(options.get().routes()),
-        handlers.apply(target),
-        why -> failed(goal, why));
+    thread.dial(dialSpec(goal), handlers.apply(target), why -> failed(goal, why));
+  }
+
+  /** The connections of one pool have to reach one server. */
+  private DialSpec dialSpec(Goal goal) {
+    DialSpec named = goal.url.dialSpec(options.get().routes());
+    return goal.address == null
+        ? named
+        : new DialSpec(
+            goal.address,
+            named.port(),
+            named.timeout(),
+            named.certificateName().isEmpty() ? named.host() : named.certificateName());
   }
 
   private void failed(Goal goal, String why) {
+    goal.address = null;
     attempted(goal);
     goal.backoff.failed();
     boolean wanted =
@@ -243,6 +261,7 @@ final class RouteDialer {
               attempted(goal);
               goal.backoff.succeeded();
               goal.serverId = route.info().id();
+              goal.address = route.channel().peer().attributes().get(PeerInfo.ADDRESS);
               next(goal);
             }
           }
@@ -258,6 +277,7 @@ final class RouteDialer {
     String id = route.info() == null ? "" : route.info().id();
     boolean opened = route.target().filter(target -> target.url() == goal.url).isPresent();
     if (opened && id.equals(ownId) && namesOtherHosts(goal.url)) {
+      goal.address = null;
       attempted(goal);
       goal.backoff.failed();
       later(goal, goal.backoff.pauseMillis(goal.backoff.failures() > QUICK_TRIES));
@@ -275,6 +295,7 @@ final class RouteDialer {
         goal.serverId = id;
       }
       if (refused) {
+        goal.address = null;
         goal.backoff.failed();
       }
       boolean soon = refused && goal.backoff.failures() <= QUICK_TRIES;

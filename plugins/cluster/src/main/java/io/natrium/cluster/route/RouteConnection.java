@@ -227,7 +227,7 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
     if (!negotiated && compresses(told)) {
       return; // the other server says again who it is, compressed
     }
-    info = told.from(channel().peer().host());
+    info = told.from(target == null ? channel().peer().host() : target.url().host());
     account = target == null ? told.account() : target.account();
     enter();
   }

@@ -118,9 +118,11 @@ public final class Dialer {
       config.setOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, remainingMillis());
       // The name and not the address: a TLS client checks it against the peer's certificate.
       Map<String, String> attributes =
-          spec.certificateName().isEmpty()
-              ? Map.of()
-              : Map.of(PeerInfo.CERTIFICATE_NAME, spec.certificateName());
+          Map.of(
+              PeerInfo.CERTIFICATE_NAME,
+              spec.certificateName().isEmpty() ? spec.host() : spec.certificateName(),
+              PeerInfo.ADDRESS,
+              address.getAddress().getHostAddress());
       PeerInfo peer = new PeerInfo(scheme, spec.host(), spec.port(), attributes);
       NettyStream stream = NettyStream.straight(loop, peer, contexts, ignored -> handler);
       channel.pipeline().addLast(stream);
