@@ -16,7 +16,8 @@ import java.util.function.Predicate;
 
 /**
  * The accounts of the server, which come from the configuration file or from plugins, one by one.
- * Thread: any; nothing blocks.
+ * Thread: any; nothing blocks. A plugin must not wait for a stage in {@code start}: at the start of
+ * a server, stages complete only after the plugins have started.
  */
 @Preview
 @DoNotImplement

@@ -81,7 +81,7 @@ public final class SegmentFiles implements AutoCloseable {
     }
   }
 
-  /** The name of a segment's file. */
+  /** The name of a segment's file; the extension has letters and digits, and no dot. */
   public static String name(int number, String extension) {
     return String.format(Locale.ROOT, "%010d.%s", number, extension);
   }
@@ -130,8 +130,14 @@ public final class SegmentFiles implements AutoCloseable {
    * Adds the segment that is written from now on.
    *
    * @param writer is forced with the others, and closed after the segment has ended
+   * @throws IllegalArgumentException if the next start would not find the file by its {@link #name}
    */
   public synchronized void begin(int number, Path file, FileChannel writer) {
+    String name = file.getFileName().toString();
+    if (!NAME.matcher(name).matches() || !name.startsWith(name(number, ""))) {
+      throw new IllegalArgumentException(
+          "the next start would not find " + name + "; name it like " + name(number, "seg"));
+    }
     segments.put(number, new Segment(file, 0));
     current = writer;
     currentNumber = number;
