@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
  * reload: clients wait for its return, or are denied if it will not return by itself. Holds nothing
  * of an authenticator that left. Thread: any. Fails closed.
  */
+@SuppressWarnings("UndefinedEquals") // a CompletableFuture is equal to itself alone
 final class AuthenticatorSlot implements Authenticator {
 
   private static final Logger LOG = LoggerFactory.getLogger(AuthenticatorSlot.class);

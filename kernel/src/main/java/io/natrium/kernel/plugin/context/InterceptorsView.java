@@ -127,6 +127,7 @@ record InterceptorsView(InterceptorSlots registry, StartScope scope) implements 
   }
 
   /** Counts the calls, and holds nothing of the plugin once the registration is closed. */
+  @SuppressWarnings("UndefinedEquals") // a CompletableFuture is equal to itself alone
   private static final class Guarded extends PluginCode<MessageInterceptor>
       implements MessageInterceptor {
 
