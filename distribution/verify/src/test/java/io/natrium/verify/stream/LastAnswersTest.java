@@ -64,7 +64,9 @@ class LastAnswersTest {
       client.subscribe("acks", "1");
       client.send("PUB orders acks 1\r\n1\r\nPUB orders acks 1\r\n2\r\n".getBytes(US_ASCII));
       assertTrue(store.received.await(20, TimeUnit.SECONDS));
-      CompletableFuture<Void> closed = CompletableFuture.runAsync(server::close);
+      // The drain needs the common pool, which may have one thread only.
+      CompletableFuture<Void> closed =
+          CompletableFuture.runAsync(server::close, task -> new Thread(task).start());
       assertEquals("stored", client.message().text());
       assertEquals("stored", client.message().text());
       assertThrows(IOException.class, client::message);
