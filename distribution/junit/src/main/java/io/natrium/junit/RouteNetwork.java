@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 
 /**
  * What lies between the servers of a test: a relay for each pair, which can be cut or hold back
@@ -27,13 +28,8 @@ final class RouteNetwork implements AutoCloseable {
   private final Set<Integer> frozen = ConcurrentHashMap.newKeySet();
 
   RouteNetwork(int size) {
-    ports = new int[size];
+    ports = IntStream.generate(ReservedPorts::next).limit(size).toArray();
     try {
-      for (int i = 0; i < size; i++) {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-          ports[i] = socket.getLocalPort();
-        }
-      }
       for (int from = 0; from < size; from++) {
         for (int to = 0; to < from; to++) {
           relays.add(new Relay(from, to));

@@ -96,6 +96,9 @@ public final class ServerUnderTest implements AutoCloseable {
     if (server != null) {
       throw new IllegalStateException("the server runs; stop it first");
     }
+    if (listening && port == ANY_PORT) {
+      port = ReservedPorts.next();
+    }
     NatsServer.Builder builder =
         NatsServer.builder()
             .configText(text())
@@ -115,9 +118,6 @@ public final class ServerUnderTest implements AutoCloseable {
       throw failure;
     }
     server = made;
-    if (listening) {
-      port = uri().getPort();
-    }
     return this;
   }
 

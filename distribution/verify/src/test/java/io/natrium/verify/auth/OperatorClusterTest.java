@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.auth.jwt.JwtAuthPlugin;
 import io.natrium.cluster.ClusterPlugin;
+import io.natrium.junit.ReservedPorts;
 import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,12 +59,6 @@ class OperatorClusterTest {
     return client;
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0)) {
-      return free.getLocalPort();
-    }
-  }
-
   private static String listen(int port) {
     return "listen: \"127.0.0.1:" + port + '"';
   }
@@ -75,7 +69,7 @@ class OperatorClusterTest {
 
   @Test
   void shouldKeepInterestInAccountsThatComeLater() throws IOException {
-    int port = freePort();
+    int port = ReservedPorts.next();
     try (NatsServer one = start("MEMORY", listen(port), SYSTEM, EARLY, LATE);
         NatsServer two = start("MEMORY", routeTo(port), SYSTEM, EARLY, LATE);
         RawClient subscriber = connect(one, LATE);
@@ -102,7 +96,7 @@ class OperatorClusterTest {
       strings = {"type: full, interval: \"50ms\"", "type: cache", "type: full, interval: \"1h\""})
   void shouldGetTokensFromOtherServers(String resolver, @TempDir Path first, @TempDir Path second)
       throws IOException {
-    int port = freePort();
+    int port = ReservedPorts.next();
     String full = "{ type: full, dir: \"" + first + "\" }";
     String other = "{ " + resolver + ", dir: \"" + second + "\" }";
     TokenKey user = TokenKey.user();

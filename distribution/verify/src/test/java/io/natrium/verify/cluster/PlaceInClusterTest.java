@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.cluster.ClusterPlugin;
+import io.natrium.junit.ReservedPorts;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.RawClient;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -39,12 +39,6 @@ class PlaceInClusterTest {
       system_account: SYS
       """;
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    }
-  }
-
   private static EmbeddedServer start(int port, String cluster) {
     return EmbeddedServer.start(
         "port: " + port + "\ncluster { name: EAST, " + cluster + " }\n" + ACCOUNTS,
@@ -65,15 +59,15 @@ class PlaceInClusterTest {
 
   @Test
   void shouldTellClientsWhereElseTheyMayConnect() throws Exception {
-    int port = freePort();
-    int other = freePort();
+    int port = ReservedPorts.next();
+    int other = ReservedPorts.next();
     String own = "127.0.0.1:" + port;
     try (EmbeddedServer one = start(port, "listen: \"127.0.0.1:" + other + '"');
         RawClient client = open(one)) {
       JsonObject alone = info(client); // the answer to CONNECT
       assertEquals("EAST", alone.text("cluster"));
       assertFalse(alone.has("connect_urls"));
-      int second = freePort();
+      int second = ReservedPorts.next();
       try (EmbeddedServer two =
               start(
                   second,

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.cluster.ClusterPlugin;
+import io.natrium.junit.ReservedPorts;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.LogLines;
 import io.nats.client.Connection;
@@ -18,8 +19,6 @@ import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsMessage;
-import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,15 +48,9 @@ class RouteTest {
         builder -> builder.plugin("cluster", new ClusterPlugin()));
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    }
-  }
-
   @BeforeEach
   void connect() throws Exception {
-    port = freePort();
+    port = ReservedPorts.next();
     one = start("listen: \"127.0.0.1:" + port + '"');
     two = start("listen: \"127.0.0.1:-1\", routes: [\"nats-route://127.0.0.1:" + port + "\"]");
     atOne = connect(one);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.junit.ReservedPorts;
 import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
 import io.nats.client.AuthenticationException;
@@ -38,8 +39,8 @@ class ReconnectTest {
 
   @Test
   void shouldTakeItsClientsBackAfterARestartAtTheSamePort() throws Exception {
-    EmbeddedServer first = EmbeddedServer.start("");
-    int port = first.port();
+    int port = ReservedPorts.next();
+    EmbeddedServer first = EmbeddedServer.startAt(port);
     try (Connection client = Nats.connect(options(first).build())) {
       Subscription subscription = client.subscribe("kept");
       client.publish("kept", "before".getBytes(UTF_8));

@@ -3,12 +3,11 @@ package io.natrium.verify.javascript;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.natrium.junit.ReservedPorts;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.websocket.WebsocketPlugin;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,10 +84,7 @@ class JavaScriptClientTest {
 
   /** A port of its own, so that the listener comes back where it was. */
   private static EmbeddedServer start(boolean compression) throws IOException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = ReservedPorts.next();
     String block =
         "websocket { listen: \"127.0.0.1:%d\", no_tls: true, compression: %b }"
             .formatted(port, compression);

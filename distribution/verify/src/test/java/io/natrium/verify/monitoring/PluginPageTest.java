@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.junit.ReservedPorts;
 import io.natrium.monitoring.MonitoringPlugin;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.HealthCheck;
@@ -15,9 +16,7 @@ import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.verify.client.EmbeddedServer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class PluginPageTest {
 
-  private final int port = freePort();
+  private final int port = ReservedPorts.next();
   private volatile Optional<HealthCheck.Problem> problem = Optional.empty();
   private volatile Socket early; // asked while the server starts
   private final EmbeddedServer server =
@@ -84,14 +83,6 @@ class PluginPageTest {
 
     @Override
     public void stop() {}
-  }
-
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private Socket ask(String page) throws IOException {
