@@ -59,10 +59,7 @@ final class RecordReader {
     boolean isThere = has(wanted, offset, RecordFormat.HEADER);
     int at = isThere ? (int) (offset - from) : fill(wanted, offset, size);
     int length = RecordFormat.getInt(bytes, at);
-    if (RecordFormat.isLength(length)
-        && at + length > filled
-        && !has(wanted, offset, size)
-        && at > 0) {
+    if (RecordFormat.isLength(length) && at + length > filled && at > 0) {
       at = fill(wanted, offset, size);
     }
     if (!RecordFormat.isLength(length)

@@ -14,8 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,15 +85,11 @@ public final class Shard implements Executor {
 
   private final Setting setting;
   private final boolean takesGuests;
-  private final Thread thread;
+  private final Turn turn;
   private final Inbox inbox = new Inbox();
   private final Runnable wake = this::wake;
   private final Tasks tasks = new Tasks();
   private final Followers followers = new Followers();
-
-  /** How often somebody asked for work since the last round; 0 if nobody is at work. */
-  private final AtomicInteger asked = new AtomicInteger(1);
-
   private final Answers answers = new Answers();
   private final LongSupplier clock;
   private final Message message = new Message();
@@ -120,11 +114,6 @@ public final class Shard implements Executor {
   private boolean isHeld;
   private long settledBy = NEVER;
   private long now;
-  private volatile boolean isHanded;
-  private volatile boolean isOpen = true;
-
-  /** When the thread wakes up by itself, by {@code System.nanoTime()}. */
-  private volatile long sleepsUntil;
 
   /**
    * Makes a shard. The log is opened with {@link #open}.
@@ -135,7 +124,7 @@ public final class Shard implements Executor {
     this.setting = setting;
     this.takesGuests = takesGuests;
     clock = setting.clock();
-    thread = threads.newThread(this::live);
+    turn = new Turn(new Rounds(), threads);
   }
 
   /** Opens the log and recovers what it has. Blocks; the first call. */
@@ -161,8 +150,7 @@ public final class Shard implements Executor {
     for (Stream stream : table.all()) {
       alarm(stream, now);
     }
-    thread.start();
-    hand();
+    turn.start();
   }
 
   // ---- for the streams and consumers, on the thread of the shard
@@ -296,8 +284,8 @@ public final class Shard implements Executor {
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
-    if (asked.getAndIncrement() == 0) {
-      hand();
+    if (turn.ask()) {
+      turn.hand();
     }
   }
 
@@ -314,27 +302,29 @@ public final class Shard implements Executor {
 
   /** Has the messages dealt with that a publisher brought. On the publisher's thread. */
   private void wake() {
-    if (asked.getAndIncrement() != 0) {
+    if (!turn.ask()) {
       return; // whoever is at work sees to it
     }
     if (!takesGuests || !tasks.isEmpty() || inbox.waiting() > GUEST_BYTES) {
-      hand();
-      return;
+      turn.hand();
+    } else {
+      turn.workAsGuest();
     }
-    work(true);
   }
 
   /** Answers gets that need no disk, if the shard is idle. On the requester's thread. */
   private void answerFromCache() {
-    if (asked.getAndIncrement() != 0) {
+    if (!turn.ask()) {
       return;
     }
     boolean isDone = false;
     try {
       isDone = parcel == null && !hasRequests() && tryAnswerAll();
     } finally {
-      if (!isDone || !asked.compareAndSet(1, 0)) {
-        hand();
+      if (isDone) {
+        turn.release();
+      } else {
+        turn.hand();
       }
     }
   }
@@ -353,71 +343,31 @@ public final class Shard implements Executor {
     return parcel == null;
   }
 
-  /** Has the shard's own thread go on. */
-  private void hand() {
-    isHanded = true;
-    LockSupport.unpark(thread);
-  }
-
-  private void live() {
-    while (isOpen) {
-      if (isHanded) {
-        isHanded = false;
-        work(false);
-      } else {
-        long left = sleepsUntil - System.nanoTime();
-        if (left > 0) {
-          LockSupport.parkNanos(this, left);
-        } else if (asked.getAndIncrement() == 0) {
-          work(false);
-        } else {
-          LockSupport.parkNanos(this, 1_000_000); // somebody is at work and will say when
-        }
-      }
-    }
-  }
-
-  /** Works until nobody asks any more; a guest for one round. */
-  private void work(boolean isGuest) {
-    int seen = asked.get();
-    while (true) {
-      boolean isMore = tryRound(isGuest);
-      if (!isOpen) {
-        return;
-      }
-      if (isMore && !isGuest) {
-        seen = asked.get();
-        continue;
-      }
-      if (isGuest && (isMore || hasRequests() || inbox.waiting() > GUEST_BYTES)) {
-        hand();
-        return;
-      }
-      schedule(isGuest);
-      seen = asked.addAndGet(-seen);
-      if (seen == 0) {
-        return;
-      }
-      if (isGuest) { // other publishers could keep it from its own connections without end
-        hand();
-        return;
-      }
-    }
-  }
-
   private boolean hasRequests() {
     return !tasks.isEmpty() || !followers.isEmpty();
   }
 
-  /**
-   * A fault must not end the shard: it would keep the turn, and all its streams would stand still.
-   */
-  private boolean tryRound(boolean isGuest) {
-    try {
-      return round(isGuest);
-    } catch (RuntimeException e) {
-      LOG.error("JetStream failed and goes on", e);
-      return false;
+  private final class Rounds implements Turn.Work {
+
+    @Override
+    public boolean round(boolean isGuest) {
+      try {
+        return Shard.this.round(isGuest);
+      } catch (RuntimeException e) {
+        // A thread that failed would keep the turn, and all streams would stand still.
+        LOG.error("JetStream failed and goes on", e);
+        return false;
+      }
+    }
+
+    @Override
+    public boolean needsOwnThread() {
+      return hasRequests() || inbox.waiting() > GUEST_BYTES;
+    }
+
+    @Override
+    public long delay() {
+      return Shard.this.delay();
     }
   }
 
@@ -426,7 +376,7 @@ public final class Shard implements Executor {
     now = clock.getAsLong();
     if (!isGuest) {
       tasks.run();
-      if (!isOpen) {
+      if (!turn.isOpen()) {
         return false;
       }
     }
@@ -542,16 +492,6 @@ public final class Shard implements Executor {
     return replicas == null ? delay : Math.min(delay, replicas.log().delay());
   }
 
-  /** Sees to it that the thread wakes up when there is something to do by then. */
-  private void schedule(boolean isGuest) {
-    long wake = System.nanoTime() + delay();
-    boolean isEarlier = wake - sleepsUntil < 0;
-    sleepsUntil = wake;
-    if (isGuest && isEarlier) {
-      LockSupport.unpark(thread);
-    }
-  }
-
   /**
    * Stores what has come, and ends. What comes later is dropped. Thread: any.
    *
@@ -561,7 +501,7 @@ public final class Shard implements Executor {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     execute(
         () -> {
-          isOpen = false; // and nobody else gets to work any more
+          turn.close();
           try {
             receive();
             sources.end();
