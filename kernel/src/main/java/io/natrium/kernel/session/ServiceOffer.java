@@ -13,7 +13,6 @@ import io.natrium.kernel.service.IntroducedSink;
 import io.natrium.spi.account.Accounts.Offer;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.subject.Subjects;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,7 +38,7 @@ public final class ServiceOffer implements Accounts.Listener {
    */
   public ServiceOffer(Offer offer, Function<String, Optional<MessageSink>> sinks) {
     this.subject = bytes(offer.subject());
-    this.except = except(offer.except().stream().map(ServiceOffer::bytes).toList());
+    this.except = except(offer.except().stream().map(ServiceOffer::bytes).toArray(byte[][]::new));
     this.toldWhoAsks = offer.toldWhoAsks();
     this.sinks = sinks;
   }
@@ -51,17 +50,10 @@ public final class ServiceOffer implements Accounts.Listener {
     return subject.getBytes(UTF_8);
   }
 
-  private static DeliveryFilter except(List<byte[]> patterns) {
-    return patterns.isEmpty() ? null : (told, queue) -> matchesAny(patterns, told);
-  }
-
-  private static boolean matchesAny(List<byte[]> patterns, byte[] subject) {
-    for (int i = 0; i < patterns.size(); i++) {
-      if (Subjects.matches(patterns.get(i), subject, 0, subject.length)) {
-        return true;
-      }
-    }
-    return false;
+  private static DeliveryFilter except(byte[][] patterns) {
+    return patterns.length == 0
+        ? null
+        : (told, queue) -> Subjects.matchesAny(patterns, told, 0, told.length);
   }
 
   @Override

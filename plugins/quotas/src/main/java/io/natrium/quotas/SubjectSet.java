@@ -16,12 +16,7 @@ final class SubjectSet {
   }
 
   boolean matches(Message message) {
-    for (byte[] pattern : patterns) {
-      if (Subjects.matches(
-          pattern, message.buffer(), message.subjectOffset(), message.subjectLength())) {
-        return true;
-      }
-    }
-    return false;
+    return Subjects.matchesAny(
+        patterns, message.buffer(), message.subjectOffset(), message.subjectLength());
   }
 }

@@ -118,6 +118,16 @@ public final class Subjects {
     return count;
   }
 
+  /** Whether one of the patterns {@linkplain #matches matches} a literal subject. */
+  public static boolean matchesAny(byte[][] patterns, byte[] subject, int offset, int length) {
+    for (byte[] pattern : patterns) {
+      if (matches(pattern, subject, offset, length)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether a literal subject is one of those that {@code pattern} stands for. */
   public static boolean matches(byte[] pattern, byte[] subject, int offset, int length) {
     int end = offset + length;

@@ -72,13 +72,8 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
       return true;
     }
     Message message = record.message();
-    for (byte[] pattern : patterns) {
-      if (Subjects.matches(
-          pattern, message.buffer(), message.subjectOffset(), message.subjectLength())) {
-        return true;
-      }
-    }
-    return false;
+    return Subjects.matchesAny(
+        patterns, message.buffer(), message.subjectOffset(), message.subjectLength());
   }
 
   /** Whether the subject with a number is chosen. */

@@ -33,17 +33,8 @@ public final class SubjectFilter {
 
   /** True if a message on a literal subject is allowed. */
   public boolean allows(byte[] buffer, int offset, int length) {
-    return (allow == null || matches(allow, buffer, offset, length))
-        && !matches(deny, buffer, offset, length);
-  }
-
-  private static boolean matches(byte[][] patterns, byte[] buffer, int offset, int length) {
-    for (byte[] pattern : patterns) {
-      if (Subjects.matches(pattern, buffer, offset, length)) {
-        return true;
-      }
-    }
-    return false;
+    return (allow == null || Subjects.matchesAny(allow, buffer, offset, length))
+        && !Subjects.matchesAny(deny, buffer, offset, length);
   }
 
   private static boolean covers(byte[][] patterns, byte[] subject) {
