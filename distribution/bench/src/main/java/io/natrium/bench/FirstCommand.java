@@ -44,7 +44,16 @@ final class FirstCommand {
     try {
       new FirstClients(
               servers, given.count("rounds", 5), Pinning.shared(), given.text("modes", ".*"))
-          .run(results::add);
+          .run(
+              result -> {
+                if (given.has("java")) {
+                  // after each start, since the speed of a shared machine changes within seconds
+                  result.put(
+                      "of_bare_jvm",
+                      Json.number(result, "cpu_ms") / BareJvm.cpuMillis(given.required("java")));
+                }
+                results.add(result);
+              });
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", interrupted);
@@ -59,17 +68,15 @@ final class FirstCommand {
         print(mode, server.label(), results, out);
       }
     }
-    return given.has("java") && !keepsBudgets(given.required("java"), results, out) ? 1 : 0;
+    return given.has("java") && !keepsBudgets(results, out) ? 1 : 0;
   }
 
-  private static boolean keepsBudgets(
-      String java, List<Map<String, Object>> results, PrintStream out) throws IOException {
-    double bare = BareJvm.cpuMillis(java);
+  private static boolean keepsBudgets(List<Map<String, Object>> results, PrintStream out) {
     boolean kept = true;
     for (String mode : new TreeSet<>(BUDGETS.keySet())) {
       List<Map<String, Object>> own = select(mode, "natrium", results);
       if (!own.isEmpty()) {
-        double ratio = Figures.median(own, "cpu_ms") / bare;
+        double ratio = Figures.median(own, "of_bare_jvm");
         out.printf(
             Locale.ROOT,
             "%-11s %.1f times java -version, budget %d%n",
