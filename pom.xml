@@ -58,6 +58,8 @@
     <tests.excluded>long</tests.excluded>
     <compiler.warnings.fail>true</compiler.warnings.fail>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- The plugins of this build use @Preview types, so they run with one minor version of the SPI. -->
+    <plugin.requires>&gt;=1.0.0 &amp; &lt;1.1.0</plugin.requires>
 
     <netty.version>4.2.18.Final</netty.version>
     <pf4j.version>3.15.0</pf4j.version>

@@ -77,7 +77,7 @@
                   <Plugin-Version>${project.version}</Plugin-Version>
                   <Plugin-Class>io.natrium.auth.basic.BasicAuthPlugin</Plugin-Class>
                   <Plugin-Provider>Natrium</Plugin-Provider>
-                  <Plugin-Requires>>=0.1.0</Plugin-Requires>
+                  <Plugin-Requires>${plugin.requires}</Plugin-Requires>
                   <Natrium-Java>17</Natrium-Java>
                   <Natrium-Prepared>true</Natrium-Prepared>
                 </manifestEntries>

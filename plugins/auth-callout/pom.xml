@@ -101,7 +101,7 @@
                   <Plugin-Class>io.natrium.auth.callout.AuthCalloutPlugin</Plugin-Class>
                   <Natrium-Start>configured</Natrium-Start>
                   <Plugin-Provider>Natrium</Plugin-Provider>
-                  <Plugin-Requires>>=0.1.0</Plugin-Requires>
+                  <Plugin-Requires>${plugin.requires}</Plugin-Requires>
                   <Natrium-Java>17</Natrium-Java>
                   <Natrium-Prepared>true</Natrium-Prepared>
                 </manifestEntries>

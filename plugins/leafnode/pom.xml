@@ -10,11 +10,6 @@
   </parent>
   <artifactId>natrium-plugin-leafnode</artifactId>
   <name>Natrium plugin: leaf nodes</name>
-  <properties>
-    <!-- Versions of the SPI that the plugin works with. -->
-    <plugin.requires>&gt;=0.1.0 &amp; &lt;0.2.0</plugin.requires>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>

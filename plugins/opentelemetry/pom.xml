@@ -33,7 +33,7 @@
               <Plugin-Version>${project.version}</Plugin-Version>
               <Plugin-Class>io.natrium.opentelemetry.OpenTelemetryPlugin</Plugin-Class>
               <Plugin-Provider>Natrium</Plugin-Provider>
-              <Plugin-Requires>&gt;=0.1.0 &amp; &lt;0.2.0</Plugin-Requires>
+              <Plugin-Requires>${plugin.requires}</Plugin-Requires>
               <Natrium-Java>17</Natrium-Java>
               <Natrium-Start>configured</Natrium-Start>
             </manifestEntries>

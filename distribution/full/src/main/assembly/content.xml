@@ -62,6 +62,7 @@
   </fileSets>
   <files>
     <file>
+      <!-- Named after the id of its plugin, so that "plugin remove" finds it. -->
       <source>../../plugins/store-chronicle/src/assembly/store-chronicle.jvmargs</source>
       <outputDirectory>plugins</outputDirectory>
       <fileMode>0644</fileMode>

@@ -300,7 +300,7 @@ public final class NatsServer implements AutoCloseable {
      */
     public Builder pluginsDirectory(Path directory) {
       try {
-        directories.add(new JarPluginSource(directory, Version.build()));
+        directories.add(new JarPluginSource(directory));
       } catch (NoClassDefFoundError missing) {
         throw new ServerStartException(
             "plugin jars in "

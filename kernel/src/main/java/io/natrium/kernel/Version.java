@@ -11,6 +11,9 @@ public final class Version {
   /** Level of the NATS protocol and features, as told to clients. */
   public static final String LEVEL = "2.15.3";
 
+  /** Version of the contracts that plugins name in {@code Plugin-Requires}. */
+  public static final String SPI = "1.0.0";
+
   private Version() {}
 
   /** Version of Natrium itself. */

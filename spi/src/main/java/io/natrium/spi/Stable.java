@@ -6,10 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/**
- * Marks a type that keeps its source and binary form within a major version of the SPI. Before
- * version 1.0 a stable type may still change in a minor version, with a note in the change log.
- */
+/** Marks a type that keeps its source and binary form within a major version of the SPI. */
 @Documented
 @Retention(RetentionPolicy.CLASS)
 @Target(ElementType.TYPE)

@@ -57,11 +57,11 @@ class PluginCommandTest {
 
   @Test
   void listsWhatManifestsSay() throws IOException {
-    jar("a.jar", "quiet", ">=0.1.0 & <0.2.0");
+    jar("a.jar", "quiet", ">=1.0.0 & <2.0.0");
     assertEquals(0, run("list", folder.toString()), err::toString);
     String text = out.toString(UTF_8);
     assertTrue(text.contains("quiet 1.2.3  a.jar"), text);
-    assertTrue(text.contains("spi       >=0.1.0 & <0.2.0"), text);
+    assertTrue(text.contains("spi       >=1.0.0 & <2.0.0"), text);
     assertTrue(text.matches("(?s).*sha256    [0-9a-f]{64}\\R.*"), text);
   }
 

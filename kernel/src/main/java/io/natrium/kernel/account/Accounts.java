@@ -21,10 +21,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The accounts of the server by name. Thread: any; the conductor alone changes them. */
+/** The accounts of the server by name. Thread: any; one at a time changes them. */
 public final class Accounts {
 
-  /** Observes accounts. Thread: the conductor's. */
+  /** Observes accounts. Thread: any, one at a time. */
   public interface Listener {
 
     /** An account was added, or exists when the listener comes. */

@@ -9,60 +9,68 @@ import io.natrium.spi.intercept.TraceObserver;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
-/** The limiter and the trace observer, which all accounts of a server share. Thread: any. */
+/** The limiters and trace observers, which all accounts of a server share. Thread: any. */
 public final class PublishHooks {
 
-  private final AtomicReference<PublishLimiter> limiter = new AtomicReference<>();
-  private final AtomicReference<TraceObserver> observer = new AtomicReference<>();
+  private final AtomicReference<List<PublishLimiter>> limiters = new AtomicReference<>(List.of());
+  private final AtomicReference<List<TraceObserver>> observers = new AtomicReference<>(List.of());
 
   public Registration limit(PublishLimiter hook) {
-    return set(limiter, hook, "limiter");
+    return add(limiters, hook);
   }
 
   public Registration observe(TraceObserver hook) {
-    return set(observer, hook, "trace observer");
+    return add(observers, hook);
   }
 
-  private static <T> Registration set(AtomicReference<T> place, T hook, String name) {
-    if (!place.compareAndSet(null, hook)) {
-      throw new IllegalStateException("the server has a " + name + " already");
-    }
-    return () -> place.compareAndSet(hook, null);
+  private static <T> Registration add(AtomicReference<List<T>> hooks, T hook) {
+    hooks.updateAndGet(all -> Stream.concat(all.stream(), Stream.of(hook)).toList());
+    return () -> hooks.updateAndGet(all -> all.stream().filter(one -> one != hook).toList());
   }
 
-  /** Null for none. */
-  public PublishLimiter limiter() {
-    return limiter.get();
+  /** The same immutable list until a limiter comes or goes. */
+  public List<PublishLimiter> limiters() {
+    return limiters.get();
   }
 
   public boolean isObserved() {
-    return observer.get() != null;
+    return !observers.get().isEmpty();
   }
 
-  /** Begins a trace for the observer alone; null if it does not want one of this message. */
+  /** Begins a trace for observers alone; null if none wants one of this message. */
   public MessageTrace sample(TracePeer publisher, Message message, int size) {
-    TraceObserver now = observer.get();
     String parent =
-        now == null ? null : HeaderBlock.value(HeaderBlock.of(message), TraceRequest.PARENT);
-    if (parent == null || !now.samples(publisher.account(), parent)) {
+        isObserved() ? HeaderBlock.value(HeaderBlock.of(message), TraceRequest.PARENT) : null;
+    if (parent == null) {
+      return null;
+    }
+    List<TraceObserver> samplers = new ArrayList<>();
+    for (TraceObserver observer : observers.get()) {
+      if (observer.samples(publisher.account(), parent)) {
+        samplers.add(observer);
+      }
+    }
+    if (samplers.isEmpty()) {
       return null;
     }
     TraceRequest request =
         TraceRequest.in(message.buffer(), message.headerOffset(), message.headerLength());
     return request == null || !request.external()
         ? null
-        : new MessageTrace(request, "", publisher, message.subject(), size);
+        : new MessageTrace(request, "", publisher, message.subject(), size).sampledBy(samplers);
   }
 
-  /** Gives a complete trace to the observer, if there is one. */
+  /** Gives a complete trace to those who sampled it, or to all if a client or an account asked. */
   public void traced(MessageTrace trace) {
-    TraceObserver now = observer.get();
-    if (now != null) {
+    for (TraceObserver observer : trace.samplers().isEmpty() ? observers.get() : trace.samplers()) {
       JsonOut document = new JsonOut();
       trace.write(document, server -> {});
-      now.onTrace(document.bytes());
+      observer.onTrace(document.bytes());
     }
   }
 }

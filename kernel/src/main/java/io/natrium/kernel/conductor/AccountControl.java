@@ -47,7 +47,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies the accounts of the configuration and of plugins, and authenticates the connected clients
- * again. Owned by the conductor, except what it offers to plugins.
+ * again. Thread: the conductor, and one of its own for the changes that plugins ask for, since the
+ * conductor may be waiting for those plugins. Each change holds the lock.
  */
 final class AccountControl
     implements ConfiguredUsers, AccountChanges, io.natrium.spi.account.Accounts {
@@ -59,6 +60,7 @@ final class AccountControl
   private final Connections connections;
   private final ServiceBinder services;
   private final Executor conductor;
+  private final ConductorThread changes = new ConductorThread("natrium-accounts");
   private final AccountsSection section = new AccountsSection(this::apply);
   private final List<Consumer<String>> observers = new CopyOnWriteArrayList<>();
 
@@ -109,7 +111,7 @@ final class AccountControl
     operated = operators.systemAccount();
   }
 
-  void apply(AccountOptions options) {
+  synchronized void apply(AccountOptions options) {
     Set<String> names = new HashSet<>(configured());
     accounts.apply(operated.isEmpty() ? options : options.withSystem(operated));
     services.bind();
@@ -184,16 +186,21 @@ final class AccountControl
   }
 
   private CompletionStage<Void> change(String name, Runnable step) {
-    return CompletableFuture.runAsync(
-        () -> {
-          if (accounts.options().accounts().containsKey(name)) {
-            throw new IllegalArgumentException(
-                "account \"" + name + "\" is the configuration file's");
-          }
-          step.run();
-          tell(name);
-        },
-        conductor);
+    return CompletableFuture.runAsync(() -> changeNow(name, step), changes::execute);
+  }
+
+  private synchronized void changeNow(String name, Runnable step) {
+    if (configured().contains(name)) {
+      throw new IllegalArgumentException("account \"" + name + "\" is the configuration file's");
+    }
+    step.run();
+    tell(name);
+  }
+
+  /** Ends its thread, after the plugins have stopped. */
+  void close() {
+    changes.end();
+    changes.awaitEnd();
   }
 
   @Override
@@ -226,9 +233,13 @@ final class AccountControl
     };
   }
 
+  private synchronized void bind() {
+    services.bind();
+  }
+
   private void bindLater() {
     try {
-      conductor.execute(services::bind);
+      conductor.execute(this::bind);
     } catch (RejectedExecutionException ended) {
       LOG.trace("The services of accounts end with the server", ended);
     }

@@ -92,7 +92,7 @@ public final class Conductor {
 
   private final KeyPairs keys = new KeyPairs(); // first: what a start waits for longest
   private final ServerSetup setup;
-  private final ConductorThread thread = new ConductorThread();
+  private final ConductorThread thread = new ConductorThread("natrium-conductor");
   private final Configuration configuration;
   private final Accounts accounts = new Accounts();
   private final AuthCoordinator auth = new AuthCoordinator();
@@ -262,13 +262,12 @@ public final class Conductor {
     try {
       JsonObject.read("{}"); // a missing parser ends the start, not the first client
       readConfiguration();
-      ServerOptions options = current.options();
       logBeginning();
-      current.listensAt(options.listener().port());
+      current.listensAt(current.options().listener().port());
       startPlugins();
       accountControl.joins(advertisements.current().cluster());
       if (setup.listening()) {
-        listener.open(options, plugins.faultOf(ClientListener.SCHEME));
+        listener.open(current.options(), plugins.faultOf(ClientListener.SCHEME));
         reportOpenness();
       }
       current.listensAt(listener.port());
@@ -527,6 +526,7 @@ public final class Conductor {
     plugins.drainTransports(SHUTDOWN_GRACE);
     plugins.stopAll();
     plugins.close();
+    accountControl.close();
     state = ServerState.CLOSED;
     try {
       lifecycle.closed();

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The one thread on which a server is changed as a whole, one step after another. */
+/** A thread on which a server is changed, one step after another. The first step starts it. */
 final class ConductorThread {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConductorThread.class);
@@ -21,13 +21,18 @@ final class ConductorThread {
 
   private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(this::make);
-  private volatile Thread worker;
+  private final Thread worker;
+  private Runnable body;
+
+  /** Makes the thread at once: one that a plugin's step made would keep the plugin's classes. */
+  ConductorThread(String name) {
+    worker = new Thread(() -> body.run(), name);
+    worker.setDaemon(true);
+  }
 
   private Thread make(Runnable task) {
-    Thread made = new Thread(task, "natrium-conductor");
-    made.setDaemon(true);
-    worker = made;
-    return made;
+    body = task;
+    return worker;
   }
 
   ScheduledExecutorService executor() {
@@ -110,11 +115,8 @@ final class ConductorThread {
 
   /** Waits some seconds until the thread has ended. Thread: any other. */
   void awaitEnd() {
-    Thread ending = worker;
     try {
-      if (ending != null) {
-        ending.join(LAST_TASKS.toMillis());
-      }
+      worker.join(LAST_TASKS.toMillis());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }

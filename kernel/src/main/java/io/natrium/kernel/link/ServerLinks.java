@@ -12,14 +12,15 @@ import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.link.LinkSpec;
 import io.natrium.spi.link.Links;
 import io.natrium.spi.transport.StreamChannel;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Opens links to other servers. Thread: any but where the contract names the loop. */
-public final class ServerLinks implements Links {
+/** The kernel's side of {@link Links}. Thread: any but where the contract names the loop. */
+public final class ServerLinks {
 
   private final SessionEnvironment environment;
   private final InterestLedger ledger = new InterestLedger();
@@ -27,7 +28,8 @@ public final class ServerLinks implements Links {
   private final GatewayReplies gatewayReplies;
   private final PassingInterest timings;
   private final Advertisements advertisements;
-  private final Set<LinkSession> open = ConcurrentHashMap.newKeySet();
+  private final Map<LinkSession, Runnable> open =
+      new ConcurrentHashMap<>(); // with what its end runs
 
   /**
    * Makes the links of a server.
@@ -47,27 +49,31 @@ public final class ServerLinks implements Links {
     this.advertisements = advertisements;
     this.lostInterest = new LostInterest(background);
     environment.accounts().observe(ledger);
-    environment.accounts().observe(account -> open.forEach(link -> link.added(account.name())));
+    environment
+        .accounts()
+        .observe(account -> open.keySet().forEach(link -> link.added(account.name())));
   }
 
-  @Override
-  public LinkPort open(LinkSpec spec, StreamChannel channel) {
+  public LinkPort open(LinkSpec spec, StreamChannel channel, Runnable onEnd) {
     OutboundBuffer outbound =
         new OutboundBuffer(environment.blocks(), environment.limits().get().maxPending());
-    return open(spec, channel, environment.connections().nextId(), outbound);
+    return open(spec, channel, environment.connections().nextId(), outbound, onEnd);
   }
 
-  private LinkSession open(LinkSpec spec, StreamChannel channel, long id, OutboundBuffer outbound) {
+  private LinkSession open(
+      LinkSpec spec, StreamChannel channel, long id, OutboundBuffer outbound, Runnable onEnd) {
     LinkSession link = new LinkSession(environment, this, spec, channel, id, outbound);
-    open.add(link);
+    open.put(link, onEnd);
     return link;
   }
 
-  @Override
   public LeafPort openLeaf(LinkSpec spec, StreamChannel channel) {
     Session session = Session.ofLeafNode(environment, channel);
     return new LeafSession(
-        environment, ledger, session, open(spec, channel, session.id(), session.outbound()));
+        environment,
+        ledger,
+        session,
+        open(spec, channel, session.id(), session.outbound(), () -> {}));
   }
 
   LostInterest lostInterest() {
@@ -83,26 +89,23 @@ public final class ServerLinks implements Links {
   }
 
   void ended(LinkSession link) {
-    open.remove(link);
     gatewayReplies.remove(link);
+    Optional.ofNullable(open.remove(link)).ifPresent(Runnable::run);
   }
 
   /** Closes all links once what is pending was sent. */
   public void close() {
-    open.forEach(LinkSession::close);
+    open.keySet().forEach(LinkSession::close);
   }
 
-  @Override
   public Registration observe(LinkRole to, Predicate<String> accounts, InterestListener listener) {
     return ledger.observe(new InterestFeed(to, accounts, listener));
   }
 
-  @Override
   public Registration advertise(Advertisement content) {
     return advertisements.add(content);
   }
 
-  @Override
   public Advertisement advertised() {
     return advertisements.current();
   }

@@ -28,7 +28,10 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
-/** Subscribes accounts to imported services and those of the system. Owned by the conductor. */
+/**
+ * Subscribes accounts to imported services and those of the system. Thread: one at a time binds;
+ * the conductor expires replies.
+ */
 public final class ServiceBinder {
 
   private static final String[] ACCOUNT_SERVICES = {

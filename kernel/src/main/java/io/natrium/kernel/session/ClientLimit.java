@@ -2,25 +2,39 @@ package io.natrium.kernel.session;
 
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.intercept.PublishLimiter;
+import io.natrium.spi.intercept.PublishLimiter.Client;
+import io.natrium.spi.intercept.PublishLimiter.Verdict;
 import io.natrium.spi.session.Message;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Whether a limiter applies to a client as it has authenticated. Immutable. */
+/** Which of all limiters apply to a client as it has authenticated. Immutable. */
 record ClientLimit(
-    PublishLimiter limiter, Grant grant, PublishLimiter.Client client, boolean applies) {
+    List<PublishLimiter> all, Grant grant, Client client, List<PublishLimiter> applying) {
 
-  static ClientLimit of(PublishLimiter limiter, Session session) {
+  static ClientLimit of(List<PublishLimiter> all, Session session) {
     Authorization who = session.authorization();
     var client =
-        new PublishLimiter.Client(
+        new Client(
             session.id(), session.account().name(), who.user(), session.channel().peer().host());
-    return new ClientLimit(limiter, who.grant(), client, limiter.limits(client));
+    List<PublishLimiter> applying = new ArrayList<>(all);
+    applying.removeIf(limiter -> !limiter.limits(client));
+    return new ClientLimit(all, who.grant(), client, applying);
   }
 
-  boolean isOf(PublishLimiter current, Session session) {
-    return limiter == current && grant == session.authorization().grant();
+  boolean isOf(List<PublishLimiter> current, Session session) {
+    return all == current && grant == session.authorization().grant();
   }
 
-  PublishLimiter.Verdict admit(Message message) {
-    return limiter.admit(client, message);
+  /** The first refusal, or else the longest delay. */
+  Verdict admit(Message message) {
+    Verdict strictest = Verdict.PASS;
+    for (int i = 0; i < applying.size() && strictest.refusal().isEmpty(); i++) {
+      Verdict verdict = applying.get(i).admit(client, message);
+      if (!verdict.refusal().isEmpty() || verdict.delay().compareTo(strictest.delay()) > 0) {
+        strictest = verdict;
+      }
+    }
+    return strictest;
   }
 }

@@ -14,6 +14,7 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -118,14 +119,14 @@ public final class PublishPipeline {
   }
 
   private boolean isLimited() {
-    PublishLimiter limiter = hooks.limiter();
-    if (limiter == null) {
+    List<PublishLimiter> limiters = hooks.limiters();
+    if (limiters.isEmpty()) {
       return false;
     }
-    if (limit == null || !limit.isOf(limiter, session)) {
-      limit = ClientLimit.of(limiter, session);
+    if (limit == null || !limit.isOf(limiters, session)) {
+      limit = ClientLimit.of(limiters, session);
     }
-    return limit.applies();
+    return !limit.applying().isEmpty();
   }
 
   private PublishResult restrain(

@@ -1,5 +1,6 @@
 package io.natrium.kernel.trace;
 
+import io.natrium.spi.intercept.TraceObserver;
 import io.natrium.spi.json.JsonOut;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -31,6 +32,7 @@ public final class MessageTrace {
   private final int size;
   private final boolean peerIsClient;
   private final List<Event> events = new ArrayList<>();
+  private List<TraceObserver> samplers = List.of();
   private String destination;
   private String error = "";
   private int hops;
@@ -74,9 +76,16 @@ public final class MessageTrace {
     return destination;
   }
 
-  /**
-   * False for a trace without a destination: only the observer gets it, and no header tells of it.
-   */
+  public MessageTrace sampledBy(List<TraceObserver> observers) {
+    samplers = observers;
+    return this;
+  }
+
+  public List<TraceObserver> samplers() {
+    return samplers;
+  }
+
+  /** False for a trace without a destination: only observers get it, and no header tells of it. */
   public boolean isPublished() {
     return !destination.isEmpty();
   }

@@ -11,7 +11,7 @@ class ConductorThreadTest {
 
   @Test
   void shouldRepeatAStepThatFailed() throws Exception {
-    ConductorThread thread = new ConductorThread();
+    ConductorThread thread = new ConductorThread("natrium-conductor");
     CountDownLatch times = new CountDownLatch(3);
     Registration repeating =
         thread.repeat(

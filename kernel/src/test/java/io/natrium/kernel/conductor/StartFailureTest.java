@@ -7,10 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.natrium.kernel.ServerState;
 import io.natrium.kernel.config.ConfigOrigin;
 import io.natrium.kernel.config.Overlay;
-import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PluginSource;
-import io.natrium.kernel.plugin.source.PluginUnit;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -27,16 +24,6 @@ class StartFailureTest {
     @Override
     public Found discover() {
       throw failure;
-    }
-
-    @Override
-    public PluginUnit inspect(Path jar) throws PluginRefused {
-      throw new PluginRefused("no jars here");
-    }
-
-    @Override
-    public boolean takesJars() {
-      return false;
     }
 
     @Override

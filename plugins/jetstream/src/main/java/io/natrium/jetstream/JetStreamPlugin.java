@@ -15,6 +15,7 @@ import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,13 +40,17 @@ public final class JetStreamPlugin implements ServerPlugin {
 
   private static final Duration LONGEST_STOP = Duration.ofSeconds(8);
 
+  private static final String DEFAULT_JOURNAL = "chronicle";
+
   private final KernelServices kernel = new KernelServices();
   private ConfigHandle<JetStreamOptions> configured;
   private volatile JetStreamOptions options = JetStreamOptions.DISABLED;
   private volatile Optional<ServerProfile> profile = Optional.empty();
   private volatile PluginContext context;
   private Executor switching;
-  private JournalProvider journals = new FileJournals();
+  private final JournalProvider plainFiles = new FileJournals();
+  private List<JournalProvider> offered = List.of();
+  private JournalProvider journals = plainFiles;
 
   /** Null while JetStream is switched off. */
   private RunningJetStream running;
@@ -61,7 +67,7 @@ public final class JetStreamPlugin implements ServerPlugin {
   public void declare(Declaration declaration) {
     configured = declaration.section(new JetStreamSection(this::reloaded));
     declaration.uses(ServerProfile.class, true);
-    declaration.uses(JournalProvider.class, false);
+    declaration.usesAll(JournalProvider.class, this::offer);
     declaration.provides(LeaderHandover.class);
     KernelServices.declare(declaration);
     declaration.startWithin(LONGEST_START);
@@ -72,7 +78,6 @@ public final class JetStreamPlugin implements ServerPlugin {
     options = configured.get();
     switching = given.executors().serial("switch");
     given.whenAvailable(ServerProfile.class, found -> profile = found);
-    given.whenAvailable(JournalProvider.class, this::use);
     kernel.follow(given);
     context = given;
     synchronized (this) {
@@ -81,10 +86,39 @@ public final class JetStreamPlugin implements ServerPlugin {
     }
   }
 
-  private synchronized void use(Optional<JournalProvider> found) {
-    journals = found.orElseGet(FileJournals::new);
-    if (running != null) {
+  private synchronized void offer(List<JournalProvider> all) {
+    offered = Stream.concat(Stream.of(plainFiles), all.stream()).toList();
+    if (running == null) {
+      journals = plainFiles; // holds no provider that has left
+    } else {
+      changeJournals();
+    }
+  }
+
+  /** Empty if the options name a kind that no plugin offers. */
+  private Optional<JournalProvider> chosenJournals() {
+    boolean named = !options.journal().isEmpty();
+    String kind = named ? options.journal() : DEFAULT_JOURNAL;
+    return offered.stream()
+        .filter(provider -> provider.kind().equals(kind))
+        .findFirst()
+        .or(() -> named ? Optional.empty() : Optional.of(plainFiles));
+  }
+
+  private String missingJournal() {
+    return "no plugin offers the journal \"%s\"; install one, or set journal to one of %s"
+        .formatted(options.journal(), offered.stream().map(JournalProvider::kind).toList());
+  }
+
+  private void changeJournals() {
+    Optional<JournalProvider> chosen = chosenJournals();
+    if (chosen.isEmpty()) {
+      LOG.warn("JetStream writes plain files: {}", missingJournal());
+    }
+    if (chosen.orElse(plainFiles) != journals) {
+      journals = chosen.orElse(plainFiles);
       running.use(journals);
+      LOG.info("JetStream writes with the journal \"{}\" from now on", journals.kind());
     }
   }
 
@@ -103,9 +137,13 @@ public final class JetStreamPlugin implements ServerPlugin {
     }
   }
 
-  /** Switches JetStream on or off, as the options say. Blocks until the store is open or closed. */
+  /**
+   * Switches JetStream and its journal as the options say. Blocks until the store is open or
+   * closed.
+   */
   private synchronized void follow() throws IOException {
     if (options.enabled() && running == null && !isEnding) {
+      journals = chosenJournals().orElseThrow(() -> new IOException(missingJournal()));
       MachineLimits bounded = new MachineLimits(() -> options, directory());
       running =
           new RunningJetStream(
@@ -115,6 +153,8 @@ public final class JetStreamPlugin implements ServerPlugin {
       running = null;
       former.close().toCompletableFuture().join();
       LOG.info("JetStream is switched off");
+    } else if (running != null && !isEnding) {
+      changeJournals();
     }
   }
 

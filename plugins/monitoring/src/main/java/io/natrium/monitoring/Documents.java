@@ -3,9 +3,11 @@ package io.natrium.monitoring;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.BadMonitorRequest;
+import io.natrium.spi.monitor.Metric;
 import io.natrium.spi.monitor.MonitorEndpoint;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.monitor.Monitoring;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -84,6 +86,11 @@ final class Documents {
     JsonOut out = new JsonOut(LARGEST);
     documents.byName(name).ifPresent(document -> document.answer(request, out));
     return out.isEmpty() ? "" : out.text();
+  }
+
+  /** The metrics that the owners of documents add. */
+  List<Metric> metrics() {
+    return documents.endpoints().stream().flatMap(owner -> owner.metrics().stream()).toList();
   }
 
   /** Answers a request for a page below the root. */

@@ -119,7 +119,7 @@ final class Site {
   private Answer metrics(Request request) {
     documents.count('/' + METRICS);
     if (metrics == null) {
-      metrics = new MetricsPage(documents::write, loops::all);
+      metrics = new MetricsPage(documents::write, documents::metrics, loops::all);
     }
     MetricsPage.Text text =
         metrics.write(Parameters.read(METRICS, request.query()), request.header("Accept"));

@@ -1,8 +1,8 @@
 package io.natrium.quotas;
 
-import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -94,12 +94,13 @@ final class Storage {
         new SubjectSet(own.stream().flatMap(stream -> stream.subjects().stream()).toList()));
   }
 
-  void write(JsonOut out) {
+  void addTo(Map<String, Long> figures) {
     Measured last = measured;
     if (last != null) {
-      out.name("stored_messages").value(last.messages()).name("stored_bytes").value(last.bytes());
+      figures.put("stored_messages", last.messages());
+      figures.put("stored_bytes", last.bytes());
     }
-    out.optional("max_stored_messages", limit.messages())
-        .optional("max_stored_bytes", limit.bytes());
+    figures.put("max_stored_messages", limit.messages());
+    figures.put("max_stored_bytes", limit.bytes());
   }
 }

@@ -2,8 +2,12 @@ package io.natrium.quotas;
 
 import io.natrium.spi.intercept.PublishLimiter.Verdict;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.Metric;
 import io.natrium.spi.session.Message;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /** The budget and the counters of one account, user or address. Thread: any. */
 final class Tenant {
@@ -85,11 +89,27 @@ final class Tenant {
   void write(JsonOut out) {
     out.beginObject().name("kind").value(id.kind().key());
     out.name("account").value(id.account()).name("name").value(id.name());
-    out.name("messages").value(messages.sum()).name("bytes").value(bytes.sum());
-    out.name("slowed").value(slowed.sum()).name("refused").value(refused.sum());
-    out.optional("max_messages_per_second", quota.perSecond().messages());
-    out.optional("max_bytes_per_second", quota.perSecond().bytes());
-    storage.write(out);
+    figures().forEach((name, value) -> out.name(name).value(value.longValue()));
     out.endObject();
+  }
+
+  Stream<Metric> metrics() {
+    var labels = Map.of("kind", id.kind().key(), "account", id.account(), "name", id.name());
+    return figures().entrySet().stream()
+        .map(one -> new Metric("quota_" + one.getKey(), labels, one.getValue().doubleValue()));
+  }
+
+  /** The counters, and the limits that are set. */
+  private Map<String, Long> figures() {
+    Map<String, Long> figures = new LinkedHashMap<>();
+    figures.put("messages", messages.sum());
+    figures.put("bytes", bytes.sum());
+    figures.put("slowed", slowed.sum());
+    figures.put("refused", refused.sum());
+    figures.put("max_messages_per_second", quota.perSecond().messages());
+    figures.put("max_bytes_per_second", quota.perSecond().bytes());
+    storage.addTo(figures);
+    figures.entrySet().removeIf(one -> one.getKey().startsWith("max_") && one.getValue() == 0);
+    return figures;
   }
 }

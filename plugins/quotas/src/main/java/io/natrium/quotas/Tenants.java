@@ -2,6 +2,7 @@ package io.natrium.quotas;
 
 import io.natrium.spi.intercept.PublishLimiter.Client;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.Metric;
 import io.natrium.spi.monitor.MonitorEndpoint;
 import io.natrium.spi.monitor.MonitorRequest;
 import java.util.Comparator;
@@ -81,6 +82,11 @@ final class Tenants implements MonitorEndpoint {
   @Override
   public String name() {
     return "QUOTAZ";
+  }
+
+  @Override
+  public List<Metric> metrics() {
+    return byId.values().stream().flatMap(Tenant::metrics).toList();
   }
 
   @Override

@@ -7,6 +7,8 @@ import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** What a server without configuration lets plugins declare. Stateless. */
 final class Defaults implements Declaration {
@@ -39,6 +41,11 @@ final class Defaults implements Declaration {
   @Override
   public Declaration drainsFirst() {
     return this;
+  }
+
+  @Override
+  public <T> Declaration usesAll(Class<T> service, Consumer<List<T>> listener) {
+    return uses(service, false);
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.natrium.spi.account;
 
 import io.natrium.spi.DoNotImplement;
-import io.natrium.spi.Preview;
 import io.natrium.spi.Registration;
+import io.natrium.spi.Stable;
 import java.util.function.Consumer;
 
 /**
@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * one: clients inside the server have to be opened anew. Offered by the kernel as a service.
  * Thread: any.
  */
-@Preview
+@Stable
 @DoNotImplement
 public interface AccountChanges {
 

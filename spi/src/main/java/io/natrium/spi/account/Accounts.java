@@ -1,8 +1,8 @@
 package io.natrium.spi.account;
 
 import io.natrium.spi.DoNotImplement;
-import io.natrium.spi.Preview;
 import io.natrium.spi.Registration;
+import io.natrium.spi.Stable;
 import io.natrium.spi.session.MessageSink;
 import java.util.List;
 import java.util.Objects;
@@ -16,10 +16,10 @@ import java.util.function.Predicate;
 
 /**
  * The accounts of the server, which come from the configuration file or from plugins, one by one.
- * Thread: any; nothing blocks. A plugin must not wait for a stage in {@code start}: at the start of
- * a server, stages complete only after the plugins have started.
+ * Thread: any; nothing blocks. A plugin may wait for a stage, also in {@code start}, but not within
+ * a callback of this interface or of one of its stages.
  */
-@Preview
+@Stable
 @DoNotImplement
 public interface Accounts {
 

@@ -1,6 +1,6 @@
 package io.natrium.spi.auth;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.util.List;
 import java.util.Objects;
 
@@ -13,7 +13,7 @@ import java.util.Objects;
  * @param issuer public key of whoever signed it
  * @param token the token itself
  */
-@Preview
+@Stable
 public record TokenInfo(String name, List<String> tags, String issuer, String token) {
 
   /** There is no token. */

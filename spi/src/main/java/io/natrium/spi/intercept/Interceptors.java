@@ -16,17 +16,9 @@ public interface Interceptors {
    */
   Registration register(InterceptorSpec spec, MessageInterceptor interceptor);
 
-  /**
-   * Sets the limiter of the server.
-   *
-   * @throws IllegalStateException if the server has one
-   */
+  /** Adds a limiter. Of several, the first refusal counts, or else the longest delay. */
   Registration limit(PublishLimiter limiter);
 
-  /**
-   * Sets the observer of message traces.
-   *
-   * @throws IllegalStateException if the server has one
-   */
+  /** Adds an observer of message traces. */
   Registration observe(TraceObserver observer);
 }

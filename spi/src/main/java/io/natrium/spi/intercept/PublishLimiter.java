@@ -1,6 +1,6 @@
 package io.natrium.spi.intercept;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
 import java.util.Objects;
@@ -13,7 +13,7 @@ import java.util.Objects;
  * <p>Thread: the loops of clients, several at a time; must not block. If a method throws, the
  * message passes.
  */
-@Preview
+@Stable
 public interface PublishLimiter {
 
   /**

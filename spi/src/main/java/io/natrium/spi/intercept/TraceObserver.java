@@ -1,13 +1,13 @@
 package io.natrium.spi.intercept;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 
 /**
  * Gets the message traces of all accounts, and has further messages traced without changing them.
  *
  * <p>Thread: those of publishers, several at a time; must not block.
  */
-@Preview
+@Stable
 public interface TraceObserver {
 
   /**

@@ -1,6 +1,6 @@
 package io.natrium.spi.monitor;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Tells whether a part of the server works. Thread: as {@link MonitorEndpoint#answer}. */
-@Preview
+@Stable
 @FunctionalInterface
 public interface HealthCheck {
 

@@ -2,6 +2,7 @@ package io.natrium.spi.monitor;
 
 import io.natrium.spi.Stable;
 import io.natrium.spi.json.JsonOut;
+import java.util.List;
 
 /** A document about a part of the server, as the owner of that part writes it. */
 @Stable
@@ -22,4 +23,9 @@ public interface MonitorEndpoint {
    *     the document
    */
   void answer(MonitorRequest request, JsonOut out);
+
+  /** The part's numbers for {@code /metrics} at this moment. Thread: as for {@link #answer}. */
+  default List<Metric> metrics() {
+    return List.of();
+  }
 }

@@ -4,6 +4,8 @@ import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Stable;
 import io.natrium.spi.config.ConfigSection;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** What a plugin tells the kernel about itself before anything is read or started. */
 @Stable
@@ -26,6 +28,12 @@ public interface Declaration {
    * @param required whether the plugin cannot start without it; orders start and stop either way
    */
   <T> Declaration uses(Class<T> service, boolean required);
+
+  /**
+   * Follows all implementations of a service; their plugins start first. The listener runs on the
+   * control thread: before each {@code start}, and on each change until {@code stop}.
+   */
+  <T> Declaration usesAll(Class<T> service, Consumer<List<T>> listener);
 
   /**
    * Says that {@code start} will register an authenticator without which nobody may be let in where

@@ -1,6 +1,6 @@
 package io.natrium.spi.plugin;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.io.PrintStream;
 import java.util.List;
 
@@ -9,7 +9,7 @@ import java.util.List;
  * NAME ARGUMENTS}. The manifest of the plugin's jar says {@code Natrium-Command: NAME CLASS}, with
  * commas between several. The class has a constructor without parameters.
  */
-@Preview
+@Stable
 public interface OfflineCommand {
 
   /**

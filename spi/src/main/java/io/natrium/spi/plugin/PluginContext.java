@@ -1,6 +1,7 @@
 package io.natrium.spi.plugin;
 
 import io.natrium.spi.DoNotImplement;
+import io.natrium.spi.Preview;
 import io.natrium.spi.Registration;
 import io.natrium.spi.Stable;
 import io.natrium.spi.account.Accounts;
@@ -38,6 +39,7 @@ public interface PluginContext {
   Sessions sessions();
 
   /** Links to other servers. */
+  @Preview
   Links links();
 
   /** The accounts of the server. */
@@ -61,7 +63,8 @@ public interface PluginContext {
 
   /**
    * Follows a service that comes and goes. The listener is called on the plugin's control thread,
-   * once at first and then on each change; an empty value means to drop every reference to it.
+   * once at first and then on each change; an empty value means to drop every reference to it. Of
+   * several implementations it gets the oldest.
    */
   <T> Registration whenAvailable(Class<T> service, Consumer<Optional<T>> listener);
 }

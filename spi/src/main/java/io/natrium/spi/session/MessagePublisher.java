@@ -1,7 +1,7 @@
 package io.natrium.spi.session;
 
 import io.natrium.spi.DoNotImplement;
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 
 /**
  * Publishes many messages from one thread: messages to the same receivers are appended together,
@@ -10,7 +10,7 @@ import io.natrium.spi.Preview;
  *
  * <p>Thread: one at a time, the owner's. Nothing blocks.
  */
-@Preview
+@Stable
 @DoNotImplement
 public interface MessagePublisher extends AutoCloseable {
 

@@ -1,13 +1,13 @@
 package io.natrium.spi.session;
 
 import io.natrium.spi.DoNotImplement;
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 
 /**
  * What a peer that was let in may do, for protocols that deliver messages to it by other ways than
  * its own subscriptions. Follows changes of the user's permissions. Thread: any.
  */
-@Preview
+@Stable
 @DoNotImplement
 public interface PeerRights {
 

@@ -1,6 +1,6 @@
 package io.natrium.spi.store;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.List;
  * <p>Thread: {@link #append}, {@link #roll} and {@link #close} belong to the owner; {@link #force}
  * runs on one thread at a time, beside the owner; everything else on any.
  */
-@Preview
+@Stable
 public interface Journal extends AutoCloseable {
 
   /** Bits of a position that hold the offset. */

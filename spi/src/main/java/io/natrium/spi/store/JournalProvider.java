@@ -1,6 +1,6 @@
 package io.natrium.spi.store;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -8,10 +8,10 @@ import java.nio.file.Path;
  * Opens journals of one kind. A persistence plugin publishes one as a service; JetStream keeps its
  * streams in the journals that it opens.
  */
-@Preview
+@Stable
 public interface JournalProvider {
 
-  /** The kind of journal, as the configuration names it, such as {@code chronicle}. */
+  /** The kind of journal, by which {@code jetstream { journal: KIND }} chooses it. */
   String kind();
 
   /**

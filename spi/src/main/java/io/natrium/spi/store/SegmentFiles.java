@@ -1,6 +1,6 @@
 package io.natrium.spi.store;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <p>Thread: any.
  */
-@Preview
+@Stable
 public final class SegmentFiles implements AutoCloseable {
 
   private static final Pattern NAME = Pattern.compile("\\d{10}\\.\\w+");

@@ -1,12 +1,12 @@
 package io.natrium.spi.transport;
 
-import io.natrium.spi.Preview;
+import io.natrium.spi.Stable;
 
 /**
  * Memory of a {@link StreamHandler} that the transport puts bytes of the peer into without a copy
  * in between. Called on the channel's loop; valid until the next call to the handler.
  */
-@Preview
+@Stable
 public interface ReadTarget {
 
   /** Where the bytes go. */

@@ -26,6 +26,10 @@ public interface Transports {
    */
   Registration announce(String kind, String url);
 
-  /** The transport registered for a scheme, such as {@code tcp}. */
+  /**
+   * The transport registered for a scheme, such as {@code tcp}.
+   *
+   * @throws IllegalStateException if the caller's {@code Plugin-Dependencies} lacks its plugin
+   */
   Optional<TransportProvider> byScheme(String scheme);
 }

@@ -106,7 +106,7 @@ public final class PluginChanges {
     return id + " is reloaded; " + server.await(id, checksum);
   }
 
-  /** Deletes the jar of a plugin that no other plugin needs. */
+  /** Deletes the jar and the JVM options of a plugin that no other plugin needs. */
   public String remove(String id) throws IOException {
     Path jar = installed(id);
     try (PluginCatalog catalog = new PluginCatalog(directory)) {
@@ -118,6 +118,7 @@ public final class PluginChanges {
       }
     }
     Files.delete(jar);
+    Files.deleteIfExists(directory.resolve(id + ".jvmargs"));
     return id
         + " is removed; "
         + server.await(id, "")

@@ -21,6 +21,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.natrium.verify.architecture.fixture.spi.Stable;
 import io.natrium.verify.architecture.fixture.spi.one.CyclesToTwo;
 import io.natrium.verify.architecture.fixture.spi.one.GoodContract;
+import io.natrium.verify.architecture.fixture.spi.one.LeaksPreview;
 import io.natrium.verify.architecture.fixture.spi.one.LeaksSlf4j;
 import io.natrium.verify.architecture.fixture.spi.one.NoStatus;
 import io.natrium.verify.architecture.fixture.spi.one.OpenClass;
@@ -29,6 +30,7 @@ import io.natrium.verify.architecture.fixture.spi.two.CyclesToOne;
 import io.natrium.verify.architecture.fixture.spi.two.TakesTooMuch;
 import io.natrium.verify.architecture.fixture.spi.two.TooManyMethods;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +56,8 @@ class SpiRulesTest {
   @ArchTest static final ArchRule STATUS = typesCarryAStatus(Codebase.NATRIUM);
 
   @ArchTest static final ArchRule SIGNATURES = signaturesNameJdkAndSpi(Codebase.NATRIUM);
+
+  @ArchTest static final ArchRule STABLE = stableNamesNoPreview(Codebase.NATRIUM);
 
   @ArchTest static final ArchRule SMALL = contractsAreSmall(Codebase.NATRIUM);
 
@@ -113,8 +117,22 @@ class SpiRulesTest {
         .that(code.in("spi"))
         .and()
         .arePublic()
-        .should(nameOnlyJdkAndSpiTypes(code))
+        .should(nameOnly("JDK and SPI types", member -> true, type -> known(code, type)))
         .allowEmptyShould(true);
+  }
+
+  static ArchRule stableNamesNoPreview(Codebase code) {
+    String preview = code.name("spi.Preview");
+    return classes()
+        .that(describe("are @Stable", (JavaClass type) -> carries(type, code.name("spi.Stable"))))
+        .and()
+        .arePublic()
+        .should(
+            nameOnly(
+                "stable types",
+                member -> !member.isAnnotatedWith(preview),
+                type -> !carries(type, preview)))
+        .because("a change of the preview would break the promise of the stable type");
   }
 
   static ArchRule contractsAreSmall(Codebase code) {
@@ -151,18 +169,21 @@ class SpiRulesTest {
     return new ArchCondition<>("carry @Stable or @Preview, themselves or by the enclosing type") {
       @Override
       public void check(JavaClass type, ConditionEvents events) {
-        for (JavaClass t = type; t != null; t = t.getEnclosingClass().orElse(null)) {
-          if (statuses.stream().anyMatch(t::isAnnotatedWith)) {
-            return;
-          }
+        if (statuses.stream().noneMatch(status -> carries(type, status))) {
+          events.add(SimpleConditionEvent.violated(type, type.getName() + " has no status"));
         }
-        events.add(SimpleConditionEvent.violated(type, type.getName() + " has no status"));
       }
     };
   }
 
-  private static ArchCondition<JavaClass> nameOnlyJdkAndSpiTypes(Codebase code) {
-    return new ArchCondition<>("name only JDK and SPI types in signatures") {
+  private static boolean carries(JavaClass type, String status) {
+    return type.isAnnotatedWith(status)
+        || type.getEnclosingClass().filter(outer -> carries(outer, status)).isPresent();
+  }
+
+  private static ArchCondition<JavaClass> nameOnly(
+      String what, Predicate<JavaCodeUnit> checked, Predicate<JavaClass> allowed) {
+    return new ArchCondition<>("name only " + what + " in signatures") {
       @Override
       public void check(JavaClass type, ConditionEvents events) {
         Stream<JavaType> ofFields =
@@ -171,12 +192,12 @@ class SpiRulesTest {
                 .map(JavaField::getType);
         Stream<JavaType> ofCode =
             type.getCodeUnits().stream()
-                .filter(unit -> visible(unit.getModifiers()))
+                .filter(unit -> visible(unit.getModifiers()) && checked.test(unit))
                 .flatMap(SpiRulesTest::signature);
-        Stream.concat(ofFields, ofCode)
+        Stream.concat(type.getInterfaces().stream(), Stream.concat(ofFields, ofCode))
             .flatMap(t -> t.getAllInvolvedRawTypes().stream())
             .map(JavaClass::getBaseComponentType)
-            .filter(t -> !t.isPrimitive() && !known(code, t))
+            .filter(t -> !t.isPrimitive() && !allowed.test(t))
             .distinct()
             .forEach(
                 t ->
@@ -261,6 +282,12 @@ class SpiRulesTest {
   void shouldCatchASignatureThatNamesALibrary() {
     bite.catches(signaturesNameJdkAndSpi(Codebase.FIXTURE), LeaksSlf4j.class);
     bite.spares(signaturesNameJdkAndSpi(Codebase.FIXTURE), GoodContract.class);
+  }
+
+  @Test
+  void shouldCatchAStableTypeThatNamesAPreview() {
+    bite.catches(stableNamesNoPreview(Codebase.FIXTURE), LeaksPreview.class);
+    bite.spares(stableNamesNoPreview(Codebase.FIXTURE), GoodContract.class);
   }
 
   @Test

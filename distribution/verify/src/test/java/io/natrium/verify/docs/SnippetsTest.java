@@ -43,6 +43,9 @@ class SnippetsTest {
       Pattern.compile("\\s*(@|public |class |record |interface )");
   private static final List<String> PACKAGES =
       List.of(
+          "java.io",
+          "java.nio",
+          "java.nio.channels",
           "java.nio.charset",
           "java.nio.file",
           "java.time",
@@ -50,6 +53,7 @@ class SnippetsTest {
           "java.util.concurrent",
           "java.util.function",
           "io.natrium.kernel",
+          "io.natrium.spi",
           "io.natrium.tcp",
           "io.natrium.junit",
           "io.natrium.junit.contract",

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Plugins that were built against a former build of the SPI go on working. */
 class FormerPluginTest {
 
-  private static final String JAR = "hello-built-against-0.1.0.jar";
+  private static final String JAR = "hello-built-against-1.0.0.jar";
 
   @Test
   void aPluginBuiltAgainstTheFirstVersionOfTheSpiStillWorks(@TempDir Path directory)

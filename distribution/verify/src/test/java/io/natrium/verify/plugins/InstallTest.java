@@ -90,6 +90,7 @@ class InstallTest {
       String bad = write(SourceJar.of("a", "throw new IllegalStateException(\"no luck\");"));
       assertRefused("no luck", () -> changes(server).install(bad));
       assertArrayEquals(good, Files.readAllBytes(plugins.resolve("a.jar")));
+      Files.writeString(plugins.resolve("a.jvmargs"), "-Da=b");
       assertTrue(changes(server).remove("a").contains("unloaded"));
       assertEquals(0, plugins.toFile().list().length);
     }

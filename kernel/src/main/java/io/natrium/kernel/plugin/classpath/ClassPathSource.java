@@ -1,7 +1,6 @@
 package io.natrium.kernel.plugin.classpath;
 
 import io.natrium.kernel.plugin.source.PluginManifest;
-import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
 import io.natrium.spi.plugin.ServerPlugin;
@@ -74,16 +73,6 @@ public final class ClassPathSource implements PluginSource {
       search.addTo(this);
     }
     return new Found(units, List.of());
-  }
-
-  @Override
-  public PluginUnit inspect(Path jar) throws PluginRefused {
-    throw new PluginRefused("the class path takes no jars");
-  }
-
-  @Override
-  public boolean takesJars() {
-    return false;
   }
 
   @Override

@@ -8,7 +8,6 @@ import io.natrium.spi.auth.AuthRegistry;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +32,7 @@ record AuthView(AuthRegistry registry, StartScope scope) implements AuthRegistry
         });
   }
 
-  /** Fails closed. */
+  /** Fails closed: gives the stricter answer where the plugin has none. */
   private static final class Guarded extends PluginCode<Authenticator>
       implements OwnedAuthenticator {
 
@@ -77,24 +76,6 @@ record AuthView(AuthRegistry registry, StartScope scope) implements AuthRegistry
     @Override
     public boolean challenges() {
       return ask(Authenticator::challenges, false);
-    }
-
-    /** Asks; the stricter answer where the plugin has none. */
-    private <A> A ask(Function<Authenticator, A> question, A stricter) {
-      Authenticator asked = target();
-      if (asked == null) {
-        return stricter;
-      }
-      long entered = enter();
-      try {
-        return Objects.requireNonNull(question.apply(asked), "null");
-      } catch (RuntimeException
-          | Error e) { // code of a plugin: whatever comes, the door stays shut
-        failed(e);
-        return stricter;
-      } finally {
-        leave(entered);
-      }
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Sessions;
 import io.natrium.spi.transport.TransportProvider;
 import io.natrium.spi.transport.Transports;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -52,13 +53,14 @@ public record HostedContext(
       HostedDeclaration declaration,
       ControlThread control,
       ServiceRegistry services,
-      StartScope scope) {
+      StartScope scope,
+      Consumer<String> schemeCheck) {
     RegistrationLedger ledger = scope.ledger();
     SessionsView sessions = new SessionsView(kernel.sessions(), scope);
     return new HostedContext(
         kernel.identity(),
         scope.threads(),
-        new TransportsView(kernel.transports(), ledger),
+        new TransportsView(kernel.transports(), ledger, schemeCheck),
         new ProtocolsView(kernel.protocols(), ledger),
         sessions,
         new LinksView(kernel.links(), ledger),
@@ -88,6 +90,10 @@ public record HostedContext(
 
   @Override
   public <T> Registration whenAvailable(Class<T> service, Consumer<Optional<T>> listener) {
+    return follow(service, all -> listener.accept(all.stream().findFirst()));
+  }
+
+  <T> Registration follow(Class<T> service, Consumer<List<T>> listener) {
     if (!declaration.used().containsKey(service)) {
       throw new IllegalArgumentException(
           "service " + service.getName() + " is not declared; call uses() in declare()");
@@ -100,7 +106,8 @@ public record HostedContext(
             () -> services.listen(control, service, listener));
   }
 
-  private record TransportsView(Transports target, RegistrationLedger ledger)
+  private record TransportsView(
+      Transports target, RegistrationLedger ledger, Consumer<String> schemeCheck)
       implements Transports {
 
     @Override
@@ -115,6 +122,7 @@ public record HostedContext(
 
     @Override
     public Optional<TransportProvider> byScheme(String scheme) {
+      schemeCheck.accept(scheme);
       return target.byScheme(scheme);
     }
   }

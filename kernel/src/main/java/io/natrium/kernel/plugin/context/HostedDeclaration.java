@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -28,6 +29,7 @@ public final class HostedDeclaration implements Declaration {
   private final List<ConfigSection<?>> claimed = new ArrayList<>();
   private final Set<Class<?>> provided = new LinkedHashSet<>();
   private final Map<Class<?>, Boolean> used = new LinkedHashMap<>();
+  private final List<Consumer<HostedContext>> followers = new ArrayList<>();
   private boolean authenticates;
   private boolean drainsFirst;
   private Duration startLimit;
@@ -64,6 +66,18 @@ public final class HostedDeclaration implements Declaration {
     checkOpen();
     used.merge(requireContract(service), required, Boolean::logicalOr);
     return this;
+  }
+
+  @Override
+  public <T> Declaration usesAll(Class<T> service, Consumer<List<T>> listener) {
+    uses(service, false);
+    followers.add(context -> context.follow(service, listener));
+    return this;
+  }
+
+  /** Registers the listeners of {@link #usesAll} for one start. */
+  public void followIn(HostedContext context) {
+    followers.forEach(follower -> follower.accept(context));
   }
 
   @Override

@@ -75,7 +75,7 @@ record InterceptorsView(InterceptorSlots registry, StartScope scope) implements 
 
     @Override
     public boolean limits(Client client) {
-      return ask((limiter, who, none) -> limiter.limits(who), client, null, false);
+      return ask(limiter -> limiter.limits(client), false);
     }
 
     @Override
@@ -99,12 +99,10 @@ record InterceptorsView(InterceptorSlots registry, StartScope scope) implements 
     @Override
     public void onTrace(byte[] document) {
       ask(
-          (observer, trace, none) -> {
-            observer.onTrace(trace);
+          observer -> {
+            observer.onTrace(document);
             return true;
           },
-          document,
-          null,
           false);
     }
   }

@@ -2,8 +2,8 @@ package io.natrium.kernel.plugin.context;
 
 import io.natrium.kernel.auth.AuthenticatorSlots;
 import io.natrium.kernel.intercept.InterceptorSlots;
+import io.natrium.kernel.link.ServerLinks;
 import io.natrium.spi.account.Accounts;
-import io.natrium.spi.link.Links;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.protocol.Protocols;
@@ -19,7 +19,7 @@ public record KernelServices(
     Transports transports,
     Protocols protocols,
     Sessions sessions,
-    Links links,
+    ServerLinks links,
     Accounts accounts,
     AuthenticatorSlots auth,
     InterceptorSlots interceptors,

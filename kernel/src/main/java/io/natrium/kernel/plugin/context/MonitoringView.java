@@ -6,10 +6,12 @@ import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.HealthCheck;
+import io.natrium.spi.monitor.Metric;
 import io.natrium.spi.monitor.MonitorEndpoint;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.monitor.Monitoring;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -85,6 +87,11 @@ record MonitoringView(Monitoring registry, StartScope scope) implements Monitori
     @Override
     public String name() {
       return name;
+    }
+
+    @Override
+    public List<Metric> metrics() {
+      return ask(endpoint -> List.copyOf(endpoint.metrics()), List.of());
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.natrium.kernel.plugin.execution.Failures;
 import io.natrium.kernel.plugin.execution.InlineCalls;
 import io.natrium.spi.Registration;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +69,10 @@ class PluginCode<T> {
   /** A call with two arguments, which a lambda would have to allocate for. */
   interface Question<T, A, B, R> {
     R put(T target, A first, B second);
+  }
+
+  final <R> R ask(Function<T, R> question, R otherwise) {
+    return ask((asked, what, none) -> what.apply(asked), question, null, otherwise);
   }
 
   /** Calls the plugin; gives {@code otherwise} if it is gone, throws or answers null. */

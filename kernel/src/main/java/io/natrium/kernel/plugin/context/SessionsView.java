@@ -172,19 +172,7 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
 
     @Override
     public boolean onBatchEnd() {
-      MessageSink sink = target();
-      if (sink == null) {
-        return true;
-      }
-      long entered = enter();
-      try {
-        return sink.onBatchEnd();
-      } catch (RuntimeException | Error e) { // code of a plugin: the router goes on
-        failed(e);
-        return true;
-      } finally {
-        leave(entered);
-      }
+      return ask(MessageSink::onBatchEnd, true);
     }
 
     @Override

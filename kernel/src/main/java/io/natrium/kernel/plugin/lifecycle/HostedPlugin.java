@@ -33,8 +33,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,7 +70,7 @@ final class HostedPlugin {
   private ControlThread control;
   private ServerPlugin entry;
   private HostedDeclaration declaration;
-  private StartScope scope;
+  private volatile StartScope scope;
   private Departures departures = Departures.NONE;
   private final List<Runnable> remainders = new CopyOnWriteArrayList<>(); // added to by its code
 
@@ -266,7 +268,7 @@ final class HostedPlugin {
     state = PluginState.CONFIGURED;
   }
 
-  boolean start(KernelServices kernel) {
+  boolean start(KernelServices kernel, Consumer<String> schemeCheck) {
     if (mayRunStart && control.hasStrays()) {
       fail("its last start is still running; restart the server");
       return false;
@@ -278,13 +280,14 @@ final class HostedPlugin {
     scope = StartScope.of(id, threads, meter, environment.loops());
     departures = kernel.departures();
     HostedContext context =
-        HostedContext.of(kernel, declaration, control, environment.services(), scope);
+        HostedContext.of(kernel, declaration, control, environment.services(), scope, schemeCheck);
     long began = System.nanoTime();
     try {
       await(
           control.begin(
               "start",
               () -> {
+                context.declaration().followIn(context);
                 entry.start(context);
                 return null;
               }),
@@ -311,11 +314,14 @@ final class HostedPlugin {
 
   /** Whether peers are connected through it. */
   boolean carriesPeers() {
+    return Stream.of(Kind.TRANSPORT, Kind.LISTENER, Kind.PROTOCOL)
+        .anyMatch(kind -> !registered(kind).isEmpty());
+  }
+
+  /** The names of its registrations of one kind. Thread: any. */
+  Set<String> registered(Kind kind) {
     StartScope running = scope;
-    return running != null
-        && !(running.ledger().names(Kind.TRANSPORT).isEmpty()
-            && running.ledger().names(Kind.LISTENER).isEmpty()
-            && running.ledger().names(Kind.PROTOCOL).isEmpty());
+    return running == null ? Set.of() : running.ledger().names(kind);
   }
 
   boolean drainsFirst() {

@@ -79,7 +79,7 @@ final class HotOperations {
 
   private PluginUnit inspect(Path jar) throws PluginRefused {
     for (PluginSource source : sources) {
-      if (source.takesJars()) {
+      if (source.directory().isPresent()) {
         return source.inspect(jar);
       }
     }

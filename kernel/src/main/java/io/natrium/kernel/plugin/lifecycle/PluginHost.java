@@ -112,11 +112,10 @@ public final class PluginHost implements AutoCloseable {
 
   /** Finds the plugins of all sources and resolves their dependencies. Loads no class. */
   public List<PluginHandle> discover() {
-    return locked(
+    return phase(
         () -> {
           sources.forEach(this::take);
           phases.resolve(table.all(), plugin -> true);
-          return plugins();
         });
   }
 
@@ -157,11 +156,7 @@ public final class PluginHost implements AutoCloseable {
 
   /** Lets each plugin declare its sections and services. Starts nothing. */
   public List<PluginHandle> declare() {
-    return locked(
-        () -> {
-          phases.declare(table.all());
-          return plugins();
-        });
+    return phase(() -> phases.declare(table.all()));
   }
 
   /**
@@ -169,16 +164,12 @@ public final class PluginHost implements AutoCloseable {
    * FAILED then, as they would be after {@link #startAll}.
    */
   public List<PluginHandle> test() {
-    return locked(
-        () -> {
-          phases.resolve(table.all(), plugin -> true);
-          return plugins();
-        });
+    return phase(() -> phases.resolve(table.all(), plugin -> true));
   }
 
   /** Starts the plugins in order. Called once, after the configuration was read. */
   public List<PluginHandle> startAll(KernelServices kernel) {
-    return locked(
+    return phase(
         () -> {
           phases.kernel(kernel);
           table.all().stream()
@@ -186,7 +177,6 @@ public final class PluginHost implements AutoCloseable {
               .forEach(HostedPlugin::configured);
           noteChecksums();
           phases.start(table.all(), plugin -> true);
-          return plugins();
         });
   }
 
@@ -211,13 +201,9 @@ public final class PluginHost implements AutoCloseable {
 
   /** Has peers wait for the plugins that will check them once a configuration is in force. */
   public void expectAuthenticators(Predicate<ConfigSection<?>> configured) {
-    locked(
-        () -> {
-          if (phases.hasKernel()) {
-            hot.expectAuthenticators(configured);
-          }
-          return null;
-        });
+    if (phases.hasKernel()) {
+      phase(() -> hot.expectAuthenticators(configured));
+    }
   }
 
   /** Starts plugins that wait for their keys and have them since the configuration was reloaded. */
@@ -255,27 +241,17 @@ public final class PluginHost implements AutoCloseable {
    */
   public void drainServices(Duration grace) {
     turn.finish();
-    locked(
-        () -> {
-          phases.drain(HostedPlugin::drainsFirst, DrainReason.SHUTDOWN, grace);
-          phases.drain(
-              plugin -> !plugin.carriesPeers() && !plugin.drainsFirst(),
-              DrainReason.SHUTDOWN,
-              grace);
-          return null;
-        });
+    drainForShutdown(HostedPlugin::drainsFirst, grace);
+    drainForShutdown(plugin -> !plugin.carriesPeers() && !plugin.drainsFirst(), grace);
   }
 
   /** Asks the others to finish, once {@link #drainServices} is over and peers are closed. */
   public void drainTransports(Duration grace) {
-    locked(
-        () -> {
-          phases.drain(
-              plugin -> plugin.carriesPeers() && !plugin.drainsFirst(),
-              DrainReason.SHUTDOWN,
-              grace);
-          return null;
-        });
+    drainForShutdown(plugin -> plugin.carriesPeers() && !plugin.drainsFirst(), grace);
+  }
+
+  private void drainForShutdown(Predicate<HostedPlugin> which, Duration grace) {
+    phase(() -> phases.drain(which, DrainReason.SHUTDOWN, grace));
   }
 
   /**
@@ -287,16 +263,12 @@ public final class PluginHost implements AutoCloseable {
     if (reason == DrainReason.SHUTDOWN) {
       turn.finish();
     }
-    locked(
-        () -> {
-          phases.drain(plugin -> true, reason, grace);
-          return null;
-        });
+    phase(() -> phases.drain(plugin -> true, reason, grace));
   }
 
   /** Stops all plugins in reverse order of their start and closes all they registered. */
   public void stopAll() {
-    locked(() -> phases.stop(plugin -> true));
+    phase(() -> phases.stop(plugin -> true));
   }
 
   /** Loads a plugin from a jar and starts it. */
@@ -362,8 +334,13 @@ public final class PluginHost implements AutoCloseable {
     return PluginResult.refused(id, "the server is not running");
   }
 
-  private <T> T locked(Supplier<T> body) {
-    return turn.take(body);
+  /** Runs a step with the turn, and gives the plugins as it leaves them. */
+  private List<PluginHandle> phase(Runnable step) {
+    return turn.take(
+        () -> {
+          step.run();
+          return plugins();
+        });
   }
 
   /** All plugins as they are now, in the order in which they were found. */
@@ -401,7 +378,7 @@ public final class PluginHost implements AutoCloseable {
       closed = true;
     }
     turn.finish();
-    turn.take(
+    phase(
         () -> {
           phases.stop(plugin -> true);
           List<HostedPlugin> all = new ArrayList<>(table.all());
@@ -410,7 +387,6 @@ public final class PluginHost implements AutoCloseable {
             table.remove(plugin);
             plugin.discard();
           }
-          return null;
         });
     sources.forEach(PluginSource::close);
     loaders.close();

@@ -135,7 +135,7 @@ final class PluginPhases {
 
   private void startOne(HostedPlugin plugin) {
     environment.turn().reserve(plugin.id());
-    if (plugin.start(kernel)) {
+    if (plugin.start(kernel, scheme -> table.checkTransport(plugin, scheme))) {
       table.markStarted(plugin);
     }
   }

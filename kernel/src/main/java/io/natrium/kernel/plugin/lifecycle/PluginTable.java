@@ -1,6 +1,7 @@
 package io.natrium.kernel.plugin.lifecycle;
 
 import io.natrium.kernel.plugin.PluginState;
+import io.natrium.kernel.plugin.context.RegistrationLedger.Kind;
 import io.natrium.kernel.plugin.context.ServiceRegistry;
 import io.natrium.kernel.plugin.lifecycle.StartOrder.Need;
 import io.natrium.kernel.plugin.source.PluginManifest;
@@ -231,6 +232,22 @@ final class PluginTable {
   private static boolean usesClassesOf(HostedPlugin plugin, Set<HostedPlugin> others) {
     return plugin.unit().manifest().dependencies().stream()
         .anyMatch(needed -> others.stream().anyMatch(other -> other.id().equals(needed.id())));
+  }
+
+  /**
+   * Refuses a plugin the transport of another that its manifest does not name: it might start
+   * first, and would lose its listeners in a reload of the other. Thread: any.
+   */
+  void checkTransport(HostedPlugin user, String scheme) {
+    Predicate<HostedPlugin> offers = plugin -> plugin.registered(Kind.TRANSPORT).contains(scheme);
+    HostedPlugin owner = // the id finds tcp before its start
+        find(scheme).or(() -> all().stream().filter(offers).findFirst()).orElse(user);
+    boolean hasManifest = !user.unit().manifest().version().isEmpty();
+    if (owner != user && hasManifest && !usesClassesOf(user, Set.of(owner))) {
+      throw new IllegalStateException(
+          "it uses the transport %s; add %s to Plugin-Dependencies in its manifest"
+              .formatted(scheme, owner.id()));
+    }
   }
 
   /** The ids of a plugin and of all that have to do with it: they need it, or it needs them. */

@@ -35,12 +35,7 @@ final class Turn {
 
   /** Does something while nobody else changes a plugin. */
   <T> T take(Supplier<T> body) {
-    lock.lock();
-    try {
-      return body.get();
-    } finally {
-      lock.unlock();
-    }
+    return take(() -> true, body);
   }
 
   /**

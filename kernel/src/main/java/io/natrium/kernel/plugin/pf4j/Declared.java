@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Notes what a plugin declares, and reads no configuration. Thread: one. */
 public final class Declared implements Declaration {
@@ -68,6 +69,11 @@ public final class Declared implements Declaration {
   public <T> Declaration uses(Class<T> service, boolean required) {
     uses.add(service.getName() + (required ? "" : "?"));
     return this;
+  }
+
+  @Override
+  public <T> Declaration usesAll(Class<T> service, Consumer<List<T>> listener) {
+    return uses(service, false);
   }
 
   @Override

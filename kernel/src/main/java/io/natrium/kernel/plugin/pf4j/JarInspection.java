@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.pf4j;
 
+import io.natrium.kernel.Version;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import java.io.FileNotFoundException;
@@ -47,15 +48,12 @@ final class JarInspection {
   private static final String CLASS_FILE = ".class";
   private static final String VERSIONS = "META-INF/versions/";
 
-  private final String spiVersion;
   private final VersionRanges versions;
 
   /** Most jars name the same range, and a start compares it once. */
   private String fittingRange = "";
 
-  JarInspection(String spiVersion, VersionRanges versions) {
-    // a snapshot counts as the release it leads to
-    this.spiVersion = spiVersion.replaceFirst("[-+].*", "");
+  JarInspection(VersionRanges versions) {
     this.versions = versions;
   }
 
@@ -237,7 +235,7 @@ final class JarInspection {
     }
     boolean fits;
     try {
-      fits = versions.allows(range, spiVersion);
+      fits = versions.allows(range, Version.SPI);
     } catch (IllegalArgumentException e) {
       throw new PluginRefused("Plugin-Requires '" + range + "' is no range of versions");
     }
@@ -246,7 +244,7 @@ final class JarInspection {
           "it needs SPI "
               + range.strip()
               + ", this server has "
-              + spiVersion
+              + Version.SPI
               + "; use a build of the plugin for this server");
     }
     fittingRange = range;

@@ -37,13 +37,12 @@ public final class JarPluginSource implements PluginSource {
 
   private final Path directory;
   private final VersionRanges versions = new VersionRanges(new DefaultVersionManager());
-  private final JarInspection inspection;
+  private final JarInspection inspection = new JarInspection(versions);
   private final String signers = System.getProperty(JarSigners.PROPERTY);
   private final PrivateCopies copies = new PrivateCopies();
 
-  public JarPluginSource(Path directory, String spiVersion) {
+  public JarPluginSource(Path directory) {
     this.directory = directory.toAbsolutePath().normalize();
-    this.inspection = new JarInspection(spiVersion, versions);
   }
 
   /** The jars of a directory by name. */
@@ -125,11 +124,6 @@ public final class JarPluginSource implements PluginSource {
       copies.remove(copy);
       throw new PluginRefused(JarInspection.idOf(jar), e.getMessage());
     }
-  }
-
-  @Override
-  public boolean takesJars() {
-    return true;
   }
 
   @Override

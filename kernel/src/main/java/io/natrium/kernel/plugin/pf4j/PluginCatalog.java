@@ -2,7 +2,6 @@ package io.natrium.kernel.plugin.pf4j;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.natrium.kernel.Version;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PluginUnit;
@@ -28,7 +27,7 @@ public final class PluginCatalog implements AutoCloseable {
   private final JarPluginSource source;
 
   public PluginCatalog(Path directory) {
-    source = new JarPluginSource(directory, Version.build());
+    source = new JarPluginSource(directory);
   }
 
   /** The plugin that a jar says it holds; empty for none. */

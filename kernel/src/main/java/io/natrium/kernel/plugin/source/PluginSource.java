@@ -16,10 +16,9 @@ public interface PluginSource extends AutoCloseable {
    * @throws PluginRefused if the jar is not a complete and acceptable plugin, or the source takes
    *     no jars
    */
-  PluginUnit inspect(Path jar) throws PluginRefused;
-
-  /** Whether {@link #inspect} can work at all. */
-  boolean takesJars();
+  default PluginUnit inspect(Path jar) throws PluginRefused {
+    throw new PluginRefused("this source takes no jars");
+  }
 
   /** The directory that jars come from; empty for other sources. */
   default Optional<Path> directory() {

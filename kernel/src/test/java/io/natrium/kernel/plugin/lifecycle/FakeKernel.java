@@ -15,13 +15,6 @@ import io.natrium.spi.account.Accounts;
 import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.intercept.InterceptorSpec;
 import io.natrium.spi.intercept.MessageInterceptor;
-import io.natrium.spi.link.Advertisement;
-import io.natrium.spi.link.InterestListener;
-import io.natrium.spi.link.LeafPort;
-import io.natrium.spi.link.LinkPort;
-import io.natrium.spi.link.LinkRole;
-import io.natrium.spi.link.LinkSpec;
-import io.natrium.spi.link.Links;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.session.ClientSession;
 import io.natrium.spi.session.InternalClient;
@@ -32,7 +25,6 @@ import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.session.SessionSpec;
 import io.natrium.spi.session.Sessions;
 import io.natrium.spi.session.Subscription;
-import io.natrium.spi.transport.StreamChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,7 +60,7 @@ public final class FakeKernel implements Sessions, InterceptorSlots {
         transports,
         protocols,
         this,
-        new NoLinks(),
+        null, // no plugin of these tests opens a link
         new NoAccounts(),
         auth,
         this,
@@ -195,35 +187,6 @@ public final class FakeKernel implements Sessions, InterceptorSlots {
         String queue,
         Executor executor,
         Consumer<Boolean> listener) {
-      return () -> {};
-    }
-  }
-
-  private static final class NoLinks implements Links {
-
-    @Override
-    public LinkPort open(LinkSpec spec, StreamChannel channel) {
-      throw new UnsupportedOperationException("no links here");
-    }
-
-    @Override
-    public LeafPort openLeaf(LinkSpec spec, StreamChannel channel) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Advertisement advertised() {
-      return Advertisement.cluster("");
-    }
-
-    @Override
-    public Registration observe(
-        LinkRole to, Predicate<String> accounts, InterestListener listener) {
-      return () -> {};
-    }
-
-    @Override
-    public Registration advertise(Advertisement content) {
       return () -> {};
     }
   }

@@ -16,7 +16,6 @@ import java.util.List;
 public final class HostKit implements AutoCloseable {
 
   public static final Duration GRACE = Duration.ofSeconds(5);
-  static final String SPI_VERSION = "0.1.0-SNAPSHOT";
 
   public final FakeKernel kernel = new FakeKernel();
   final FakeSections sections = new FakeSections();
@@ -31,7 +30,7 @@ public final class HostKit implements AutoCloseable {
   }
 
   public HostKit jars(Path directory) {
-    sources.add(new JarPluginSource(directory, SPI_VERSION));
+    sources.add(new JarPluginSource(directory));
     return this;
   }
 

@@ -42,7 +42,7 @@ class JarPluginsTest {
   private String refusalOf(byte[] bytes) throws IOException {
     Path jar = directory.resolve("tested.jar");
     Files.write(jar, bytes);
-    try (JarPluginSource source = new JarPluginSource(directory, HostKit.SPI_VERSION)) {
+    try (JarPluginSource source = new JarPluginSource(directory)) {
       source.inspect(jar);
       return "taken";
     } catch (PluginRefused e) {
@@ -106,13 +106,13 @@ class JarPluginsTest {
   void shouldTakeARangeOfTheSpiThatFits() throws IOException {
     assertEquals(
         "taken",
-        refusalOf(PluginJar.of("alpha", "").manifest("Plugin-Requires", ">=0.1.0 & <0.2.0")));
+        refusalOf(PluginJar.of("alpha", "").manifest("Plugin-Requires", ">=1.0.0 & <2.0.0")));
   }
 
   @Test
   void shouldRefuseAPluginForALaterSpi() throws IOException {
     assertEquals(
-        "it needs SPI >=2.0.0, this server has 0.1.0; use a build of the plugin for this server",
+        "it needs SPI >=2.0.0, this server has 1.0.0; use a build of the plugin for this server",
         refusalOf(PluginJar.of("alpha", "").manifest("Plugin-Requires", ">=2.0.0")));
   }
 

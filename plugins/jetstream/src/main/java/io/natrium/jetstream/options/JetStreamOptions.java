@@ -9,6 +9,7 @@ import java.time.Duration;
  *
  * @param enabled whether the server has JetStream
  * @param storeDir directory of streams in files, empty for the server's {@code store_dir}
+ * @param journal kind of journal for streams in files, empty for the default
  * @param syncInterval how long acknowledged messages may wait until they are on stable storage,
  *     zero for not at all
  * @param scrubInterval the time within which the whole store is read to find damage, zero for never
@@ -26,6 +27,7 @@ import java.time.Duration;
 public record JetStreamOptions(
     boolean enabled,
     String storeDir,
+    String journal,
     Duration syncInterval,
     Duration scrubInterval,
     Encryption encryption,
@@ -49,6 +51,7 @@ public record JetStreamOptions(
     return new JetStreamOptions(
         enabled,
         "",
+        "",
         Duration.ZERO,
         Duration.ofDays(1),
         Encryption.NONE,
@@ -67,6 +70,7 @@ public record JetStreamOptions(
     return new JetStreamOptions(
         enabled,
         storeDir,
+        journal,
         syncInterval,
         scrubInterval,
         encryption,

@@ -76,6 +76,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
         new JetStreamOptions(
             fields.bool("enable", "enabled").orElse(true),
             fields.text("store", "store_dir", "storedir").orElse(""),
+            fields.text("journal").orElse(""),
             syncInterval(fields),
             fields.durationOrSeconds("scrub_interval").orElse(standard.scrubInterval()),
             encryption(fields),

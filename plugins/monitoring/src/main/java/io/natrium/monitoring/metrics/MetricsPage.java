@@ -3,6 +3,7 @@ package io.natrium.monitoring.metrics;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.monitor.BadMonitorRequest;
+import io.natrium.spi.monitor.Metric;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.tcp.netty.TcpLoop;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
@@ -57,6 +58,7 @@ public final class MetricsPage {
   private static final Map<String, Object> CONNECTIONS = Map.of("auth", true);
 
   private final BiFunction<String, MonitorRequest, String> documents;
+  private final Supplier<List<Metric>> ofPlugins;
   private final Supplier<List<TcpLoop>> loops;
   private final ExpositionFormats formats = ExpositionFormats.init();
   private final PrometheusRegistry machine = new PrometheusRegistry();
@@ -65,11 +67,15 @@ public final class MetricsPage {
    * Makes a page.
    *
    * @param documents gives the JSON of a document by its name, empty if there is none
+   * @param ofPlugins gives the metrics that plugins add
    * @param loops those that serve connections
    */
   public MetricsPage(
-      BiFunction<String, MonitorRequest, String> documents, Supplier<List<TcpLoop>> loops) {
+      BiFunction<String, MonitorRequest, String> documents,
+      Supplier<List<Metric>> ofPlugins,
+      Supplier<List<TcpLoop>> loops) {
     this.documents = documents;
+    this.ofPlugins = ofPlugins;
     this.loops = loops;
     // Without those that listen to the collector, which would keep this plugin's classes for ever.
     JvmBufferPoolMetrics.builder().register(machine);
@@ -118,7 +124,7 @@ public final class MetricsPage {
 
     OwnMetrics natrium = new OwnMetrics(own, varz.text("server_id"));
     natrium.plugins(read("PLUGINZ", Map.of()));
-    natrium.quotas(read("QUOTAZ", Map.of()));
+    ofPlugins.get().forEach(natrium::add);
     natrium.loops(loops.get());
     natrium.journal(varz.object("journal"));
     own.addTo(all);

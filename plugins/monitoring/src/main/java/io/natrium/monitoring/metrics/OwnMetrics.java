@@ -1,13 +1,16 @@
 package io.natrium.monitoring.metrics;
 
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.monitor.Metric;
 import io.natrium.tcp.netty.TcpLoop;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
-/** Plugins, quotas, loops and the journal, which nats-server does not have. Pure. */
+/** Plugins, loops and the journal, which nats-server does not have. Pure. */
 record OwnMetrics(Gauges gauges, String server) {
 
   private static final double NANO = 1e-9;
@@ -27,18 +30,12 @@ record OwnMetrics(Gauges gauges, String server) {
     }
   }
 
-  void quotas(JsonObject quotaz) {
-    for (JsonObject tenant : quotaz.objects("tenants")) {
-      Labels labels =
-          Labels.of("server_id", server, "kind", tenant.text("kind"))
-              .add("account", tenant.text("account"))
-              .add("name", tenant.text("name"));
-      for (var field : tenant.members().entrySet()) {
-        if (field.getValue() instanceof Long amount) {
-          gauges.add("quota_" + field.getKey(), labels, amount.longValue());
-        }
-      }
-    }
+  void add(Metric metric) {
+    Map<String, String> named = new HashMap<>(metric.labels());
+    named.put("server_id", server);
+    Labels.Builder labels = Labels.builder();
+    named.forEach(labels::label);
+    gauges.add(metric.name(), labels.build(), metric.value());
   }
 
   void journal(JsonObject journal) {
