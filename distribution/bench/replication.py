@@ -5,6 +5,7 @@
 
 Modes:
   NxM       N connections to the leader, each with M publishes in flight, such as 16x1000
+  disk      no server: three threads append and force what 4,000 publishes in flight would store
   idle      processor time of --streams replicated streams without traffic
   failover  time from SIGKILL of the leader to the next acknowledgement
 
@@ -28,6 +29,7 @@ import tempfile
 import time
 
 HOST = '127.0.0.1'
+RECORD_HEADER = 40  # with subject and padding
 
 
 def free_ports():
@@ -189,6 +191,23 @@ def load(cluster, connections, window, options):
     return {'messages/s': sent / elapsed, 'us/message': used / sent * 1e6}
 
 
+def disk(cluster, options):
+    """The rate at which the disk takes three copies, in batches of half of the publishes in flight."""
+    count, end = 2000, time.monotonic() + options.time
+    batch = os.urandom(count * (options.size + RECORD_HEADER))
+
+    def write(_):
+        with tempfile.TemporaryFile(dir=cluster.folder, buffering=0) as file:
+            while time.monotonic() < end:
+                file.write(batch)
+                os.fdatasync(file)
+            return file.tell() // len(batch) * count
+    used = time.process_time()
+    with concurrent.futures.ThreadPoolExecutor(3) as pool:
+        stored = min(pool.map(write, range(3)))
+    return {'messages/s': stored / options.time, 'us/message': (time.process_time() - used) / stored * 1e6}
+
+
 def idle(cluster, options):
     cluster.add_streams(options.streams)
     used = cluster.seconds()
@@ -210,6 +229,8 @@ def failover(cluster):
 
 def measure(cluster, mode, options):
     cluster.add_streams(1)
+    if mode == 'disk':
+        return disk(cluster, options)
     if mode == 'idle':
         return idle(cluster, options)
     if mode == 'failover':
