@@ -12,6 +12,7 @@ import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.junit.ServerUnderTest;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
 import io.natrium.verify.client.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -202,6 +203,17 @@ class ServerChangeTest {
           () -> code(ask.apply("Y", "y".repeat(2_000))) == 10002);
       String claim = "NATS/1.0\r\nNats-Request-Info: {\"acc\":\"A\"}\r\n\r\n";
       assertEquals(0, ok(api.request(0, "B", "$JS.API.INFO", claim, "")).number("streams"));
+
+      try (InternalClient system = api.cluster().server(1).server().client("$SYS");
+          InternalClient tenant = api.cluster().server(0).server().client("B")) {
+        AtomicInteger answers = new AtomicInteger();
+        system.subscribe("once", null, answer -> answers.incrementAndGet());
+        system.publish(Message.of("$JS.API.ACCOUNT.PURGE.B", "once", null, new byte[0]));
+        tenant.publish(Message.of("$JS.API.ACCOUNT.PURGE.A", "never", null, new byte[0]));
+        assertEquals(10044, code(api.system(0, "SERVER.REMOVE", "{'peer':'nobody'}")));
+        Await.until("the other system user has one answer", () -> answers.get() == 1);
+        assertEquals(2, ask.apply("$JS.API.INFO", "").number("streams"));
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import io.natrium.jetstream.cluster.StreamLeaders;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.peer.ControlThread;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.PeerCalls;
 import io.natrium.spi.json.JsonObject;
@@ -202,6 +203,10 @@ final class ClusterResponder implements Responder {
               reply.extras().sent();
               return Map.of("response", reply.response(), "headers", reply.extras().headers());
             });
+  }
+
+  ControlThread control() {
+    return cluster.control();
   }
 
   /** An account that may have had no client on this server yet. */

@@ -55,6 +55,9 @@ public final class JetStreamApi {
   private final Optional<GroupJson> groups;
   private final Responder responder;
 
+  /** Null unless the server is in a cluster. */
+  private volatile SystemRequests systemRequests;
+
   /**
    * Makes the API.
    *
@@ -137,6 +140,7 @@ public final class JetStreamApi {
     }
     if (responder instanceof ClusterResponder clustered) {
       ApiAccount system = accounts.system().orElseThrow();
+      systemRequests = new SystemRequests(system.client(), clustered.control());
       system
           .client()
           .subscribe(
@@ -153,6 +157,8 @@ public final class JetStreamApi {
     ApiRequest request = ApiRequest.of(message, ApiSubjects.PREFIX.length());
     if (request.isForeignTo(system.name())) {
       clustered.resolve(request.origin()).thenAccept(account -> take(account, request, system));
+    } else {
+      systemRequests.ifUnclaimed(request, () -> take(system, request, system));
     }
   }
 
@@ -175,7 +181,14 @@ public final class JetStreamApi {
   }
 
   private MessageSink sinkOfDomain(String name, int prefix) {
-    return message -> take(accounts.get(name), ApiRequest.of(message, prefix), accounts.get(name));
+    return message -> {
+      ApiAccount account = accounts.get(name);
+      ApiRequest request = ApiRequest.of(message, prefix);
+      if (systemRequests != null && accounts.isSystem(account) && !request.isForeignTo(name)) {
+        systemRequests.claim(request);
+      }
+      take(account, request, account);
+    };
   }
 
   /** Queues a request whose reply subject is one of the account {@code via}. */
