@@ -4,6 +4,8 @@ import io.natrium.jetstream.cluster.Decision;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.cluster.Stages;
 import io.natrium.jetstream.cluster.StreamLeaders;
+import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.meta.AssignedConfig;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
@@ -134,7 +137,9 @@ final class AssignmentEndpoints {
                         .call(id, DESCRIBE, Map.of(), StreamLeaders.Need.DESCRIPTION, deadline)
                         .handle(
                             (info, failure) ->
-                                failure == null ? info.members() : unanswered(id, offline)))
+                                failure == null
+                                    ? info.members()
+                                    : unanswered(id, failure, offline)))
             .toList();
     return Stages.successes(infos)
         .thenApply(
@@ -150,12 +155,17 @@ final class AssignmentEndpoints {
   }
 
   /** What the meta state knows of a stream. Throws for a stream that the list leaves out. */
-  private Map<String, Object> unanswered(StreamId id, Map<String, String> reasons) {
+  private Map<String, Object> unanswered(
+      StreamId id, Throwable failure, Map<String, String> reasons) {
+    if (ErrorCode.STREAM_OFFLINE_REASON.isCauseOf(failure)) {
+      String description = ApiError.cause(failure).getMessage();
+      reasons.put(id.name(), description.substring(description.indexOf(':') + 1).strip());
+      throw new CompletionException(failure);
+    }
     Assignment stream = cluster.meta().state().require(id);
-    reasons.put(id.name(), stream.assigned().unsupported());
+    reasons.put(id.name(), "");
     Instant created = Instant.ofEpochSecond(0, stream.created());
-    return description(
-        id, new StreamInfo(stream.requireSupported().config(), created, false, UNKNOWN, List.of()));
+    return description(id, new StreamInfo(stream.config(), created, false, UNKNOWN, List.of()));
   }
 
   private CompletionStage<Consumer<JsonOut>> account(ApiCall call) {

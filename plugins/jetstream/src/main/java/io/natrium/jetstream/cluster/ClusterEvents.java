@@ -4,6 +4,7 @@ import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.consensus.ConsensusGroup;
 import io.natrium.jetstream.consensus.GroupStatus;
 import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.Peer;
@@ -66,7 +67,10 @@ final class ClusterEvents {
   }
 
   private Optional<GroupStatus> status(StreamId id) {
-    return node.state().stream(id).flatMap(assigned -> node.group(id)).map(ConsensusGroup::status);
+    return node.state().stream(id)
+        .filter(Assignment::isSupported)
+        .flatMap(assigned -> node.group(id))
+        .map(ConsensusGroup::status);
   }
 
   void tick() {

@@ -56,7 +56,13 @@ public final class StreamLeaders {
 
   private CompletionStage<Void> confirm(JsonObject arguments) {
     StreamId id = StreamId.read(arguments);
-    Optional<Assignment> assigned = node.state().stream(id).map(Assignment::requireSupported);
+    Optional<Assignment> assigned = node.state().stream(id);
+    if (assigned.isPresent() && !assigned.get().isSupported()) {
+      // A replica of a newer release may lead.
+      ErrorCode.CLUSTER_NOT_LEADER.when(
+          assigned.get().peers().size() > 1 && !arguments.flag(ANY_REPLICA));
+      assigned.get().requireSupported();
+    }
     ErrorCode.CLUSTER_NOT_LEADER.when(
         node.replica(id).filter(replica -> replica.created() == arguments.number(CREATED)).isEmpty()
             || !node.local().resolve(id.account()));
@@ -98,7 +104,7 @@ public final class StreamLeaders {
                     .repeat(
                         () ->
                             attempt(
-                                node.state().require(id),
+                                node.state().require(id).requireSupported(),
                                 service,
                                 new HashMap<>(arguments),
                                 need,

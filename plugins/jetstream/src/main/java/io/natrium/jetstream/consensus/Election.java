@@ -116,7 +116,8 @@ final class Election {
   void send(String peer, Ballot ballot) {
     if (ballot.isRequest()) {
       request = ballot;
-      if (!mayStand() || ballot.flag() && host.now() < Math.max(loyalUntil, standsFrom)) {
+      boolean yields = !group.state().canServe() && host.now() < heardAt + 2 * host.timeout();
+      if (!mayStand() || yields || ballot.flag() && host.now() < Math.max(loyalUntil, standsFrom)) {
         return;
       }
     }

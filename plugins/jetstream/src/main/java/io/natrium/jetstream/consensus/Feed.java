@@ -13,16 +13,17 @@ import java.util.List;
  */
 final class Feed {
 
-  /** Bytes that a follower may have outstanding. */
-  private static final long WINDOW = 8 << 20;
+  /** The bytes that a follower may have outstanding are this part of the largest entry. */
+  private static final int WINDOW_PART = 6;
 
   /** Bytes at which a message takes no more entries. */
-  private static final long FULL = 1 << 20;
+  private static final long FULL = 24 << 10;
 
   private final Group group;
   private final GroupHost host;
   private final RecentEntries entries;
   private final String peer;
+  private final Throttle throttle;
 
   private boolean isMatched;
   private boolean isLowOnSpace;
@@ -43,6 +44,7 @@ final class Feed {
     this.group = group;
     this.peer = peer;
     host = group.host();
+    throttle = new Throttle(host);
     entries = group.log().recent();
     sent = entries.last().index() - 1;
     attempt = host.now();
@@ -51,6 +53,10 @@ final class Feed {
   /** The index up to which the follower has stored the log. */
   long stored() {
     return stored;
+  }
+
+  Throttle throttle() {
+    return throttle;
   }
 
   long confirmedAt() {
@@ -94,6 +100,7 @@ final class Feed {
         stored = Math.max(stored, index);
         sent = Math.max(sent, stored);
         isMatched = true;
+        throttle.end();
       }
       case MISMATCH -> {
         retryFrom(index);
@@ -159,6 +166,6 @@ final class Feed {
     return isMatched
         && sent < entries.last().index()
         && sent - stored < WireFormat.MOST_ENTRIES
-        && entries.bytes(stored, sent) < WINDOW;
+        && entries.bytes(stored, sent) < host.limits().entry() / WINDOW_PART;
   }
 }

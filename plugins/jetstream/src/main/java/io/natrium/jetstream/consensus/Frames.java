@@ -11,8 +11,11 @@ import java.util.Map;
 /** Gathers what the groups of a shard send to each peer. Owner: the shard. */
 final class Frames {
 
-  /** Bytes at which a frame is sent without waiting for the end of the round. */
-  private static final int FULL = 256 << 10;
+  /**
+   * Bytes at which a frame is sent without waiting for the end of the round. With one more message
+   * it stays below the 128 KiB that a route reads without a new buffer.
+   */
+  private static final int FULL = 32 << 10;
 
   /** A larger buffer is freed after use. */
   private static final int KEPT = 4 << 20;

@@ -327,7 +327,9 @@ public final class Group {
     if (catchUp != null && !catchUp.run()) {
       catchUp = null;
     }
-    if (engine == null && !isRejected && journal.isSettled()) {
+    if (engine != null && !state.canFollow()) {
+      restart();
+    } else if (engine == null && !isRejected && journal.isSettled() && state.canFollow()) {
       startEngine();
     }
     if (leadership != null) {

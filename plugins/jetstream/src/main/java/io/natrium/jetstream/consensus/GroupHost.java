@@ -29,14 +29,16 @@ public final class GroupHost {
    *     that lacks those needs a snapshot
    * @param backlog bytes from peers that may wait for the shard, and again for its disk
    * @param piece bytes at which a piece of a snapshot is full
+   * @param entry most bytes of records that must stay in one entry; a route has to take it whole
    * @param metaEntries most applied entries that the meta group keeps, 0 for no limit of its own
    * @param metaBytes most bytes of these, 0 for no limit of its own
    */
-  public record Limits(long retained, long backlog, int piece, long metaEntries, long metaBytes) {
+  public record Limits(
+      long retained, long backlog, int piece, long entry, long metaEntries, long metaBytes) {
 
     /** Limits without any for the backlog and the meta group. */
     public Limits(long retained, int piece) {
-      this(retained, Long.MAX_VALUE / 2, piece, 0, 0);
+      this(retained, Long.MAX_VALUE / 2, piece, LARGEST_ENTRY, 0, 0);
     }
 
     /**
@@ -47,16 +49,24 @@ public final class GroupHost {
     public static Limits of(ClusterSettings settings, int shards) {
       long retained = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16) / shards;
       long piece = settings.maxCatchup() > 0 ? settings.maxCatchup() / MOST_FETCHES : 2 << 20;
+      long entry =
+          settings.maxPending() > 0
+              ? Math.min(settings.maxPending() / 4 * 3, LARGEST_ENTRY)
+              : LARGEST_ENTRY;
       return new Limits(
           retained,
           2 * retained,
-          (int) Math.max(1, Math.min(piece, 8 << 20)),
+          (int) Math.max(1, Math.min(piece, entry / 6)),
+          entry,
           settings.metaCompact(),
           settings.metaCompactSize());
     }
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
+
+  /** Three quarters of the default of {@code max_pending}. No route reads much longer frames. */
+  private static final long LARGEST_ENTRY = 48 << 20;
 
   /** Timers fire on a grid of so many steps in a heartbeat, so that idle groups share frames. */
   private static final int GRID = 16;

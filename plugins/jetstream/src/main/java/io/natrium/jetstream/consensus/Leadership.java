@@ -63,6 +63,7 @@ final class Leadership {
   private long everywhere;
   private long announced;
   private boolean isAnnouncing;
+  private boolean isAlarmed;
   private boolean areFollowersLowOnSpace;
 
   /** The index that a majority without the leader had stored at the last heartbeat. */
@@ -210,6 +211,7 @@ final class Leadership {
       group.state().serve(fetch.wish(), records);
       if (!log.isPartial()) {
         Entry content = new Entry(log.applied(), log.members(), records.take());
+        feeds.get(follower).throttle().served(content.body.length);
         group.send(follower, new Piece(term(), fetch.id(), log.last(), content));
       }
     }
@@ -269,7 +271,7 @@ final class Leadership {
     // What the state has decided after it met damage must not get into the log.
     if (isServing() && !log.isPartial()) {
       group.state().flush();
-      proposals.append();
+      append();
     }
     if (group.journal().isVoteStored()) {
       send();
@@ -277,6 +279,31 @@ final class Leadership {
     if (phase == Phase.FINISHED) {
       handOver();
     }
+  }
+
+  private void append() {
+    while (!isThrottled()) {
+      long bytes = proposals.appendNext();
+      if (bytes < 0) {
+        return;
+      }
+      for (Feed feed : feeds.values()) {
+        feed.throttle().appended(bytes);
+      }
+    }
+    if (!isAlarmed) {
+      isAlarmed = true;
+      host.schedule(group, 1, () -> isAlarmed = false); // the group runs after each timer
+    }
+  }
+
+  private boolean isThrottled() {
+    for (Feed feed : feeds.values()) {
+      if (phase == Phase.SERVING && feed.throttle().holds()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void send() {

@@ -6,12 +6,12 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * What a leader wants to replicate, until it is applied. Records gather while the disk is busy, so
- * one entry carries all that waits. Owner: the shard.
+ * one force serves all that waits. Owner: the shard.
  */
 final class Proposals {
 
   /** Bytes at which an entry ends at the next boundary. */
-  private static final int FULL = 512 << 10;
+  private static final int FULL = 64 << 10;
 
   /** Entries that may be in the log and not applied. */
   private static final int MOST_FLYING = 128;
@@ -40,6 +40,9 @@ final class Proposals {
   }
 
   void add(Record record) {
+    if (open.size() + Records.length(record) > group.host().limits().entry() + FULL) {
+      cut(); // such as among many schedules that are due at once; no atomic batch is that long
+    }
     int before = open.size();
     open.add(record);
     group.host().propose(open.size() - before);
@@ -69,18 +72,22 @@ final class Proposals {
     return open.size() == 0 && ready.isEmpty() && flying.isEmpty();
   }
 
-  /** Appends what waits to the log. */
-  void append() {
+  /** Appends the next entry to the log; returns its bytes, or -1 if none can be appended now. */
+  long appendNext() {
     boundary();
-    if (group.journal().isSettled() && flying.size() < MOST_FLYING) {
+    if (flying.size() >= MOST_FLYING) {
+      return -1;
+    }
+    if (group.journal().isSettled()) {
       cut();
     }
-    while (!ready.isEmpty()
-        && flying.size() < MOST_FLYING
-        && group.engine().propose(ready.peek().body)) {
-      ready.peek().index = group.log().last().index();
-      flying.add(ready.poll());
+    if (ready.isEmpty() || !group.engine().propose(ready.peek().body)) {
+      return -1;
     }
+    Proposal next = ready.poll();
+    next.index = group.log().last().index();
+    flying.add(next);
+    return next.body.length;
   }
 
   /** An entry is applied; returns whether somebody has waited for its result. */

@@ -29,13 +29,19 @@ public final class Records {
   private byte[] bytes = NONE;
   private int size;
 
+  /** Bytes that a record takes in a body. */
+  static int length(Record record) {
+    Message message = record.message();
+    return HEAD + message.subjectLength() + message.headerLength() + message.payloadLength();
+  }
+
   /** Copies a record. */
   public void add(Record record) {
     Message message = record.message();
     int subject = message.subjectLength();
     int headers = message.headerLength();
     int payload = message.payloadLength();
-    int length = HEAD + subject + headers + payload;
+    int length = length(record);
     if (bytes.length - size < length) {
       bytes = Arrays.copyOf(bytes, Math.max(size + length, size * 2));
     }

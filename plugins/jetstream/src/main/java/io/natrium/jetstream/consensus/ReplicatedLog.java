@@ -207,6 +207,11 @@ public final class ReplicatedLog implements RecordLog {
   }
 
   @Override
+  public long largestBatch(long stream) {
+    return find(stream) == null ? Long.MAX_VALUE : host.limits().entry();
+  }
+
+  @Override
   public void commit() {
     host.run(); // first, so that the followers write while this server does
     journal.commit();

@@ -24,6 +24,16 @@ public interface ReplicatedState {
   /** Sets how the journal stores a record of an entry. */
   default void prepare(Record record) {}
 
+  /** False if only a newer release can apply the entries. The member then takes no part. */
+  default boolean canFollow() {
+    return true;
+  }
+
+  /** False if only a newer release can serve clients. The member then lets others lead first. */
+  default boolean canServe() {
+    return true;
+  }
+
   /** This member leads, and all entries of former leaders are applied. It may add records now. */
   default void lead() {}
 

@@ -23,6 +23,11 @@ public final class ConsumerDirectory {
       ReplicatedConsumers replica,
       OfflineConsumers offline) {
 
+    /** The place of a stream that is offline for a reason, with its {@link #offline} consumers. */
+    Place stopped(String reason) {
+      return replica == null ? this : new Place(consumers, shard, replica, replica.offline(reason));
+    }
+
     /** Whether this server runs the consumers. */
     boolean isRunning() {
       return replica == null || replica.isRunning();

@@ -87,20 +87,20 @@ public final class ConsumerRequests implements AccountConsumers {
     return !streams.offline(stream).isEmpty();
   }
 
-  /** Does something with the consumers of an offline stream, unless a group has them. */
+  /** Does something with the consumers of an offline stream. */
   private <T> CompletionStage<T> atOffline(
       String stream, Function<ConsumerDirectory.Place, T> body) {
     return streams.peek(
         stream,
         messages -> {
           ConsumerDirectory.Place place = places.get(messages);
-          ErrorCode.STREAM_OFFLINE_REASON.when(place.offline() == null, streams.offline(stream));
-          return body.apply(place);
+          return body.apply(place.stopped(streams.offline(stream)));
         });
   }
 
   private static CompletionStage<Void> deleteOffline(ConsumerDirectory.Place place, String name) {
     ErrorCode.CONSUMER_NOT_FOUND.when(!place.offline().reasons().containsKey(name));
+    ErrorCode.CLUSTER_NOT_AVAILABLE.when(place.replica() != null && !place.replica().leads());
     ConsumerLog log = place.consumers().log();
     log.writeDeleted(place.offline().stream(), name, place.shard().now());
     return whenStored(log, null);

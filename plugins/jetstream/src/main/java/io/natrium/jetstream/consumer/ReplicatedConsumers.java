@@ -25,6 +25,7 @@ final class ReplicatedConsumers implements ConsumerReplica {
 
   private RecoveredConsumers committed;
   private ConsumerLog log;
+  private boolean leads;
   private volatile boolean isRunning;
   private volatile int count;
 
@@ -53,8 +54,18 @@ final class ReplicatedConsumers implements ConsumerReplica {
     return isRunning ? running.count() : count;
   }
 
-  /** See {@link RecoveredConsumers#obstacle}. */
-  String obstacle() {
+  /** The committed consumers of a stream that is offline for a reason. */
+  OfflineConsumers offline(String reason) {
+    return new OfflineConsumers(running.number(), reason, committed);
+  }
+
+  /** Whether the group takes records of the consumers. */
+  boolean leads() {
+    return leads;
+  }
+
+  @Override
+  public String obstacle() {
     return committed.obstacle(running.number());
   }
 
@@ -90,12 +101,20 @@ final class ReplicatedConsumers implements ConsumerReplica {
   }
 
   @Override
-  public void lead() {
+  public void leadOffline() {
     ConsumerLog own = new ConsumerLog(shard.log());
     own.begin(committed.written());
     own.onDue(() -> dueLogs.add(own));
     log = own;
     running.replicate(own);
+    leads = true;
+  }
+
+  @Override
+  public void lead() {
+    if (!leads) {
+      leadOffline();
+    }
     subscriptions.allow(true);
     write(record -> running.restore(ConsumerRecord.read(record), shard.now()));
     // The former leader may have ended between a change of the consumers and the removals from it.
@@ -130,6 +149,7 @@ final class ReplicatedConsumers implements ConsumerReplica {
 
   private void stop() {
     count = committed.count();
+    leads = false;
     isRunning = false;
     withdraw();
     running.release();

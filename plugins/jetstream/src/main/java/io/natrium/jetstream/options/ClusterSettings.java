@@ -25,6 +25,7 @@ import java.util.Set;
  * @param maxCatchup bytes that may be under way to replicas that catch up, 0 for the default
  * @param metaCompact entries after which the meta group takes a snapshot, 0 for the default
  * @param metaCompactSize bytes of entries after which it does, 0 for the default
+ * @param maxPending bytes that may wait for a route, 0 for the default
  */
 public record ClusterSettings(
     int expectedServers,
@@ -34,11 +35,12 @@ public record ClusterSettings(
     Optional<Duration> heartbeat,
     long maxCatchup,
     long metaCompact,
-    long metaCompactSize) {
+    long metaCompactSize,
+    long maxPending) {
 
   /** A server that stands alone and sets nothing. */
   public static final ClusterSettings NONE =
-      new ClusterSettings(0, false, "", 0, Optional.empty(), 0, 0, 0);
+      new ClusterSettings(0, false, "", 0, Optional.empty(), 0, 0, 0, 0);
 
   private static final String HEARTBEAT = "raft_heartbeat";
   private static final Duration SHORTEST_HEARTBEAT = Duration.ofMillis(10);
@@ -78,7 +80,8 @@ public record ClusterSettings(
         heartbeat,
         fields.size("max_outstanding_catchup").orElse(0),
         fields.integer("meta_compact").orElse(0),
-        fields.size("meta_compact_size").orElse(0));
+        fields.size("meta_compact_size").orElse(0),
+        peek(root).integer("max_pending").orElse(0));
   }
 
   /** Says what a server of a cluster lacks. */

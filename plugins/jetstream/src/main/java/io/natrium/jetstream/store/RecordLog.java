@@ -125,6 +125,11 @@ public interface RecordLog extends AutoCloseable {
     return isFull();
   }
 
+  /** Most bytes of records that a stream can store as a whole. */
+  default long largestBatch(long stream) {
+    return Long.MAX_VALUE;
+  }
+
   /** Asks the file system whether the disk is nearly full. */
   default boolean isLowOnSpace() {
     return false;

@@ -210,6 +210,9 @@ final class AtomicBatches {
       }
       each.set(publishing.check().passed());
     }
+    if (publishing.isTooLong(before)) {
+      return abandon(batch, "large", answer, ErrorCode.INSUFFICIENT_RESOURCES.with());
+    }
     close(batch);
     if (last == null) {
       messages.set(messages.size() - 1, ended(messages.get(messages.size() - 1)));

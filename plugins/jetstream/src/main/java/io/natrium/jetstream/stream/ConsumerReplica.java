@@ -18,6 +18,12 @@ public interface ConsumerReplica {
   /** Forgets all consumers, because those of a snapshot follow. */
   void clear();
 
+  /** Names a consumer that only a newer release can run; empty if there is none. */
+  String obstacle();
+
+  /** Runs no consumer and lets clients delete them, on a leader with an {@link #obstacle}. */
+  void leadOffline();
+
   /** Runs the consumers. */
   void lead();
 

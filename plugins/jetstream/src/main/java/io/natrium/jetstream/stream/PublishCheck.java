@@ -201,7 +201,7 @@ final class PublishCheck {
     if (headers > MOST_HEADERS) {
       return ErrorCode.STREAM_HEADER_EXCEEDS_MAXIMUM.with();
     }
-    return message.subjectLength() > MOST_SUBJECT
+    return message.subjectLength() > MOST_SUBJECT || messages.isTooLong(1, messages.size(message))
         ? ErrorCode.STREAM_STORE_FAILED.with("message too large")
         : null;
   }

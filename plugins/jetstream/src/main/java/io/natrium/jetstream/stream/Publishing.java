@@ -69,6 +69,11 @@ final class Publishing {
     return check;
   }
 
+  /** Whether the messages of an atomic batch are too long to be stored as a whole. */
+  boolean isTooLong(BatchCheck batch) {
+    return messages.isTooLong(batch.count(), batch.bytes());
+  }
+
   /** What a message counts for the limits. */
   long size(Message message) {
     return messages.size(message);

@@ -25,6 +25,10 @@ final class Ranges {
     return ranges;
   }
 
+  static Ranges read(byte[] written) {
+    return read(new Packed(written, 0, written.length));
+  }
+
   static Ranges read(Packed from) {
     Ranges ranges = new Ranges();
     for (long end = 0; from.hasMore(); ) {
@@ -58,6 +62,34 @@ final class Ranges {
     bounds[count * 2] = first;
     bounds[count++ * 2 + 1] = last;
     return this;
+  }
+
+  /** This set with one more sequence. Over {@code most} ranges, the two nearest ones become one. */
+  Ranges with(long sequence, int most) {
+    Ranges all = new Ranges();
+    int range = 0;
+    for (; range < count && first(range) < sequence; range++) {
+      all.add(first(range), last(range));
+    }
+    all.add(sequence, sequence);
+    for (; range < count; range++) {
+      all.add(first(range), last(range));
+    }
+    if (all.count > most) {
+      all.closeSmallestGap();
+    }
+    return all;
+  }
+
+  private void closeSmallestGap() {
+    int behind = 1;
+    for (int range = 2; range < count; range++) {
+      if (first(range) - last(range - 1) < first(behind) - last(behind - 1)) {
+        behind = range;
+      }
+    }
+    System.arraycopy(bounds, behind * 2 + 1, bounds, behind * 2 - 1, (count - behind) * 2 - 1);
+    count--;
   }
 
   /** The number of ranges. */

@@ -10,7 +10,6 @@ import io.natrium.jetstream.store.RecordLog;
 import io.natrium.jetstream.store.RecordType;
 import io.natrium.jetstream.stream.MessageIndex.Entry;
 import io.natrium.spi.session.Message;
-import io.natrium.spi.subject.Subjects;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -94,6 +93,7 @@ final class Stream {
     offline = storedConfig.reason();
     messages = new StreamMessages(log, number, config.storage());
     messages.settlement(this::settle);
+    messages.erased(state.erased());
     publishing = new Publishing(number, config, messages, ids, usage);
     copying = new Copying(this, log, publishing, sources);
     inFlight = publishing.inFlight();
@@ -151,6 +151,11 @@ final class Stream {
 
   void offline(String reason) {
     offline = reason;
+  }
+
+  /** Why this release cannot run its configuration, empty if it can. */
+  String unsupported() {
+    return storedConfig.reason();
   }
 
   /** Whether it may add records. */
@@ -409,7 +414,7 @@ final class Stream {
     expiry.noteLife(stored, headers);
     if (headers.has(PublishHeader.ROLLUP) && config.allowRollupHdrs() && !config.denyPurge()) {
       if (headers.rollsUpSubject()) {
-        rollUp(stored.message(), subject);
+        messages.rollUp(stored.message(), subject);
       } else {
         messages.removeBefore(stored.sequence());
       }
@@ -423,15 +428,6 @@ final class Stream {
         && !schedules.withholds(headers)
         && !messages.isWanted(stored)) {
       settle(stored.sequence()); // it had to be stored for what its headers do
-    }
-  }
-
-  /** Clients purge the keys that a wildcard stands for by a message on the subject with it. */
-  private void rollUp(Message message, int subject) {
-    if (Subjects.hasWildcard(message.buffer(), message.subjectOffset(), message.subjectLength())) {
-      messages.purge(messages.choice(List.of(message.subject())), Long.MAX_VALUE, 1);
-    } else {
-      messages.keep(subject, 1);
     }
   }
 
@@ -579,7 +575,8 @@ final class Stream {
             lastId,
             ids.write(),
             schedules.state(),
-            sources.write())
+            sources.write(),
+            messages.erased())
         .write(into, number, 0, messages.lastTime());
   }
 

@@ -25,6 +25,7 @@ final class StreamMessages implements StoredMessages {
 
   private static final Logger LOG = LoggerFactory.getLogger(StreamMessages.class);
   private static final int MOST_DELETED = 1_000_000;
+  private static final int MOST_ERASED_RANGES = 1024;
 
   /** Bytes of a message in the index. */
   private static final int INDEXED = 8;
@@ -43,6 +44,7 @@ final class StreamMessages implements StoredMessages {
   private final LostMessages losses = new LostMessages();
   private StreamListener listener = StreamListener.NOBODY;
   private Settlement settlement = sequence -> {};
+  private Ranges erased = new Ranges();
   private long count;
   private long bytes;
   private long first = 1;
@@ -97,9 +99,23 @@ final class StreamMessages implements StoredMessages {
     return lost;
   }
 
+  /** The erased sequences, for replicas that catch up. After many erasures it has others too. */
+  Ranges erased() {
+    return erased;
+  }
+
+  void erased(Ranges known) {
+    erased = known;
+  }
+
   /** Whether the disk is known to have no room. */
   boolean isDiskFull() {
     return log.isFull(stream);
+  }
+
+  /** Whether messages are too long to be stored as a whole, by their number and their sizes. */
+  boolean isTooLong(int number, long sizes) {
+    return sizes + 2L * FRAMED * number > log.largestBatch(stream);
   }
 
   /** The sequences that damage is known to have taken. */
@@ -221,6 +237,7 @@ final class StreamMessages implements StoredMessages {
     }
     if (erase) {
       log.erase(position);
+      erased = erased.with(sequence, MOST_ERASED_RANGES);
     } else {
       log.release(position);
     }
@@ -305,6 +322,15 @@ final class StreamMessages implements StoredMessages {
       gone++;
     }
     return gone;
+  }
+
+  /** Clients purge the keys that a wildcard stands for by a message on the subject with it. */
+  void rollUp(Message message, int subject) {
+    if (Subjects.hasWildcard(message.buffer(), message.subjectOffset(), message.subjectLength())) {
+      purge(choice(List.of(message.subject())), Long.MAX_VALUE, 1);
+    } else {
+      keep(subject, 1);
+    }
   }
 
   /** Removes all messages before a sequence. */

@@ -35,6 +35,8 @@ final class StreamReplica implements ReplicatedState {
     /** The stream is getting a group of one; publishes wait until that leads. */
     FOUNDER,
     LEADER,
+    /** A leader that only deletes consumers, because one of them needs a newer release. */
+    OFFLINE,
     /** A leader that has unsubscribed for a transfer. */
     LEAVING,
     /** A leader that adds no more records. */
@@ -119,10 +121,9 @@ final class StreamReplica implements ReplicatedState {
       turnAway(message);
       return role != Role.FOUNDER;
     }
-    boolean isTaken = stream.publish(message, now, answers);
     group.boundary();
     group.wake();
-    return isTaken;
+    return stream.publish(message, now, answers);
   }
 
   /**
@@ -154,6 +155,9 @@ final class StreamReplica implements ReplicatedState {
 
   @Override
   public void flush() {
+    if (role == Role.OFFLINE && stream.offline().isEmpty()) {
+      lead();
+    }
     if (!settled.isEmpty()) {
       Removal removal = new Removal().begin();
       settled.forEach(sequence -> removal.add(sequence, sequence));
@@ -173,6 +177,11 @@ final class StreamReplica implements ReplicatedState {
   public Object apply(long index, Record record, long position) {
     if (StreamTable.isOfConsumer(record.type())) {
       consumers.apply(record);
+      if (record.type() == RecordType.CONSUMER_DELETED
+          && !stream.offline().isEmpty()
+          && canServe()) {
+        stream.offline("");
+      }
     } else if (record.type() != RecordType.MESSAGE) {
       CompletableFuture<Long> waiting = tickets.remove(record.sequence());
       long result = shard.table().put(stream, record, position);
@@ -185,7 +194,20 @@ final class StreamReplica implements ReplicatedState {
     } else {
       shard.table().put(stream, record, position);
     }
+    if (!canFollow()) {
+      group.damaged(); // a newer release may apply the record differently, so it has to compare
+    }
     return null;
+  }
+
+  @Override
+  public boolean canFollow() {
+    return stream == null || stream.unsupported().isEmpty();
+  }
+
+  @Override
+  public boolean canServe() {
+    return canFollow() && consumers.obstacle().isEmpty();
   }
 
   @Override
@@ -212,6 +234,8 @@ final class StreamReplica implements ReplicatedState {
   @Override
   public void lead() {
     if (shard.table().stopIfUnsupported(stream)) {
+      consumers.leadOffline();
+      become(Role.OFFLINE);
       return;
     }
     stream.rejected();
@@ -224,7 +248,7 @@ final class StreamReplica implements ReplicatedState {
   @Override
   public void withdraw() {
     consumers.withdraw();
-    become(Role.LEAVING);
+    become(role == Role.OFFLINE ? Role.FINISHED : Role.LEAVING);
   }
 
   @Override

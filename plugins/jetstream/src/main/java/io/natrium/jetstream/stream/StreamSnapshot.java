@@ -32,7 +32,9 @@ final class StreamSnapshot {
   private long received;
 
   private long receivedTime;
-  private boolean hasManifest;
+
+  /** The sequences of the manifest in the present piece, null before it. */
+  private Ranges listed;
 
   StreamSnapshot(Stream stream, StreamTable table, ConsumerReplica consumers, RecordLog log) {
     this.stream = stream;
@@ -66,12 +68,18 @@ final class StreamSnapshot {
 
   /** Removes the messages that damage has taken and the index still has. */
   void dropUnreadable() {
-    messages.losses().forEach(this::remove);
+    messages.losses().forEach((first, last) -> remove(first, last, false));
   }
 
-  private void remove(long first, long last) {
+  private void remove(Ranges gone, boolean erase) {
+    for (int range = 0; range < gone.count(); range++) {
+      remove(gone.first(range), gone.last(range), erase);
+    }
+  }
+
+  private void remove(long first, long last, boolean erase) {
     while (messages.next(first, entry) && entry.sequence <= last) {
-      messages.remove(entry.sequence, false);
+      messages.remove(entry.sequence, erase);
     }
   }
 
@@ -90,7 +98,7 @@ final class StreamSnapshot {
    * Returns false if the piece is full before the last message. A failed read marks the replica.
    */
   private boolean addMessages(byte[] sequences, Records piece, int full) {
-    Ranges wanted = Ranges.read(new Packed(sequences, 0, sequences.length));
+    Ranges wanted = Ranges.read(sequences);
     for (int range = 0; range < wanted.count(); range++) {
       long from = wanted.first(range);
       while (messages.next(from, entry) && entry.sequence <= wanted.last(range)) {
@@ -114,11 +122,11 @@ final class StreamSnapshot {
     }
     endMessages();
     if (stored.type() == RecordType.GROUP_DATA) {
-      compare(Ranges.read(Packed.payloadOf(stored)));
+      listed = Ranges.read(Packed.payloadOf(stored));
     } else if (stored.type() != RecordType.STREAM) {
       consumers.apply(stored);
-    } else if (hasManifest) {
-      stream.install(StreamState.read(stored));
+    } else if (listed != null) {
+      adopt(StreamState.read(stored));
     } else {
       table.put(stream, stored, position);
     }
@@ -148,23 +156,23 @@ final class StreamSnapshot {
     }
   }
 
-  private void compare(Ranges listed) {
+  private void adopt(StreamState state) {
     Ranges own = Ranges.of(messages);
     Ranges gone = own.without(listed);
-    for (int range = 0; range < gone.count(); range++) {
-      remove(gone.first(range), gone.last(range));
-    }
+    remove(gone.without(state.erased()), false);
+    remove(gone, true);
+    messages.erased(state.erased());
     missing = listed.without(own);
     messages.losses().clear();
     consumers.clear();
-    hasManifest = true;
+    stream.install(state);
   }
 
   /** Ends a piece; returns whether the replica is complete. */
   boolean installed() {
     endMessages();
-    boolean isComplete = hasManifest && missing.count() == 0;
-    hasManifest = false;
+    boolean isComplete = listed != null && missing.count() == 0;
+    listed = null;
     return isComplete;
   }
 }

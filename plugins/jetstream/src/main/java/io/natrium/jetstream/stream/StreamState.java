@@ -25,6 +25,7 @@ import io.natrium.spi.session.Message;
  * @param ids ids of messages, as {@link MessageIds} writes them
  * @param schedules when messages are due again, as {@link Schedules} writes it
  * @param sources how far its sources are copied, as {@link SourcePositions} writes it
+ * @param erased see {@link StreamMessages#erased()}
  */
 record StreamState(
     String account,
@@ -37,7 +38,8 @@ record StreamState(
     byte[] lastId,
     byte[] ids,
     byte[] schedules,
-    byte[] sources) {
+    byte[] sources,
+    Ranges erased) {
 
   private static final byte[] NONE = {};
 
@@ -60,7 +62,8 @@ record StreamState(
         NONE,
         NONE,
         NONE,
-        sources);
+        sources,
+        new Ranges());
   }
 
   StreamConfig config() {
@@ -87,6 +90,7 @@ record StreamState(
     packed.put(ids);
     packed.put(schedules);
     packed.put(sources);
+    packed.put(erased.write().toArray());
     into.set(RecordType.STREAM, stream, ticket, time);
     into.message().wrap(packed.bytes()).subject(0, 0).headers(0, 0).payload(0, packed.position());
     return into;
@@ -107,6 +111,7 @@ record StreamState(
         packed.getBlock(),
         packed.getBlock(),
         packed.getBlock(),
-        packed.getBlock());
+        packed.getBlock(),
+        Ranges.read(packed.getBlock()));
   }
 }

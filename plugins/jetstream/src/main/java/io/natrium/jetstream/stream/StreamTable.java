@@ -162,7 +162,7 @@ final class StreamTable implements RecordLog.Applier {
 
   /** Takes a stream offline if it or one of its consumers needs a newer release; true if it is. */
   boolean stopIfUnsupported(Stream stream) {
-    stream.offline(consumers.stopIfUnsupported(stream.number(), stream.offline()));
+    stream.offline(consumers.stopIfUnsupported(stream.number(), stream.unsupported()));
     if (stream.offline().isEmpty()) {
       return false;
     }

@@ -21,6 +21,12 @@ class RangesTest {
     }
   }
 
+  @Test
+  void joinsTheNearestRangesOverItsLimit() {
+    Ranges joined = of(0b1000_1000_0001).with(5, 3);
+    assertArrayEquals(of(0b1000_1110_0001).write().toArray(), joined.write().toArray());
+  }
+
   private static Ranges of(long bits) {
     Ranges ranges = new Ranges();
     BitSet.valueOf(new long[] {bits}).stream().forEach(each -> ranges.add(each, each));

@@ -329,7 +329,7 @@ class ReplicatedStreamTest {
         new SimulatedCluster(
             world,
             SimulatedCluster.stream().build(),
-            new GroupHost.Limits(1 << 20, 3000, 500, 0, 0));
+            new GroupHost.Limits(1 << 20, 3000, 500, 48 << 20, 0, 0));
     cluster.found(3);
     SimulatedJournal slow = cluster.server("c").journal;
     slow.slowness = 20 * SECOND;
@@ -388,5 +388,98 @@ class ReplicatedStreamTest {
           clients.publish();
           return !leader().name().equals("a");
         });
+  }
+
+  @Test
+  void overwritesAMessageThatWasErasedWhileTheReplicaWasAway() {
+    found(SimulatedCluster.stream());
+    publish(5);
+    world.pass(2 * SECOND);
+    cluster.server("c").crash();
+    for (long sequence : List.of(2L, 3L)) {
+      world.await(leader().ask(leader().streams.deleteMessage("S", sequence, sequence == 3)));
+      clients.stored().remove(sequence);
+    }
+    IntStream.range(0, 200).forEach(any -> publish(1)); // so that checkpoints replace the records
+    List.of("a", "b", "c").forEach(this::restart);
+    assertAllHave(clients.stored());
+    assertEquals(List.of(3L), cluster.server("c").journal.erased);
+  }
+
+  @Test
+  void slowsPublishersThatOutrunAReplicaUntilItHasCaughtUp() {
+    cluster =
+        new SimulatedCluster(
+            world, SimulatedCluster.stream().build(), new GroupHost.Limits(1 << 20, 2000));
+    cluster.found(3);
+    publish(100);
+    world.pass(SECOND);
+    wipe("c");
+    cluster.server("c").journal.slowness = 200 * MILLISECOND;
+    publishWithoutEnd();
+    world.pass(5 * SECOND);
+    world.await(
+        "the replica", () -> !cluster.server("c").group().orElseThrow().status().isCatchingUp());
+  }
+
+  @Test
+  void refusesAMessageAndAnAtomicBatchThatNoRouteWouldTake() {
+    GroupHost.Limits limits = new GroupHost.Limits(0, 1 << 20, 500, 3000, 0, 0);
+    cluster =
+        new SimulatedCluster(world, SimulatedCluster.stream().allowAtomic(true).build(), limits);
+    cluster.found(3);
+    assertTrue(request("s.1", "Long: " + "x".repeat(3000)).contains("message too large"));
+    String part = "Long: " + "x".repeat(1500) + "\r\nNats-Batch-Id: b\r\nNats-Batch-Sequence: ";
+    assertEquals("", request("s.1", part + "1"));
+    assertTrue(request("s.1", part + "2\r\nNats-Batch-Commit: 1").contains("10023"));
+    publish(1);
+    assertAllHave(clients.stored());
+  }
+
+  private void publishWithoutEnd() {
+    clients.request("s.1", "", "x".repeat(200), answer -> publishWithoutEnd());
+  }
+
+  /** Restarts a server with a store in which a word of a configuration is another one. */
+  private void restartWith(String name, String word, String replacement) {
+    world.pass(2 * SECOND);
+    cluster.server(name).journal.rewrite(word, replacement);
+    restart(name);
+  }
+
+  @Test
+  void goesOnWithoutAReplicaThatNeedsANewerRelease() {
+    found(SimulatedCluster.stream());
+    publish(3);
+    restartWith("a", "max_age", "novelty");
+    assertTrue(cluster.server("a").streams.offline("S").contains("novelty"));
+    assertNotEquals("a", leader().name());
+    publish(3);
+    world.pass(10 * SECOND);
+    assertEquals(3, cluster.server("a").messages().size());
+
+    restartWith("a", "novelty", "max_age");
+    assertAllHave(clients.stored());
+    transferTo("a");
+    publish(1);
+  }
+
+  @Test
+  void prefersALeaderThatCanRunAllConsumersAndElseLetsThemBeDeleted() {
+    found(SimulatedCluster.stream());
+    createWorker();
+    publish(3);
+    List.of("b", "a").forEach(name -> restartWith(name, "explicit", "implicit"));
+    assertEquals("c", leader().name());
+    publish(3);
+
+    restartWith("c", "explicit", "implicit");
+    assertEquals(
+        Set.of("C"),
+        world.await(leader().ask(leader().consumers.list("S", 0, 10))).offline().keySet());
+    world.await(leader().ask(leader().consumers.delete("S", "C")));
+    publish(3);
+    assertAllHave(clients.stored());
+    cluster.members().forEach(each -> assertEquals("", each.streams.offline("S")));
   }
 }

@@ -71,7 +71,9 @@ final class ReplicationSimulation {
     int retained = world.any(List.of(0, 3000, 1 << 20));
     cluster =
         new SimulatedCluster(
-            world, config, new GroupHost.Limits(retained, isHarsh ? 2000 : 1 << 30, 500, 0, 0));
+            world,
+            config,
+            new GroupHost.Limits(retained, isHarsh ? 2000 : 1 << 30, 500, 48 << 20, 0, 0));
     clients = new SimulatedClients(world);
   }
 

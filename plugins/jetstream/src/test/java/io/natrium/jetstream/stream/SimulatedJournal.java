@@ -1,5 +1,6 @@
 package io.natrium.jetstream.stream;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.store.Record;
@@ -47,6 +48,9 @@ final class SimulatedJournal implements RecordLog {
   boolean isFull;
   boolean isLowOnSpace;
 
+  /** The sequences of the messages that were overwritten. */
+  final List<Long> erased = new ArrayList<>();
+
   private final SimulatedWorld world;
   private final Record record = new Record();
   private final List<Stored> tail = new ArrayList<>();
@@ -89,6 +93,17 @@ final class SimulatedJournal implements RecordLog {
   /** Damages a message. */
   void damage(long sequence) {
     live.values().forEach(each -> each.isDamaged |= each.head.sequence() == sequence);
+  }
+
+  /** Replaces a text in all records by one of the same length. */
+  void rewrite(String text, String replacement) {
+    for (List<Stored> records : List.of(checkpoint, tail)) {
+      for (Stored each : records) {
+        byte[] bytes = each.content.buffer();
+        String changed = new String(bytes, ISO_8859_1).replace(text, replacement);
+        System.arraycopy(changed.getBytes(ISO_8859_1), 0, bytes, 0, bytes.length);
+      }
+    }
   }
 
   void scrub() {
@@ -197,6 +212,7 @@ final class SimulatedJournal implements RecordLog {
 
   @Override
   public void erase(long position) {
+    erased.add(live.get(position).head.sequence());
     release(position);
   }
 
