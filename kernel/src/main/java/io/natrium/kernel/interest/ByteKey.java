@@ -19,12 +19,7 @@ public final class ByteKey {
 
   /** A key of its own copy of the bytes. */
   public static ByteKey of(byte[] bytes, int offset, int length) {
-    return sharing(Arrays.copyOfRange(bytes, offset, offset + length));
-  }
-
-  /** A key of bytes that nobody changes. */
-  static ByteKey sharing(byte[] bytes) {
-    return new ByteKey().at(bytes, 0, bytes.length);
+    return new ByteKey().at(Arrays.copyOfRange(bytes, offset, offset + length), 0, length);
   }
 
   /** A key that is pointed at bytes before each lookup, and never stored. */
@@ -34,14 +29,11 @@ public final class ByteKey {
 
   /** Points the probe at borrowed bytes. */
   public ByteKey at(byte[] from, int start, int count) {
-    return at(from, start, count, SubjectHash.of(from, start, count));
-  }
 
-  ByteKey at(byte[] from, int start, int count, int knownHash) {
     bytes = from;
     offset = start;
     length = count;
-    hash = knownHash;
+    hash = SubjectHash.of(from, start, count);
     return this;
   }
 

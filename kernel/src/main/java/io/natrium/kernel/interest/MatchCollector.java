@@ -20,6 +20,13 @@ final class MatchCollector {
     return probe;
   }
 
+  void add(SubscriptionEntry entry) {
+    if (count == entries.length) {
+      entries = Arrays.copyOf(entries, count * 2);
+    }
+    entries[count++] = entry;
+  }
+
   void addAll(SubscriptionEntry[] more) {
     if (more.length == 0) {
       return;

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /**
  * The subscriptions of one account by subject.
  *
- * <p>Subjects without wildcards sit in one flat map, those with wildcards in a tree of tokens,
+ * <p>Subjects without wildcards sit in one flat table, those with wildcards in a tree of tokens,
  * where a node may have a child for {@code *} and a set for {@code >} beside its literal children.
  * Writers take one lock; readers take none: every set is immutable and published by a volatile
  * write.
@@ -36,7 +36,7 @@ public final class SubscriptionIndex {
   private static final int LITERAL_EPOCHS = 1024;
   private static final int WILDCARD_EPOCHS = 64;
 
-  private final ConcurrentMap<ByteKey, SubscriptionSet> literals = new ConcurrentHashMap<>();
+  private final SubscriptionTable literals = new SubscriptionTable();
   private final Node root = new Node();
   private final int[] literalEpochs = new int[LITERAL_EPOCHS];
   private final int[] wildcardEpochs = new int[WILDCARD_EPOCHS];
@@ -103,10 +103,7 @@ public final class SubscriptionIndex {
       addWildcard(entry, subject);
       moveWildcardEpoch(subject);
     } else {
-      literals.merge(
-          ByteKey.sharing(subject),
-          SubscriptionSet.EMPTY.with(entry),
-          (set, one) -> set.with(entry));
+      literals.add(entry);
       moveLiteralEpoch(subject);
     }
     size++;
@@ -130,11 +127,7 @@ public final class SubscriptionIndex {
 
   /** Shows every subscription. Changes wait meanwhile; matches do not. */
   public synchronized void forEach(Consumer<SubscriptionEntry> visitor) {
-    for (SubscriptionSet set : literals.values()) {
-      for (SubscriptionEntry entry : set.entries) {
-        visitor.accept(entry);
-      }
-    }
+    literals.forEach(visitor);
     root.forEach(visitor);
   }
 
@@ -150,7 +143,7 @@ public final class SubscriptionIndex {
     boolean removed =
         Subjects.hasWildcard(subject, 0, subject.length)
             ? removeWildcard(root, entry, subject, 0)
-            : removeLiteral(entry, subject);
+            : literals.remove(entry);
     // The end of a link has invalidated the results of its own account.
     if (entry.link() == null || entry.isShadow() || !entry.link().ended()) {
       changed(entry);
@@ -218,21 +211,6 @@ public final class SubscriptionIndex {
     moveAllWildcardEpochs();
   }
 
-  private boolean removeLiteral(SubscriptionEntry entry, byte[] subject) {
-    ByteKey key = ByteKey.sharing(subject);
-    SubscriptionSet set = literals.get(key);
-    if (set == null) {
-      return false;
-    }
-    SubscriptionSet rest = set.without(entry);
-    if (rest.isEmpty()) {
-      literals.remove(key);
-    } else {
-      literals.put(key, rest);
-    }
-    return rest != set;
-  }
-
   private void addWildcard(SubscriptionEntry entry, byte[] subject) {
     Node node = root;
     int start = 0;
@@ -282,13 +260,9 @@ public final class SubscriptionIndex {
 
   /** Collects the subscriptions that match a literal subject; an empty token matches nothing. */
   void match(byte[] bytes, int offset, int length, int hash, MatchCollector into) {
-    ByteKey probe = into.probe();
-    SubscriptionSet set = literals.get(probe.at(bytes, offset, length, hash));
-    if (set != null) {
-      into.addAll(set.entries);
-    }
+    literals.collect(bytes, offset, length, hash, into);
     if (wildcards && hasTokensOnly(bytes, offset, length)) {
-      walk(root, bytes, offset, offset + length, probe, into);
+      walk(root, bytes, offset, offset + length, into.probe(), into);
     }
   }
 

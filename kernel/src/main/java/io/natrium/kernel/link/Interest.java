@@ -14,8 +14,16 @@ import java.util.Set;
  */
 final class Interest {
 
-  /** A subject and a queue group, null for none. */
-  record Key(byte[] subject, byte[] queue) {
+  /**
+   * A subject and a queue group, null for none. Comparable, so that a map stays fast with equal
+   * hashes.
+   */
+  record Key(byte[] subject, byte[] queue) implements Comparable<Key> {
+    @Override
+    public int compareTo(Key other) {
+      int order = Arrays.compare(subject, other.subject);
+      return order != 0 ? order : Arrays.compare(queue, other.queue);
+    }
 
     @Override
     public boolean equals(Object other) {

@@ -6,6 +6,7 @@ import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.kernel.interest.MatchCache;
 import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.interest.SubscriptionEntry;
+import io.natrium.kernel.interest.SubscriptionTable;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.route.FanOut;
 import io.natrium.kernel.route.Publication;
@@ -41,7 +42,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
   private final String name;
   private final LinkReceiver receiver;
   private final StreamDelivery delivery = new StreamDelivery();
-  private final Map<Interest.Key, SubscriptionEntry> interests = new HashMap<>();
+  private final SubscriptionTable interests = new SubscriptionTable();
 
   /** The parts of a route that belong to leaf nodes, by their origin cluster. */
   private final Map<String, LinkedAccount> origins = new HashMap<>();
@@ -76,12 +77,12 @@ final class LinkedAccount implements LinkAccount, Publisher {
       return;
     }
     if (account != null) {
-      interests.values().forEach(account.index()::remove);
+      interests.forEach(account.index()::remove);
     }
     account = current;
     prefixed = null;
     receiver.meter(current.past().over(link.role()));
-    interests.values().forEach(account.index()::add);
+    interests.forEach(account.index()::add);
     origins.values().forEach(part -> part.follow(current));
   }
 
@@ -104,7 +105,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
     if (!Subjects.isValid(subject, 0, subject.length)) {
       throw new IllegalArgumentException("not a valid subject");
     }
-    Interest.Key key = new Interest.Key(subject.clone(), queue == null ? null : queue.clone());
+    SubscriptionEntry former = interests.find(subject, queue);
     SubscriptionEntry entry =
         weight <= 0
             ? null
@@ -112,10 +113,15 @@ final class LinkedAccount implements LinkAccount, Publisher {
                 receiver,
                 link,
                 link.outbound(),
-                key.subject(),
-                key.queue(),
+                subject.clone(),
+                queue == null ? null : queue.clone(),
                 queue == null ? 1 : Math.min(weight, MOST_WEIGHT));
-    SubscriptionEntry former = entry == null ? interests.remove(key) : interests.put(key, entry);
+    if (former != null) {
+      interests.remove(former);
+    }
+    if (entry != null) {
+      interests.add(entry);
+    }
     link.countInterests((entry == null ? 0 : 1) - (former == null ? 0 : 1));
     if (link.leaf() != null) {
       link.leaf().changed(former, entry, interests.size());
@@ -252,16 +258,16 @@ final class LinkedAccount implements LinkAccount, Publisher {
   }
 
   Collection<SubscriptionEntry> entries() {
-    return interests.values();
+    return interests;
   }
 
   boolean has(byte[] subject, byte[] queue) {
-    return interests.containsKey(new Interest.Key(subject, queue));
+    return interests.find(subject, queue) != null;
   }
 
   void eachInterest(InterestListener listener) {
     interests.forEach(
-        (key, entry) -> listener.changed(name, key.subject(), key.queue(), entry.weight()));
+        entry -> listener.changed(name, entry.subjectBytes(), entry.queueBytes(), entry.weight()));
     origins.values().forEach(part -> part.eachInterest(listener));
   }
 
@@ -270,7 +276,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
     origins.values().forEach(LinkedAccount::end);
     if (account != null) {
       account.index().end(receiver);
-      link.lostInterest().remove(account.index(), interests.values());
+      link.lostInterest().remove(account.index(), interests);
     }
   }
 
