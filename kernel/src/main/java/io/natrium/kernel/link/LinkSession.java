@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -57,6 +58,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   private final Publication publication = new Publication();
   private final Publication row = new Publication();
   private final Map<String, LinkedAccount> accounts = new HashMap<>();
+  private final Map<Account, SubscriptionEntry> onwardReplies = new ConcurrentHashMap<>();
   private final AtomicBoolean slow = new AtomicBoolean();
   private volatile LinkSpec spec;
 
@@ -107,6 +109,11 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
       queueFallback = new QueueFallback();
     }
     return queueFallback;
+  }
+
+  /** The receivers by which gateways pass replies on to this route. Thread: any. */
+  Map<Account, SubscriptionEntry> onwardReplies() {
+    return onwardReplies;
   }
 
   LostInterest lostInterest() {

@@ -74,6 +74,16 @@ final class PrefixedMessages {
     return SubscriptionEntry.behind(receiver, to, to.outbound(), subject, null, 1);
   }
 
+  /** The receiver of all replies that go on over a route. */
+  private SubscriptionEntry onward(LinkSession route) {
+    SubscriptionEntry entry = route.onwardReplies().get(account);
+    if (entry == null) {
+      entry = entry(route, new byte[0], new byte[0]);
+      route.onwardReplies().put(account, entry);
+    }
+    return entry;
+  }
+
   /** Takes a reply on to the requester's server, or delivers it as if it was published here. */
   boolean deliverReply(Publication publication) {
     Message reply = publication.message();
@@ -88,9 +98,10 @@ final class PrefixedMessages {
             ? replies.find(LinkRole.ROUTE, account.name(), buffer, start)
             : null;
     if (route != null) {
-      byte[] subject = Arrays.copyOfRange(buffer, start, start + reply.subjectLength());
-      return route.heads().allows(subject, prefix.length, subject.length - prefix.length)
-          && fanOut.send(entry(route, subject, new byte[0]), publication);
+      return route
+              .heads()
+              .allows(buffer, start + prefix.length, reply.subjectLength() - prefix.length)
+          && fanOut.send(onward(route), publication);
     }
     reply.subject(start + prefix.length, reply.subjectLength() - prefix.length);
     return fanOut.routeNamed(

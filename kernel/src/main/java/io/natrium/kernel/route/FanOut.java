@@ -297,9 +297,7 @@ public final class FanOut {
   /** Sends a message to one interest of another server, whatever its subject and its audience. */
   public boolean send(SubscriptionEntry link, Publication publication) {
     endRun();
-    LinkDelivery one = new LinkDelivery();
-    one.add(new Target(link, null, null, null), link.queueBytes());
-    return one.deliver(this, Publisher.SERVER, publication);
+    return append(Publisher.SERVER, link, publication, frames.write(link, publication));
   }
 
   /** A random number from 0 to 2^32 - 1. */

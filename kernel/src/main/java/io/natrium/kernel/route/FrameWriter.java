@@ -25,6 +25,7 @@ final class FrameWriter {
   private RecentInterest recent;
   private byte[] tail = new byte[256];
   private byte[] head = new byte[256];
+  private byte[] group = NOTHING;
 
   /**
    * The frame for a receiver, without the headers if its client takes none.
@@ -62,12 +63,39 @@ final class FrameWriter {
    * to see another subject, that stands behind the reply.
    */
   Frame write(Target link, Publication publication, byte[] origin, byte[] names, int namesLength) {
+    boolean headers = writeLinkTail(link.entry(), publication, origin, names, namesLength);
+    writeLinkHead(link, publication.message(), headers, origin);
+    return frame;
+  }
+
+  /** The frame for one interest of another server, with its queue group if it has one. */
+  Frame write(SubscriptionEntry link, Publication publication) {
+    byte[] queue = link.queueBytes();
+    int length = 0;
+    if (queue != null) {
+      length = queue.length + 1;
+      group = group.length < length ? new byte[length * 2] : group;
+      System.arraycopy(queue, 0, group, 0, queue.length);
+      group[queue.length] = ' ';
+    }
+    boolean headers = writeLinkTail(link, publication, null, group, length);
+    writeLinkHead(link.link().start(headers), false, publication.message(), null);
+    return frame;
+  }
+
+  /** Writes all that follows the subject; true if that has headers. */
+  private boolean writeLinkTail(
+      SubscriptionEntry link,
+      Publication publication,
+      byte[] origin,
+      byte[] names,
+      int namesLength) {
     Message message = publication.message();
-    boolean headers = publication.hasHeaders() && link.entry().outbound().headers();
+    boolean headers = publication.hasHeaders() && link.outbound().headers();
     int headerLength = headers ? message.headerLength() : 0;
     int bodyLength = headerLength + message.payloadLength();
     int shown = publication.isReaddressed() ? publication.shownLength() : 0;
-    byte[] prefix = replyPrefix(link.entry(), publication);
+    byte[] prefix = replyPrefix(link, publication);
     room(
         prefix.length
             + namesLength
@@ -101,9 +129,8 @@ final class FrameWriter {
     at = putLineEnd(Wire.putDecimal(tail, at, bodyLength));
     at = copy(message, message.headerOffset(), headerLength, at);
     at = putLineEnd(copy(message, message.payloadOffset(), message.payloadLength(), at));
-    writeLinkHead(link, message, headers, origin);
     frame.tail(tail, 0, at, bodyLength);
-    return frame;
+    return headers;
   }
 
   private static boolean mayChangeReply(Target link, Publication publication) {
@@ -131,6 +158,10 @@ final class FrameWriter {
       return;
     }
     byte[] start = ready ? link.head(headers) : link.entry().link().start(headers);
+    writeLinkHead(start, ready, message, origin);
+  }
+
+  private void writeLinkHead(byte[] start, boolean hasSubject, Message message, byte[] origin) {
     int most = start.length + (origin == null ? 0 : origin.length) + message.subjectLength() + 2;
     if (head.length < most) {
       head = new byte[most * 2];
@@ -146,7 +177,7 @@ final class FrameWriter {
     }
     System.arraycopy(start, verb, head, at, start.length - verb);
     at += start.length - verb;
-    if (!ready) {
+    if (!hasSubject) {
       System.arraycopy(
           message.buffer(), message.subjectOffset(), head, at, message.subjectLength());
       at += message.subjectLength();
