@@ -29,7 +29,7 @@ final class CacheKey {
     key.add(System.getProperty("java.home"));
     key.add(System.getProperty("java.vm.version"));
     key.add(System.getProperty("java.vm.vendor"));
-    key.add(System.getenv("NATRIUM_JAVA_OPTS"));
+    key.add(System.getenv().getOrDefault("NATRIUM_JAVA_OPTS", ""));
     for (String folder : List.of("bin", "conf", "lib", "plugins")) {
       key.addFiles(home.resolve(folder));
     }

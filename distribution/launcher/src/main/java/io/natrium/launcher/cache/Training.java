@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -21,6 +23,14 @@ public final class Training {
   private static final int CLIENTS = 1_000;
   private static final int BATCHES = 200;
   private static final int REQUESTS = 400;
+  private static final int SUBSCRIPTIONS = 20_000;
+  private static final long JOINED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final String CLUSTER =
+      """
+      accounts { APP { users: [{user: app, password: secret}], limits { max_connections: 9 } } }
+      cluster { name: C, listen: '127.0.0.1:-1', routes: [%s], authorization { timeout: 60 } }
+      """;
 
   private final Function<Path, NatsServer> servers;
   private final Path folder;
@@ -48,10 +58,15 @@ public final class Training {
    */
   public static void run(NatsServer first, Function<Path, NatsServer> servers) throws IOException {
     boolean hasJetStream = first.pluginHost().plugin("jetstream").isPresent();
+    boolean hasCluster = first.pluginHost().plugin("cluster").isPresent();
+    boolean hasMonitoring = first.pluginHost().plugin("monitoring").isPresent();
     gatherProfiles(first);
     Training training = new Training(servers, Files.createTempDirectory("natrium-training-"));
     try {
       exchangeMessages(training.start(sampleConfiguration()));
+      if (hasCluster) {
+        training.joinCluster(hasMonitoring ? "http: '127.0.0.1:-1'\n" : "");
+      }
       if (hasJetStream) {
         training.useStream();
       }
@@ -80,6 +95,26 @@ public final class Training {
     try (server;
         TrainingClient client = connect(server)) {
       client.exchangeMessages(0);
+      client.request("training.nobody", "");
+    }
+  }
+
+  /** A second server joins a first one that has subscriptions, and gets a client. */
+  private void joinCluster(String monitoring) throws IOException {
+    String cluster = monitoring + CLUSTER;
+    try (NatsServer seed = start(cluster.formatted(""));
+        TrainingClient subscriber = connect(seed)) {
+      subscriber.exchangeMessages(0);
+      subscriber.subscribe(SUBSCRIPTIONS);
+      String route = "'" + seed.ports().of("cluster").get(0) + "'";
+      try (NatsServer member = start(cluster.formatted(route));
+          TrainingClient client = connect(member)) {
+        long end = System.nanoTime() + JOINED_WITHIN_NANOS;
+        while (member.statistics().subscriptions() < SUBSCRIPTIONS && System.nanoTime() - end < 0) {
+          LockSupport.parkNanos(PAUSE_NANOS);
+        }
+        client.exchangeMessages(10);
+      }
     }
   }
 

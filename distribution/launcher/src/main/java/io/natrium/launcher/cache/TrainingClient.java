@@ -35,7 +35,9 @@ final class TrainingClient implements AutoCloseable {
    * batches, and unsubscribes.
    */
   void exchangeMessages(int batches) throws IOException {
-    send("CONNECT {\"verbose\":false,\"headers\":true,\"user\":\"app\",\"pass\":\"secret\"}");
+    send(
+        "CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true,"
+            + "\"user\":\"app\",\"pass\":\"secret\"}");
     flush();
     send("SUB training.* 1\r\nSUB training.> workers 2\r\nSUB _INBOX.* 3");
     send("PUB training.a 5\r\nhello");
@@ -44,6 +46,16 @@ final class TrainingClient implements AutoCloseable {
       await("PONG");
     }
     send("UNSUB 1\r\nUNSUB 2");
+    flush();
+  }
+
+  /** Subscribes to so many subjects of their own, and to the messages of other clients. */
+  void subscribe(int count) throws IOException {
+    StringBuilder lines = new StringBuilder("SUB training.a 1\r\nSUB training.b workers 2");
+    for (int i = 0; i < count; i++) {
+      lines.append("\r\nSUB subject.").append(i).append(" s").append(i);
+    }
+    send(lines.toString());
     flush();
   }
 
