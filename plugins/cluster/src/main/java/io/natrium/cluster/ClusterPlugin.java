@@ -15,6 +15,7 @@ import io.natrium.spi.Registration;
 import io.natrium.spi.auth.PasswordCheck;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.config.TlsOptions;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.plugin.ConfigHandle;
@@ -82,6 +83,8 @@ public final class ClusterPlugin implements ServerPlugin {
     }
     ownInfo = new OwnInfo(context.server(), options::get, () -> profile, name);
     ScheduledExecutorService executor = context.executors().pool("routes", 1);
+    // The first nested JSON of a JVM takes 30 ms, which would delay the first route.
+    executor.execute(() -> JsonObject.read("{\"nested\":[]}"));
     mesh =
         new ClusterMesh(
             context,
@@ -89,7 +92,7 @@ public final class ClusterPlugin implements ServerPlugin {
             () -> profile,
             name,
             ownInfo,
-            new LinkLogin(() -> hashes, executor),
+            new LinkLogin(() -> hashes, context.executors().pool("passwords", 1)),
             executor);
     LOG.info("Cluster name is {}", name.current());
     if (name.isDynamic()) {

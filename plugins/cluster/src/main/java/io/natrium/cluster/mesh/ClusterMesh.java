@@ -239,8 +239,9 @@ public final class ClusterMesh implements Mesh {
     login.judge(options.get().terms(), user, password, tls, then);
   }
 
+  /** Excludes {@link #left}, or a server that is back on another loop could be forgotten. */
   @Override
-  public Admission enter(RouteConnection route) {
+  public synchronized Admission enter(RouteConnection route) {
     RouteInfo info = route.info();
     boolean isNew = !table.knows(info.id());
     Admission admission = table.enter(route, rule());
@@ -316,7 +317,7 @@ public final class ClusterMesh implements Mesh {
   }
 
   @Override
-  public void left(RouteConnection route) {
+  public synchronized void left(RouteConnection route) {
     if (table.leave(route)) {
       gossip.left(route.info().id());
       addresses.remove(route.info().id());

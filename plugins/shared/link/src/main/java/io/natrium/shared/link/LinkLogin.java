@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -32,8 +33,17 @@ public final class LinkLogin {
 
   private static final Logger LOG = LoggerFactory.getLogger(LinkLogin.class);
 
+  /** Comparisons with a hash that may wait. Strangers could ask for any number of them. */
+  static final int MOST_WAITING = 32;
+
+  private record Match(String hash, String password) {}
+
+  private final Semaphore places = new Semaphore(MOST_WAITING);
   private final Supplier<Optional<PasswordCheck>> hashes;
   private final Executor executor;
+
+  /** Spares further connections the comparison, so that they get in while strangers wait. */
+  private volatile Match last = new Match("", "");
 
   /**
    * Makes one.
@@ -79,11 +89,32 @@ public final class LinkLogin {
       then.accept(false);
       return;
     }
-    try {
-      executor.execute(() -> then.accept(check.get().matches(hash, password)));
-    } catch (RejectedExecutionException stopped) {
+    if (hasMatched(hash, password)) {
+      then.accept(true);
+    } else if (!places.tryAcquire()) {
       then.accept(false);
+    } else {
+      try {
+        executor.execute(() -> then.accept(matches(check.get(), hash, password)));
+      } catch (RejectedExecutionException stopped) {
+        places.release();
+        then.accept(false);
+      }
     }
+  }
+
+  private boolean hasMatched(String hash, String password) {
+    Match known = last;
+    return known.hash().equals(hash) && equal(password, known.password());
+  }
+
+  private boolean matches(PasswordCheck check, String hash, String password) {
+    places.release();
+    boolean matches = hasMatched(hash, password) || check.matches(hash, password);
+    if (matches) {
+      last = new Match(hash, password);
+    }
+    return matches;
   }
 
   private static boolean equal(String one, String other) {
