@@ -4,11 +4,13 @@ import os
 import resource
 import signal
 import socket
+import subprocess
 import threading
 import time
 import unittest.mock
 
 import checks
+import leaves
 from checks import ACCOUNTS, JETSTREAM, connected
 from lab import Cable, background, free_port, main, same, settle, until
 
@@ -71,6 +73,43 @@ def tls(lab, kinds):
     assert before <= {route['rid'] for route in last.get('routez')['routes']}, 'a new certificate closed routes'
     last.reload(config.replace('tls {', f'tls {{ pinned_certs: ["{"a" * 64}"],'))
     until(lambda: last.get('routez')['num_routes'] == 0, 'keys that are not pinned go')
+
+
+def stapling(lab, kinds):
+    """A nats-server with OCSP stapling takes only the routes that it opens to a Natrium itself."""
+    port = free_port()
+    fields = f'tls {{ {lab.certificate("one", f"authorityInfoAccess=OCSP;URI:http://127.0.0.1:{port}")} }}'
+    serial = subprocess.check_output('openssl x509 -noout -serial -in one.pem'.split(), cwd=lab.folder, text=True)
+    with open(lab.folder + '/index', 'w') as index:
+        index.write(f'V\t491231000000Z\t\t{serial[7:-1]}\tunknown\t/CN=one\n')
+    responder = subprocess.Popen(f'openssl ocsp -index index -port {port} -rsigner ca.pem -rkey ca.key -CA ca.pem -ndays 1'.split(),
+                                 cwd=lab.folder, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+    lab.callback(responder.kill)
+    responder.stdout.readline()
+    servers = [lab.server(kind, f's{n}') for n, kind in enumerate(kinds)]
+    for server in servers:
+        server.start(block(server, [other.route for other in servers], fields, 'localhost') + 'ocsp { mode: always }')
+    checks.once_and_in_order(servers)
+    return f'{sum(server.log().count("missing OCSP Staple") for server in servers)} refusals'
+
+
+def circles(lab, kinds):
+    """Each link role meets each other: clusters A and B with gateways, a leaf cluster L of A, and a leaf node of A and of L."""
+    names = ['A0', 'A1', 'B0', 'L0', 'L1', 'D0', 'E0']
+    a0, a1, b0, l0, l1, d0, e0 = servers = [lab.server(kinds[n % len(kinds)], name) for n, name in enumerate(names)]
+    hubs = {l0: a0, l1: a1, d0: l1, e0: a0}
+    for server in servers:
+        name = server.name[0]
+        config = ACCOUNTS + leaves.leafnodes(leaves.listens(server), *([leaves.remote(hubs[server].leaf)] if server in hubs else []))
+        if name in 'AL':
+            config += leaves.cluster(name, server, *(other for other in servers if other.name[0] == name))
+        if name in 'AB':
+            config += (f'gateway {{ name: {name}, listen: "127.0.0.1:{server.gateway}", gateways: ['
+                       f'{{name: A, url: "nats://127.0.0.1:{a0.gateway}"}}, {{name: B, url: "nats://127.0.0.1:{b0.gateway}"}}] }}')
+        server.start(config)
+    checks.once_and_in_order(servers)
+    for publisher in servers:
+        checks.shares(publisher, [other for other in servers if other is not publisher], 100)
 
 
 def permissions(lab, kinds):
@@ -236,5 +275,6 @@ def cabled(lab, kinds):
 
 
 if __name__ == '__main__':
-    main(__doc__, [traffic, compression, pools, unnamed, tls, permissions, reloads, new_password, route_removed, rejoin,
-                   strangers, flooded, draining, rolling, streams_elsewhere, *checks.faults(cabled)], 'NNN,NRN,RNR')
+    main(__doc__, [traffic, compression, pools, unnamed, tls, stapling, circles, permissions, reloads, new_password,
+                   route_removed, rejoin, strangers, flooded, draining, rolling, streams_elsewhere, *checks.faults(cabled)],
+         'NNN,NRN,RNR')

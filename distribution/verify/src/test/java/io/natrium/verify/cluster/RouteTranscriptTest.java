@@ -190,6 +190,21 @@ class RouteTranscriptTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"CONNECT {}", "SUB foo 1", "A+ $G", "RS+ $G"})
+  void shouldCloseAnOpenRouteForWhatDoesNotBelongThere(String line) throws IOException {
+    try (EmbeddedServer server = start("")) {
+      Peer route = connect(server, "cluster");
+      route.send(CONNECT + INFO);
+      route.untilPong();
+
+      route.send(line + "\r\nPING\r\n");
+
+      assertTrue(route.in().lines().noneMatch("PONG"::equals));
+      route.socket().close();
+    }
+  }
+
   @Test
   void shouldTakeLittleBeforeItKnowsWhoConnects() throws IOException {
     try (EmbeddedServer server = start("")) {
