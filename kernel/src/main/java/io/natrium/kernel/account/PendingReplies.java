@@ -111,6 +111,10 @@ public final class PendingReplies {
     return some;
   }
 
+  public boolean isEmpty() {
+    return byReply.isEmpty();
+  }
+
   public Route forget(byte[] reply) {
     return byReply.remove(ByteKey.of(reply, 0, reply.length));
   }

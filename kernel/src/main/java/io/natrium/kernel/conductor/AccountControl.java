@@ -38,7 +38,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -279,9 +278,9 @@ final class AccountControl
     };
   }
 
-  /** Removes late replies every second. */
-  Registration watchReplies(ConductorThread conductor) {
-    return conductor.repeat(services::expireReplies, 1, 1, TimeUnit.SECONDS);
+  /** Removes late replies every second, while any reply is awaited. */
+  void watchReplies(ConductorThread conductor) {
+    services.watchReplies(sweep -> conductor.later(sweep, 1));
   }
 
   /**

@@ -40,7 +40,6 @@ import io.natrium.kernel.session.PendingLogins;
 import io.natrium.kernel.session.ServerSessions;
 import io.natrium.kernel.session.SessionEnvironment;
 import io.natrium.kernel.transport.TransportRegistry;
-import io.natrium.spi.Registration;
 import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.account.ConfiguredUsers;
 import io.natrium.spi.config.Position;
@@ -120,8 +119,6 @@ public final class Conductor {
   private final InProcessTransport inProcess;
 
   private ServerHeader header; // once it is identified
-  private Registration watch = () -> {};
-  private Registration upkeep = () -> {};
   private volatile Instant configured = Instant.now();
   private volatile LifecycleListener lifecycle = new LifecycleListener() {};
   private volatile ServerState state = ServerState.NEW;
@@ -313,8 +310,8 @@ public final class Conductor {
     PluginsDocument ofPlugins = new PluginsDocument(plugins);
     monitoring.provide("PLUGINZ", ofPlugins::write);
     monitoring.health("plugins", ofPlugins);
-    watch = accountControl.watchReplies(thread);
-    upkeep = new MemoryUpkeep(blocks, loops, accounts).begin(thread);
+    accountControl.watchReplies(thread);
+    new MemoryUpkeep(blocks, loops, accounts, thread).begin();
     header =
         new ServerHeader(
             current.identity(),
@@ -514,8 +511,6 @@ public final class Conductor {
     pluginAccess.close();
     listener.close();
     protocol.open(false);
-    watch.close();
-    upkeep.close();
     system.close();
     plugins.drainServices(SERVICES_GRACE);
     connections.withLeafNodes().forEach(session -> session.close(CloseReason.SERVER_SHUTDOWN));

@@ -2,6 +2,8 @@ package io.natrium.kernel.conductor;
 
 import io.natrium.spi.Registration;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -21,6 +23,8 @@ final class ConductorThread {
 
   private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(this::make);
+  private final Set<Future<?>> delayed = new HashSet<>();
+  private boolean cancelled; // both guarded by the set
   private final Thread worker;
   private Runnable body;
 
@@ -46,19 +50,34 @@ final class ConductorThread {
 
   /** Repeats a step with a pause between. A step that fails is logged and repeated all the same. */
   Registration repeat(Runnable step, long first, long pause, TimeUnit unit) {
-    Future<?> repeating =
-        executor.scheduleWithFixedDelay(
-            () -> {
-              try {
-                step.run();
-              } catch (RuntimeException failure) { // it would end the repetition without a word
-                LOG.error("A step that the server repeats failed", failure);
-              }
-            },
-            first,
-            pause,
-            unit);
+    Future<?> repeating = executor.scheduleWithFixedDelay(() -> logged(step), first, pause, unit);
     return () -> repeating.cancel(false);
+  }
+
+  /** Runs a step after some seconds, unless the thread ends first. Thread: any. */
+  void later(Runnable step, long seconds) {
+    synchronized (delayed) {
+      if (!cancelled) {
+        delayed.removeIf(Future::isDone);
+        delayed.add(executor.schedule(() -> logged(step), seconds, TimeUnit.SECONDS));
+      }
+    }
+  }
+
+  /** Drops the steps of {@link #later}, also future ones, so that they do not delay the end. */
+  private void cancelLater() {
+    synchronized (delayed) {
+      cancelled = true;
+      delayed.forEach(step -> step.cancel(false));
+    }
+  }
+
+  private static void logged(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException failure) { // the executor would keep it without a word
+      LOG.error("A step that the server repeats failed", failure);
+    }
   }
 
   /** Runs a step, waits for it and throws its exception. Thread: any other. */
@@ -106,6 +125,7 @@ final class ConductorThread {
 
   /** Ends the thread after the steps that it has. */
   void end() {
+    cancelLater();
     executor.shutdown();
   }
 

@@ -4,8 +4,6 @@ import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Accounts;
 import io.natrium.kernel.outbound.BlockPool;
 import io.natrium.kernel.route.LoopContexts;
-import io.natrium.spi.Registration;
-import java.util.concurrent.TimeUnit;
 
 /** Frees unused outbound blocks and match results. Runs on the conductor. */
 final class MemoryUpkeep {
@@ -16,24 +14,33 @@ final class MemoryUpkeep {
   private final BlockPool blocks;
   private final LoopContexts loops;
   private final Accounts accounts;
+  private final ConductorThread conductor;
   private int seconds;
 
-  MemoryUpkeep(BlockPool blocks, LoopContexts loops, Accounts accounts) {
+  MemoryUpkeep(BlockPool blocks, LoopContexts loops, Accounts accounts, ConductorThread conductor) {
     this.blocks = blocks;
     this.loops = loops;
     this.accounts = accounts;
+    this.conductor = conductor;
   }
 
-  Registration begin(ConductorThread conductor) {
-    return conductor.repeat(this::look, 1, 1, TimeUnit.SECONDS);
+  void begin() {
+    next();
+  }
+
+  private void next() {
+    int pause = loops.rememberMuch() ? 1 : PERIOD - seconds;
+    seconds = (seconds + pause) % PERIOD;
+    conductor.later(this::look, pause);
   }
 
   private void look() {
-    seconds = (seconds + 1) % PERIOD;
-    if (seconds == 0) {
+    boolean all = seconds == 0;
+    next();
+    if (all) {
       blocks.trim();
     }
-    loops.tidy(seconds == 0, this::isCurrent);
+    loops.tidy(all, this::isCurrent);
   }
 
   private boolean isCurrent(Account account) {

@@ -48,10 +48,11 @@ public final class ServerStatsDocument {
 
   /** Writes the field {@code statsz}. */
   public void write(JsonOut out) {
+    int cores = Runtime.getRuntime().availableProcessors(); // reads files in a container
     out.name("statsz").beginObject();
     out.name("start").value(ServerHeader.time(started));
     out.name("mem").value(memory());
-    out.name("cores").value(Runtime.getRuntime().availableProcessors());
+    out.name("cores").value(cores);
     out.name("cpu").value(load());
     out.name("connections").value(connections.count());
     out.name("total_connections").value(connections.total());
@@ -74,7 +75,7 @@ public final class ServerStatsDocument {
     out.name("active_servers").raw(described.getOrDefault("active_servers", "1"));
     described.remove("active_servers");
     described.forEach((field, value) -> out.name(field).raw(value));
-    out.name("gomaxprocs").value(Runtime.getRuntime().availableProcessors());
+    out.name("gomaxprocs").value(cores);
     out.endObject();
   }
 

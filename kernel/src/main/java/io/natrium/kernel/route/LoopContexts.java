@@ -37,6 +37,18 @@ public final class LoopContexts {
     return context;
   }
 
+  /** True if a context has tables that one call of {@link #tidy} does not cover. */
+  public synchronized boolean rememberMuch() {
+    boolean much = false;
+    for (LoopContext context : byLoop.values()) {
+      much |= context.remembersMuch();
+    }
+    for (LoopContext context : inside) {
+      much |= context.remembersMuch();
+    }
+    return much;
+  }
+
   /** Has all loops, or those with large tables, remove what is invalid. Does not wait. */
   public void tidy(boolean all, Predicate<Account> current) {
     Map<IoLoop, LoopContext> contexts;

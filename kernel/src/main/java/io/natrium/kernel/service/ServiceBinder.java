@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
@@ -46,6 +47,7 @@ public final class ServiceBinder {
   private final LoopContext context;
   private final OutboundBuffer gate = new OutboundBuffer(new BlockPool(0), Long.MAX_VALUE);
   private final Map<Account, List<SubscriptionEntry>> entered = new HashMap<>();
+  private final ReplyExpiry expiry = new ReplyExpiry(this::expireReplies);
   private final List<Loan> loans = new CopyOnWriteArrayList<>();
 
   /** A service of the system account that others may use. */
@@ -175,7 +177,7 @@ public final class ServiceBinder {
               SubscriptionOwner.NONE,
               gate,
               bound.local(),
-              new ServiceImportRoute(account, bound, to == accounts.system(), gate));
+              new ServiceImportRoute(account, bound, to == accounts.system(), gate, expiry));
       account.index().add(entry);
       added.add(entry);
     } catch (TransformException wrong) {
@@ -184,13 +186,21 @@ public final class ServiceBinder {
     }
   }
 
-  /** Removes replies that did not come in time, or that nobody waits for any more. */
-  public void expireReplies() {
+  /** Has replies expire on the conductor, whose executor runs each task after a pause. */
+  public void watchReplies(Executor afterPause) {
+    expiry.begin(afterPause);
+  }
+
+  /** Removes replies that are late, or that nobody waits for any more; true if others are left. */
+  private boolean expireReplies() {
+    boolean left = false;
     long now = System.nanoTime();
     for (Account account : accounts.all()) {
       account.replies().expire(now, this::isAbandoned, this::lost);
+      left |= !account.replies().isEmpty();
     }
     context.fanOut().endBatch();
+    return left;
   }
 
   private boolean isAbandoned(PendingReplies.Route route) {

@@ -29,12 +29,19 @@ final class ServiceImportRoute extends ImportRoute {
   private final ServiceImport service;
   private final boolean toSystem;
   private final OutboundBuffer gate;
+  private final ReplyExpiry expiry;
 
-  ServiceImportRoute(Account from, ServiceImport service, boolean toSystem, OutboundBuffer gate) {
+  ServiceImportRoute(
+      Account from,
+      ServiceImport service,
+      boolean toSystem,
+      OutboundBuffer gate,
+      ReplyExpiry expiry) {
     this.from = from;
     this.service = service;
     this.toSystem = toSystem;
     this.gate = gate;
+    this.expiry = expiry;
   }
 
   /** Other servers take the request into the account by themselves. */
@@ -99,10 +106,17 @@ final class ServiceImportRoute extends ImportRoute {
 
   /** A subject in the other account by which traces come back; null if too many are awaited. */
   private byte[] awaitTraces(Account to, byte[] destination) {
-    ServiceReplyRoute.subscribe(to, gate);
-    return to.replies()
-        .await(
-            from, destination, AccountExport.ResponseType.STREAM, service.thresholdNanos(), null);
+    ServiceReplyRoute.subscribe(to, gate, expiry);
+    byte[] subject =
+        to.replies()
+            .await(
+                from,
+                destination,
+                AccountExport.ResponseType.STREAM,
+                service.thresholdNanos(),
+                null);
+    expiry.awaited();
+    return subject;
   }
 
   /** The reply subject for the service; null if too many replies are awaited. */
@@ -116,8 +130,11 @@ final class ServiceImportRoute extends ImportRoute {
     if (isAcknowledgement(original)) {
       return original;
     }
-    ServiceReplyRoute.subscribe(to, gate);
-    return to.replies().await(from, original, service.response(), service.thresholdNanos(), timing);
+    ServiceReplyRoute.subscribe(to, gate, expiry);
+    byte[] subject =
+        to.replies().await(from, original, service.response(), service.thresholdNanos(), timing);
+    expiry.awaited();
+    return subject;
   }
 
   /** Such a reply subject crosses accounts unchanged, because clients read it (JS-030). */

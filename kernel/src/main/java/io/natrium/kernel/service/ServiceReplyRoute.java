@@ -22,14 +22,16 @@ final class ServiceReplyRoute extends ImportRoute {
 
   private final Account account;
   private final OutboundBuffer gate;
+  private final ReplyExpiry expiry;
 
-  private ServiceReplyRoute(Account account, OutboundBuffer gate) {
+  private ServiceReplyRoute(Account account, OutboundBuffer gate, ReplyExpiry expiry) {
     this.account = account;
     this.gate = gate;
+    this.expiry = expiry;
   }
 
   /** Subscribes an account's replies once, with a gate in place of a buffer. */
-  static void subscribe(Account account, OutboundBuffer gate) {
+  static void subscribe(Account account, OutboundBuffer gate, ReplyExpiry expiry) {
     PendingReplies replies = account.replies();
     if (!replies.isSubscribed()) {
       replies.subscribe(
@@ -37,7 +39,7 @@ final class ServiceReplyRoute extends ImportRoute {
               SubscriptionOwner.NONE,
               gate,
               replies.pattern(),
-              new ServiceReplyRoute(account, gate)));
+              new ServiceReplyRoute(account, gate, expiry)));
     }
   }
 
@@ -108,10 +110,13 @@ final class ServiceReplyRoute extends ImportRoute {
     if (ServiceImportRoute.isAcknowledgement(original)) {
       return original;
     }
-    subscribe(route.requester(), gate);
-    return route
-        .requester()
-        .replies()
-        .await(account, original, route.response(), route.threshold(), null);
+    subscribe(route.requester(), gate, expiry);
+    byte[] subject =
+        route
+            .requester()
+            .replies()
+            .await(account, original, route.response(), route.threshold(), null);
+    expiry.awaited();
+    return subject;
   }
 }

@@ -23,6 +23,7 @@ public final class InlineCalls {
   private final AtomicReferenceArray<Thread> callers = new AtomicReferenceArray<>(SLOTS);
   private final AtomicLongArray since = new AtomicLongArray(SLOTS);
   private final long[] warned = new long[SLOTS];
+  private final long[] ownIds = new long[SLOTS];
   private volatile boolean revoked;
   private volatile boolean isWatched;
 
@@ -57,6 +58,18 @@ public final class InlineCalls {
     int slot = slot();
     since.setOpaque(slot, began);
     callers.setRelease(slot, Thread.currentThread());
+    if (!watch.isAlert() && !isOwn(slot)) {
+      watch.wake();
+    }
+  }
+
+  /** Remembers the answer, because the question takes a lock. */
+  private boolean isOwn(int slot) {
+    Thread caller = Thread.currentThread();
+    if (ownIds[slot] != caller.getId() && own.test(caller)) {
+      ownIds[slot] = caller.getId();
+    }
+    return ownIds[slot] == caller.getId();
   }
 
   /** The call that began then is over. */
@@ -96,17 +109,23 @@ public final class InlineCalls {
     void held(InlineCalls calls, Thread thread, long nanos, boolean first);
   }
 
-  /** Looks for calls that are under way for longer than the limit. Thread: the watch's. */
-  void look(long now, Finding finding) {
+  /**
+   * Looks for calls that are under way for longer than the limit; true if any call is under way.
+   * Thread: the watch's.
+   */
+  boolean look(long now, Finding finding) {
+    boolean any = false;
     for (int i = 0; i < SLOTS; i++) {
       Thread thread = callers.getAcquire(i);
       long began = since.getOpaque(i);
       long held = now - began;
+      any |= thread != null;
       if (thread != null && held > LoopWatch.LIMIT_NANOS && !own.test(thread)) {
         boolean first = warned[i] != began;
         warned[i] = began;
         finding.held(this, thread, held, first);
       }
     }
+    return any;
   }
 }

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds plugins that keep IO loops from their work. Code of a plugin that runs on the thread of its
- * caller leaves a mark while it does, at which this looks ten times a second.
+ * caller leaves a mark while it does, at which this looks ten times a second. Without such calls it
+ * sleeps.
  *
  * <p>A thread that waits or sleeps inside a plugin for longer than 100 ms is a fault of the plugin,
  * which is then taken out of service. A thread that computes gets a second of processor time. Any
@@ -52,7 +53,11 @@ public final class LoopWatch implements AutoCloseable {
   private final Map<Thread, Long> firstSeen = new WeakHashMap<>();
 
   private boolean looking;
-  private long due;
+  private volatile Thread watcher;
+
+  /** True if another look is sure to come. */
+  private volatile boolean alert;
+
   private long lastPause = System.nanoTime();
 
   /** A call that took too long and is over. */
@@ -81,18 +86,52 @@ public final class LoopWatch implements AutoCloseable {
       watched.add(calls);
       if (!looking && !timer.isShutdown()) {
         looking = true;
-        next();
+        timer.execute(this::keepLooking);
       }
     }
   }
 
   public void forget(InlineCalls calls) {
     watched.remove(calls);
+    wake();
   }
 
-  private void next() {
-    due = System.nanoTime() + LOOK_NANOS;
-    timer.schedule(this::look, LOOK_NANOS, TimeUnit.NANOSECONDS);
+  boolean isAlert() {
+    return alert;
+  }
+
+  /** Asks for a look. Thread: any. */
+  void wake() {
+    alert = true;
+    LockSupport.unpark(watcher);
+  }
+
+  /**
+   * The pause stands between the end of an alert and the look, so the look sees the mark of each
+   * call that did not wake it.
+   */
+  private void keepLooking() {
+    watcher = Thread.currentThread();
+    try {
+      while (isNeeded()) {
+        alert = false;
+        long due = System.nanoTime() + LOOK_NANOS;
+        TimeUnit.NANOSECONDS.sleep(LOOK_NANOS);
+        boolean again = look(due);
+        while (!again && !alert && !watched.isEmpty() && !Thread.currentThread().isInterrupted()) {
+          LockSupport.park(this);
+        }
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean isNeeded() {
+    synchronized (watched) {
+      looking = !watched.isEmpty() && !timer.isShutdown();
+      return looking;
+    }
   }
 
   /** A call took too long; called by whoever made it. */
@@ -102,26 +141,28 @@ public final class LoopWatch implements AutoCloseable {
       return;
     }
     returns.add(new Returned(calls, began, took));
+    wake();
   }
 
-  private void look() {
+  /** True if a call may still be under way. */
+  private boolean look(long due) {
+    boolean again = false;
     try {
       long now = System.nanoTime();
       if (now - due > LATE_NANOS) {
         lastPause = now;
+        again = true;
       } else {
-        watched.forEach(calls -> calls.look(now, this::held));
+        for (InlineCalls calls : watched) {
+          again |= calls.look(now, this::held);
+        }
       }
       drainReturns();
     } catch (RuntimeException e) { // the watch has to go on
       LOG.warn("Looking for plugins that hold loops failed: {}", e.toString());
+      again = true;
     }
-    synchronized (watched) {
-      looking = !watched.isEmpty() && !timer.isShutdown();
-      if (looking) {
-        next();
-      }
-    }
+    return again;
   }
 
   private void held(InlineCalls calls, Thread thread, long nanos, boolean first) {

@@ -26,9 +26,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Follows a plugins directory: a new jar is loaded, a changed one reloaded, one that is gone
- * unloaded. It polls, which works on every file system and needs no descriptor; a jar counts only
- * after it looked the same for several polls, so one that is still being copied is left alone. What
- * the host refuses is tried again when the file changes or when another plugin was loaded.
+ * unloaded. It polls while files change, and otherwise waits for {@link DirectoryEvents}. A jar
+ * counts only after it looked the same for several polls, so one that is still being copied is left
+ * alone. What the host refuses is tried again when the file changes or when another plugin was
+ * loaded.
  *
  * <p>Owner: its own thread. It waits for each operation of the host, but not long for a plugin that
  * hangs, so that other jars get their turn. Off until {@link #start}.
@@ -45,6 +46,10 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
   private final Duration interval;
   private final Duration grace;
   private final Map<Path, Seen> seen = new LinkedHashMap<>();
+
+  /** True if the last poll left out a jar with which the host was busy. */
+  private boolean passedOver;
+
   private Thread thread;
   private volatile boolean closed;
 
@@ -96,16 +101,31 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
   }
 
   private void watch() {
-    while (!closed) {
-      try {
-        TimeUnit.NANOSECONDS.sleep(interval.toNanos());
-        poll();
-      } catch (InterruptedException e) {
-        return;
-      } catch (RuntimeException e) {
-        LOG.warn("Watching {} failed, it goes on: {}", directory, Failures.describe(e));
+    try (DirectoryEvents events = new DirectoryEvents(directory)) {
+      boolean quiet = false;
+      while (!closed) {
+        // Also an event is followed by a pause, since other files there may change all the time.
+        boolean waited = quiet && events.await();
+        TimeUnit.NANOSECONDS.sleep(interval.toNanos() / (waited ? 2 : 1));
+        quiet = pollSafely();
       }
+    } catch (InterruptedException end) {
+      Thread.currentThread().interrupt();
     }
+  }
+
+  /** True if only an event can bring anything new. The target of a link changes without one. */
+  private boolean pollSafely() throws InterruptedException {
+    try {
+      poll();
+    } catch (RuntimeException e) {
+      LOG.warn("Watching {} failed, it goes on: {}", directory, Failures.describe(e));
+      return false;
+    }
+    return !passedOver
+        && Files.isDirectory(directory)
+        && seen.values().stream().allMatch(file -> file.polls >= SAME_POLLS)
+        && seen.keySet().stream().noneMatch(Files::isSymbolicLink);
   }
 
   /** Looks once, and acts on what has settled. */
@@ -114,9 +134,11 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
     Set<Path> all = new LinkedHashSet<>(seen.keySet());
     all.addAll(present.keySet());
     boolean loaded = false;
+    passedOver = false;
     for (Path jar : all) {
       Seen file = seen.computeIfAbsent(jar, path -> new Seen());
       if (file.isBusy()) {
+        passedOver = true;
         continue;
       }
       Stamp stamp = present.get(jar);
@@ -142,7 +164,8 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
     if (!Files.isDirectory(directory)) {
       return present;
     }
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.jar")) {
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(directory, file -> file.toString().endsWith(".jar"))) {
       for (Path file : files) {
         stamp(file).ifPresent(stamp -> present.put(file, stamp));
       }

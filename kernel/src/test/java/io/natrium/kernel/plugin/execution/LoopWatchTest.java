@@ -1,15 +1,19 @@
 package io.natrium.kernel.plugin.execution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class LoopWatchTest {
 
@@ -70,6 +74,20 @@ class LoopWatchTest {
     assertEquals(1, meter.loopHolds());
     release.countDown();
     loop.join();
+  }
+
+  @Test
+  @Timeout(2 * PATIENCE_SECONDS)
+  void shouldSleepWithoutCallsAndWakeForTheNext() throws InterruptedException {
+    InlineCalls calls = calls("slow", thread -> false);
+    while (Thread.getAllStackTraces().keySet().stream()
+        .noneMatch(thread -> LockSupport.getBlocker(thread) == watch)) {
+      assertNull(blamed.poll(20, TimeUnit.MILLISECONDS));
+    }
+
+    inside(calls, this::awaitRelease);
+
+    assertNotNull(blamed.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
   }
 
   @Test

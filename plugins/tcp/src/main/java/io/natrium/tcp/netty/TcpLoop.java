@@ -40,6 +40,7 @@ public final class TcpLoop implements IoLoop {
 
   private static final Logger LOG = LoggerFactory.getLogger(TcpLoop.class);
   private static final int FLUSH_ROUNDS = 4;
+  private static final long LONGEST_SLEEP = TimeUnit.MINUTES.toNanos(10);
 
   /** From here on a loop counts as one that does not answer; a busy one comes to its tasks. */
   private static final long SILENCE = TimeUnit.MILLISECONDS.toNanos(250);
@@ -309,6 +310,17 @@ public final class TcpLoop implements IoLoop {
 
     void wakeUp() {
       wakeup(false);
+    }
+
+    /** Netty would wake a loop without a timer every second. */
+    @Override
+    protected long deadlineNanos() {
+      return super.deadlineNanos() + (nextScheduledTaskDeadlineNanos() < 0 ? LONGEST_SLEEP : 0);
+    }
+
+    @Override
+    protected long delayNanos(long now) {
+      return super.delayNanos(now) + (nextScheduledTaskDeadlineNanos() < 0 ? LONGEST_SLEEP : 0);
     }
 
     @Override

@@ -16,6 +16,8 @@ final class LinkPings {
 
   private static final byte[] PING = "PING\r\n".getBytes(US_ASCII);
   private static final long FIRST_MILLIS = 1_000;
+  private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+  private static final long LONG_PAUSE = 10 * SECOND;
 
   private final IoLoop loop;
   private final WireSink wire;
@@ -60,7 +62,13 @@ final class LinkPings {
 
   private void again() {
     send();
-    timer = loop.schedule(this::next, interval.toNanos(), TimeUnit.NANOSECONDS);
+    timer = loop.schedule(this::next, pauseNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** A long pause ends at a whole second, so that the links of a pool wake an idle server once. */
+  private long pauseNanos() {
+    long pause = interval.toNanos();
+    return pause < LONG_PAUSE ? pause : pause - Math.floorMod(System.nanoTime() + pause, SECOND);
   }
 
   private void send() {
