@@ -84,7 +84,7 @@ public final class SystemServices implements AutoCloseable {
   private final Executor executor;
   private final SystemThread reloads = new SystemThread("natrium-reload");
   private final MonitorRegistry documents;
-  private final Map<String, List<Subscription>> served = new HashMap<>(); // executor
+  private final Map<String, List<Subscription>> served = new HashMap<>(); // guarded by this
   private final Connections connections;
 
   public SystemServices(
@@ -98,14 +98,17 @@ public final class SystemServices implements AutoCloseable {
     this.documents = documents;
     this.connections = connections;
     this.executor = executor;
-    documents.onChange(name -> executor.execute(() -> follow(name)));
+    documents.onChange(this::follow);
     listen("$SYS.REQ.USER.*.INFO", this::answerUser);
   }
 
   // ---- the server
 
-  /** Subscribes to the subjects of a new document, and unsubscribes those of a removed one. */
-  private void follow(String name) {
+  /**
+   * Subscribes to the subjects of a new document, and unsubscribes those of a removed one. Thread:
+   * the one that registers it, so that a server that is ready has responders.
+   */
+  private synchronized void follow(String name) {
     boolean there = documents.byName(name).isPresent() && !RESERVED.contains(name);
     if (there && !served.containsKey(name)) {
       Service service = (request, account, out) -> document(name, request, out);

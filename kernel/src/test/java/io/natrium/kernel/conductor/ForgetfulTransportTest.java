@@ -13,7 +13,6 @@ import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.session.InternalClient;
-import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.transport.CloseCause;
 import io.natrium.spi.transport.DialSpec;
@@ -166,18 +165,10 @@ class ForgetfulTransportTest {
     }
   }
 
-  /** Returns when the subscriptions of the system account are there, which follow the start. */
-  private static void awaitSystemServices(NatsServer server) {
-    try (InternalClient system = server.client("$SYS")) {
-      Message request = Message.of("$SYS.REQ.SERVER.PING.IDZ", null, null, new byte[0]);
-      system.request(request, Duration.ofSeconds(30)).toCompletableFuture().join();
-    }
-  }
-
   private static void unloadWithPeers(Forgetful transport, boolean reload) throws Exception {
     try (NatsServer server = NatsServer.builder().plugin("forgetful", transport).build().start();
         InternalClient publisher = server.client()) {
-      awaitSystemServices(server);
+
       long subscriptions = server.statistics().subscriptions();
       long memory = server.statistics().outboundMemory();
       StreamHandler first = transport.connect();

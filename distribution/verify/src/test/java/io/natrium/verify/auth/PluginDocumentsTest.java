@@ -2,6 +2,7 @@ package io.natrium.verify.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,12 +16,10 @@ import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.session.InternalClient;
-import io.natrium.spi.session.NoRespondersException;
 import io.natrium.verify.client.EmbeddedServer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +31,7 @@ class PluginDocumentsTest {
 
   private final Weather weather = new Weather();
   private final EmbeddedServer server =
-      EmbeddedServer.start("", builder -> builder.plugin("weather", weather));
+      EmbeddedServer.start("port: -1\n", builder -> builder.plugin("weather", weather));
   private final InternalClient system = server.server().client("$SYS");
 
   @AfterEach
@@ -134,20 +133,12 @@ class PluginDocumentsTest {
   }
 
   @Test
-  void shouldEndWithTheirRegistration() throws Exception {
+  void shouldEndAndBeginWithTheirRegistration() throws Exception {
     endsWith(ask("PING", "WEATHERZ", ""), "\"here\"}}");
     weather.document.close();
-    // The subject is left on another thread; until then nobody answers.
-    Throwable cause = null;
-    while (!(cause instanceof NoRespondersException)) {
-      CompletionStage<?> request =
-          system.request("$SYS.REQ.SERVER.PING.WEATHERZ", new byte[0], Duration.ofMillis(100));
-      cause =
-          assertThrows(
-                  ExecutionException.class,
-                  () -> request.toCompletableFuture().get(20, TimeUnit.SECONDS))
-              .getCause();
-    }
+    assertFalse(system.hasInterest("$SYS.REQ.SERVER.PING.WEATHERZ"));
+    weather.register("WEATHERZ");
+    assertTrue(system.hasInterest("$SYS.REQ.SERVER.PING.WEATHERZ"));
   }
 
   @Test
