@@ -200,7 +200,9 @@ class InProcessClientsTest {
 
     void expect(String... lines) throws IOException {
       for (String line : lines) {
-        assertEquals(line, reader.readLine());
+        String next = reader.readLine();
+        // A PING comes about two seconds after CONNECT.
+        assertEquals(line, "PING".equals(next) ? reader.readLine() : next);
       }
     }
 

@@ -4,15 +4,17 @@ import io.natrium.cluster.ClusterPlugin;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.MonitorRequest;
-import io.natrium.spi.monitor.Monitoring;
+import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.session.InternalClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -37,7 +39,7 @@ public final class ClusterUnderTest implements AutoCloseable {
   private final List<ServerUnderTest> servers = new ArrayList<>();
   private final RouteNetwork network;
 
-  private final Map<ServerUnderTest, Monitoring> documents = new ConcurrentHashMap<>();
+  private final Map<ServerUnderTest, PluginContext> contexts = new ConcurrentHashMap<>();
 
   private ClusterUnderTest(int size, IntFunction<String> configs) {
     network = new RouteNetwork(size);
@@ -53,7 +55,7 @@ public final class ClusterUnderTest implements AutoCloseable {
       ServerUnderTest server =
           ServerUnderTest.with("server_name: test-" + i + "\n" + block + store + config);
       server.plugin("cluster", ClusterPlugin::new);
-      server.plugin("test-health", () -> context -> documents.put(server, context.monitoring()));
+      server.plugin("test-health", () -> context -> contexts.put(server, context));
       servers.add(server);
     }
   }
@@ -112,15 +114,23 @@ public final class ClusterUnderTest implements AutoCloseable {
 
   /** Waits until each server that runs knows the subscriptions of every other. */
   public void awaitConnected() {
+    awaitInterest(server -> server.server().client());
+    // The system account has a route of its own, which a server opens after the others.
+    awaitInterest(
+        server -> {
+          String system = contexts.get(server).accounts().system();
+          return system.isEmpty() ? server.server().client() : server.server().client(system);
+        });
+  }
+
+  private void awaitInterest(Function<ServerUnderTest, InternalClient> connect) {
     List<InternalClient> clients =
-        servers.stream()
-            .filter(ServerUnderTest::isRunning)
-            .map(server -> server.server().client())
-            .toList();
+        servers.stream().filter(ServerUnderTest::isRunning).map(connect).toList();
     try {
-      for (int i = 0; i < clients.size(); i++) {
-        String subject = "natrium.test.connected." + i;
-        clients.get(i).subscribe(subject, null, message -> {});
+      for (InternalClient subscriber : clients) {
+        // A route that is about to close may still hold the interest of an earlier call.
+        String subject = "natrium.test.connected." + UUID.randomUUID();
+        subscriber.subscribe(subject, null, message -> {});
         clients.forEach(
             client ->
                 await(
@@ -145,7 +155,12 @@ public final class ClusterUnderTest implements AutoCloseable {
 
   private JsonObject health(ServerUnderTest server) {
     JsonOut out = new JsonOut();
-    documents.get(server).byName("HEALTHZ").orElseThrow().answer(MonitorRequest.EMPTY, out);
+    contexts
+        .get(server)
+        .monitoring()
+        .byName("HEALTHZ")
+        .orElseThrow()
+        .answer(MonitorRequest.EMPTY, out);
     return JsonObject.read(out.text());
   }
 

@@ -20,7 +20,12 @@ class ClusterUnderTestTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private static Connection connect(ServerUnderTest server) throws Exception {
-    return Nats.connect(new Options.Builder().server(server.url()).noReconnect().build());
+    return Nats.connect(
+        new Options.Builder()
+            .server(server.url())
+            .connectionTimeout(PATIENCE)
+            .noReconnect()
+            .build());
   }
 
   /** Publishes until the message is there, since interest takes a moment to cross. */

@@ -12,6 +12,7 @@ import io.natrium.spi.session.InternalClient;
 import io.natrium.tcp.TcpPlugin;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.Subscription;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -152,7 +153,12 @@ class EmbeddedLifeTest {
     int seen = 0;
     try (NatsServer server =
             start("server_name: \"s" + number + "\", max_payload: " + (100 + number));
-        Connection client = Nats.connect(server.ports().nats().get(0))) {
+        Connection client =
+            Nats.connect(
+                Options.builder()
+                    .server(server.ports().nats().get(0))
+                    .connectionTimeout(Duration.ofSeconds(30))
+                    .build())) {
       assertEquals(100 + number, client.getServerInfo().getMaxPayload());
       Subscription subscription = client.subscribe("same.subject");
       client.flush(Duration.ofSeconds(10));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.jetstream.store.StoreContent;
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
@@ -15,11 +16,11 @@ import io.natrium.spi.subject.AccountHash;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,10 +70,10 @@ class EdgeCasesTest {
   private void crash() throws IOException {
     Path from = directory.resolve(store);
     store += "-killed";
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, directory.resolve(store).resolve(from.relativize(file)));
-      }
+    for (Map.Entry<Path, byte[]> file : StoreContent.read(from).entrySet()) {
+      Path copy = directory.resolve(store).resolve(file.getKey());
+      Files.createDirectories(copy.getParent());
+      Files.write(copy, file.getValue());
     }
     stop();
     start();

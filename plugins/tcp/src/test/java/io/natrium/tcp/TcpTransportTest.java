@@ -635,7 +635,15 @@ class TcpTransportTest {
           .schedule(() -> ran.complete(channel.loop().inLoop()), 5, TimeUnit.MILLISECONDS);
       assertTrue(ran.get(5, TimeUnit.SECONDS));
       AtomicInteger cancelled = new AtomicInteger();
-      channel.loop().schedule(cancelled::incrementAndGet, 30, TimeUnit.MILLISECONDS).close();
+      // On the loop, so that the timer cannot run before it is taken back.
+      CompletableFuture.runAsync(
+              () ->
+                  channel
+                      .loop()
+                      .schedule(cancelled::incrementAndGet, 30, TimeUnit.MILLISECONDS)
+                      .close(),
+              channel.loop()::execute)
+          .join();
       CompletableFuture<Void> later = new CompletableFuture<>();
       channel.loop().schedule(() -> later.complete(null), 60, TimeUnit.MILLISECONDS);
       later.get(5, TimeUnit.SECONDS);

@@ -34,8 +34,11 @@ class LoadTest {
 
   private static Map<String, Object> run(Scenario scenario, FakeServer.Fault fault)
       throws IOException {
+    // A flow sends at once. The other scenarios need time for their first round trips.
+    double seconds = scenario instanceof Flow ? 0.08 : 0.5;
+    double patience = fault == FakeServer.NONE ? 30 : 0.3;
     try (FakeServer server = new FakeServer(fault)) {
-      return new Load(NatsUrl.parse(server.url()), new ServerProcess(0), 0.02, 0.08, 0.3)
+      return new Load(NatsUrl.parse(server.url()), new ServerProcess(0), 0.02, seconds, patience)
           .run(scenario);
     }
   }

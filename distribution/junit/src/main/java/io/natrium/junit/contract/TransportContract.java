@@ -205,10 +205,20 @@ public abstract class TransportContract {
     assertEquals(true, task.get(20, TimeUnit.SECONDS));
     CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
     CompletableFuture<Boolean> timer = new CompletableFuture<>();
-    channel.loop().schedule(() -> cancelled.complete(true), 20, TimeUnit.MILLISECONDS).close();
+    // On the loop, so that the first timer cannot run before it is taken back.
     channel
         .loop()
-        .schedule(() -> timer.complete(channel.loop().inLoop()), 60, TimeUnit.MILLISECONDS);
+        .execute(
+            () -> {
+              channel
+                  .loop()
+                  .schedule(() -> cancelled.complete(true), 20, TimeUnit.MILLISECONDS)
+                  .close();
+              channel
+                  .loop()
+                  .schedule(
+                      () -> timer.complete(channel.loop().inLoop()), 60, TimeUnit.MILLISECONDS);
+            });
     assertEquals(true, timer.get(20, TimeUnit.SECONDS));
     assertFalse(cancelled.isDone(), "a timer that was taken back ran");
   }

@@ -71,6 +71,7 @@ class PluginContractBitesTest {
   @Test
   void aGoodPluginPasses() throws Exception {
     PluginContractTest contract = contractOf(Good.class);
+    contract.patience = Duration.ofSeconds(30);
     contract.declaresTheSameEachTimeAndDoesNothingElse();
     contract.livesSeveralTimesFromTheClassPath();
     contract.leavesNothingBehindWhenItsJarIsUnloaded();

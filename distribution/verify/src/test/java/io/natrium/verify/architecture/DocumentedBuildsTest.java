@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.verify.docs.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,18 +53,13 @@ class DocumentedBuildsTest {
   @Test
   void shouldNeedNothingThatOnlyTestsStandOn() throws Exception {
     Map<String, Element> modules = new HashMap<>();
-    try (Stream<Path> files = Files.walk(ROOT)) {
-      for (Path pom :
-          files
-              .filter(file -> file.endsWith("pom.xml") && !file.toString().contains("target"))
-              .toList()) {
-        Element project =
-            DocumentBuilderFactory.newInstance()
-                .newDocumentBuilder()
-                .parse(pom.toFile())
-                .getDocumentElement();
-        modules.put(child(project, "artifactId").getTextContent(), project);
-      }
+    for (Path pom : Repository.files("**/pom.xml", "")) {
+      Element project =
+          DocumentBuilderFactory.newInstance()
+              .newDocumentBuilder()
+              .parse(pom.toFile())
+              .getDocumentElement();
+      modules.put(child(project, "artifactId").getTextContent(), project);
     }
     Set<String> built = new TreeSet<>();
     Deque<String> open = new ArrayDeque<>(List.of("natrium-distribution-full"));

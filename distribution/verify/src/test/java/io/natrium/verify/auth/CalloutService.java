@@ -100,7 +100,13 @@ public final class CalloutService implements AutoCloseable {
 
   private static CalloutService open(
       Options.Builder options, NKey issuer, CurveBox box, Opinion opinion) throws Exception {
-    Connection connection = Nats.connect(options.userInfo("auth", "pwd").noReconnect().build());
+    Connection connection =
+        Nats.connect(
+            options
+                .userInfo("auth", "pwd")
+                .connectionTimeout(Duration.ofSeconds(30))
+                .noReconnect()
+                .build());
     CalloutService service = new CalloutService(issuer, connection, box);
     connection
         .createDispatcher(

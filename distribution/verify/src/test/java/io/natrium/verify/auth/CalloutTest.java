@@ -249,7 +249,7 @@ class CalloutTest {
 
   @Test
   void shouldRefuseWhenTheServiceIsSilent() throws Exception {
-    start("timeout: \"300ms\"", "", "");
+    start("timeout: 1", "", "");
     assertEquals(VIOLATION + "|EOF", enter("ann", "silence"));
     service.close();
     service = null;

@@ -92,7 +92,7 @@ class ClosedConnectionsTest {
       client.send("CONNECT {\"user\":\"eve\",\"pass\":\"x\",\"name\":\"stranger\",\"lang\":\"c\"}");
       assertEquals("-ERR 'Authorization Violation'", client.line());
     }
-    Await.until("it is gone", () -> server.connections() == 0);
+    shows("{\"state\":1}", "\"total\":1,");
     String closed = connz("{\"state\":1,\"auth\":true,\"user\":\"eve\"}");
     assertTrue(closed.contains("\"reason\":\"Authentication Failure\""), closed);
     assertTrue(closed.contains("\"name\":\"stranger\",\"lang\":\"c\""), closed);

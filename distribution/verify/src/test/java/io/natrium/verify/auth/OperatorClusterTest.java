@@ -10,6 +10,7 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -77,12 +78,13 @@ class OperatorClusterTest {
         RawClient asking = connect(two, EARLY)) {
       subscriber.send("SUB news 1");
       subscriber.settle();
-      witness.send("SUB ready 1");
-      // What was subscribed before is known at the other server when this is.
-      String seen = "";
-      while (!seen.contains("MSG ready")) {
-        asking.send("PUB ready 0", "");
-        seen = witness.settle();
+      // A new route tells the existing interest in any order. The second mark comes after all of
+      // it.
+      for (String mark : List.of("linked", "ready")) {
+        witness.send("SUB " + mark + ' ' + mark);
+        while (!witness.settle().contains("MSG " + mark)) {
+          asking.send("PUB " + mark + " 0", "");
+        }
       }
       try (RawClient publisher = connect(two, LATE)) {
         publisher.send("PUB news 2", "hi");

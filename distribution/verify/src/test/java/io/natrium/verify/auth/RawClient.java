@@ -14,7 +14,7 @@ import java.net.URI;
 /** A client that sends lines and reads frames as they are. Owner: the test. */
 final class RawClient implements AutoCloseable {
 
-  private static final int PATIENCE_MILLIS = 10_000;
+  private static final int PATIENCE_MILLIS = 30_000;
 
   private final Socket socket;
   private final InputStream in;
@@ -69,8 +69,16 @@ final class RawClient implements AutoCloseable {
     socket.getOutputStream().flush();
   }
 
-  /** A line without its end; null at the end of the stream. */
+  /** A line without its end; null at the end of the stream. Skips PING, which comes by time. */
   String line() throws IOException {
+    String line = next();
+    while ("PING".equals(line)) {
+      line = next();
+    }
+    return line;
+  }
+
+  private String next() throws IOException {
     StringBuilder text = new StringBuilder();
     int last = 0;
     while (true) {

@@ -3,10 +3,14 @@ package io.natrium.verify.client;
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.ServerStatistics;
+import io.natrium.spi.session.InternalClient;
 import io.natrium.tcp.TcpPlugin;
+import io.nats.client.Options;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
+import java.time.Duration;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /** A server in this JVM on a loopback port. Thread: any. */
@@ -64,6 +68,28 @@ public final class EmbeddedServer implements AutoCloseable {
 
   public String url() {
     return "nats://127.0.0.1:" + port;
+  }
+
+  /**
+   * Options for the Java client, which by default waits only two seconds for a connection or for
+   * JetStream. A client that the server refuses waits the whole time.
+   */
+  public Options.Builder clientOptions() {
+    return Options.builder().server(url()).connectionTimeout(Duration.ofSeconds(30));
+  }
+
+  /** Waits until this server knows all subscriptions that another one has in the global account. */
+  public void awaitLinkTo(EmbeddedServer other) {
+    try (InternalClient here = server.client();
+        InternalClient there = other.server.client()) {
+      // A new link tells the existing interest in any order. The second subject comes after all of
+      // it.
+      for (int round = 0; round < 2; round++) {
+        String subject = UUID.randomUUID().toString();
+        there.subscribe(subject, null, message -> {});
+        Await.until("interest crosses", () -> here.hasInterest(subject));
+      }
+    }
   }
 
   /** A client that has exchanged CONNECT and PONG. */

@@ -49,6 +49,11 @@ public final class LogLines implements AutoCloseable {
     return lines().stream().anyMatch(line -> line.contains(text));
   }
 
+  /** Waits for a line with a text. The server may write it after a peer has seen the effect. */
+  public void await(String text) {
+    Await.until("the log says " + text, () -> contain(text));
+  }
+
   /** Everything logged so far. */
   public List<String> lines() {
     try {

@@ -107,7 +107,7 @@ public final class RawClient implements Closeable {
   public List<Frame> untilPong() throws IOException {
     List<Frame> frames = new ArrayList<>();
     while (true) {
-      Frame frame = frame();
+      Frame frame = frameOrPing();
       if (frame.line().equals("PONG")) {
         return frames;
       }
@@ -122,7 +122,7 @@ public final class RawClient implements Closeable {
   /** The next message; answers pings on the way. */
   public Frame message() throws IOException {
     while (true) {
-      Frame frame = frame();
+      Frame frame = frameOrPing();
       if (frame.isMessage()) {
         return frame;
       }
@@ -134,17 +134,33 @@ public final class RawClient implements Closeable {
     }
   }
 
-  /** The next frame. */
+  /** The next frame. Skips PING, which the server sends about two seconds after CONNECT. */
   public Frame frame() throws IOException {
-    Frame frame = frameOrEnd();
+    return present(frameOrEnd());
+  }
+
+  /** The next frame, which may be a PING. */
+  public Frame frameOrPing() throws IOException {
+    return present(next());
+  }
+
+  /** The next whole frame other than PING, or null when the server closed the connection. */
+  public Frame frameOrEnd() throws IOException {
+    Frame frame = next();
+    while (frame != null && frame.line().equals("PING")) {
+      frame = next();
+    }
+    return frame;
+  }
+
+  private static Frame present(Frame frame) throws EOFException {
     if (frame == null) {
       throw new EOFException("the server closed the connection");
     }
     return frame;
   }
 
-  /** The next whole frame, or null when the server closed the connection. */
-  public Frame frameOrEnd() throws IOException {
+  private Frame next() throws IOException {
     int end = lineEnd();
     if (end < 0) {
       return null;
@@ -208,7 +224,7 @@ public final class RawClient implements Closeable {
     }
   }
 
-  /** Reads to the end of the connection; the frames on the way. */
+  /** Reads to the end of the connection; the frames on the way, without PING. */
   public List<Frame> untilEnd() throws IOException {
     List<Frame> frames = new ArrayList<>();
     for (Frame frame = frameOrEnd(); frame != null; frame = frameOrEnd()) {

@@ -15,7 +15,6 @@ import io.natrium.verify.client.LogLines;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Nats;
-import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsMessage;
@@ -55,11 +54,14 @@ class RouteTest {
     two = start("listen: \"127.0.0.1:-1\", routes: [\"nats-route://127.0.0.1:" + port + "\"]");
     atOne = connect(one);
     atTwo = connect(two);
+
+    one.awaitLinkTo(two);
+    two.awaitLinkTo(one);
   }
 
   /** A client that does not go to the other server, of which it is told, when its own one ends. */
   private static Connection connect(EmbeddedServer server) throws Exception {
-    return Nats.connect(new Options.Builder().server(server.url()).noReconnect().build());
+    return Nats.connect(server.clientOptions().noReconnect().build());
   }
 
   @AfterEach
@@ -180,11 +182,13 @@ class RouteTest {
     try (Socket subscriber = new Socket("127.0.0.1", two.port());
         Socket publisher = new Socket("127.0.0.1", one.port())) {
       subscriber.getOutputStream().write(("CONNECT {}\r\n" + subjects).getBytes(ISO_8859_1));
+      subscriber.setSoTimeout((int) PATIENCE.toMillis());
+      Scanner lines = new Scanner(subscriber.getInputStream(), ISO_8859_1);
+      assertNotNull(lines.findWithinHorizon("PONG", 0));
       serve(atTwo, "ready", "q", "yes");
       assertNotNull(ask(atOne, "ready"));
       publisher.getOutputStream().write("PUB \u00ffa 2\r\nhi\r\n".getBytes(ISO_8859_1));
-      subscriber.setSoTimeout((int) PATIENCE.toMillis());
-      Scanner lines = new Scanner(subscriber.getInputStream(), ISO_8859_1);
+
       assertEquals("MSG \u00ffa 2 2", lines.findWithinHorizon("MSG .*", 0));
     }
   }

@@ -14,6 +14,7 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,7 +157,7 @@ class RouteTranscriptTest {
     client.send("PING\r\n");
     List<String> delivered = new ArrayList<>();
     for (String line = client.in().readLine(); !line.equals("PONG"); ) {
-      if (!line.isEmpty()) {
+      if (!line.isEmpty() && !line.equals("PING")) {
         delivered.add(line);
       }
       line = client.in().readLine();
@@ -212,8 +213,7 @@ class RouteTranscriptTest {
       assertTrue(route.in().readLine().startsWith("INFO "));
       char[] text = new char[1 << 18];
       Arrays.fill(text, 'x');
-      route.send("CONNECT " + new String(text));
-      assertTrue(isClosed(route));
+      assertTrue(isClosedBy(route, "CONNECT " + new String(text)));
       route.socket().close();
     }
   }
@@ -233,10 +233,11 @@ class RouteTranscriptTest {
     }
   }
 
-  private static boolean isClosed(Peer peer) {
+  private static boolean isClosedBy(Peer peer, String text) throws IOException {
     try {
+      peer.send(text);
       return peer.in().readLine() == null;
-    } catch (IOException reset) {
+    } catch (SocketException reset) {
       return true;
     }
   }

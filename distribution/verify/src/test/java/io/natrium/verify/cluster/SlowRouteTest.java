@@ -8,6 +8,7 @@ import io.natrium.cluster.ClusterPlugin;
 import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.LogLines;
+import io.natrium.verify.client.Pace;
 import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,15 +29,16 @@ import org.junit.jupiter.api.io.TempDir;
 class SlowRouteTest {
 
   private static final String BLOCK = "x".repeat(16 * 1024);
-  private static final int COUNT = 1024;
-  private static final String LATE =
-      "Slow Consumer Detected: WriteDeadline of 300ms exceeded with ";
+  private static final int COUNT = 1536;
+  private static final String LATE = "Slow Consumer Detected: WriteDeadline of %s exceeded with ";
 
   @TempDir private Path folder;
 
-  private static EmbeddedServer start(String options) {
+  private static EmbeddedServer start(String deadline, String options) {
     return EmbeddedServer.start(
-        "port: -1\nno_system_account: true\nwrite_deadline: \"300ms\"\ncluster { listen: \"127.0.0.1:-1\" }\n"
+        "port: -1\nno_system_account: true\nwrite_deadline: \""
+            + deadline
+            + "\"\ncluster { listen: \"127.0.0.1:-1\" }\n"
             + options,
         builder -> builder.plugin("cluster", new ClusterPlugin()));
   }
@@ -64,10 +66,10 @@ class SlowRouteTest {
   @Test
   void shouldCloseARouteThatTakesNothingUntilTheWriteDeadline() throws IOException {
     try (LogLines log = new LogLines(folder);
-        EmbeddedServer server = start("");
+        EmbeddedServer server = start("300ms", "");
         Socket route = flood(server)) {
       Await.until("the route and its interest are gone", () -> server.subscriptions() == 0);
-      assertTrue(log.contain(LATE), () -> "" + log.lines());
+      log.await(LATE.formatted("300ms"));
       Await.until("its memory is back", () -> server.statistics().outboundMemory() == 0);
       assertTrue(read(route.getInputStream(), Long.MAX_VALUE) < (long) COUNT * BLOCK.length());
     }
@@ -76,12 +78,13 @@ class SlowRouteTest {
   @Test
   void shouldKeepARouteThatTakesAPartUntilTheWriteDeadline() throws IOException {
     try (LogLines log = new LogLines(folder);
-        EmbeddedServer server = start("");
+        EmbeddedServer server = start("1s", "");
         Socket route = flood(server)) {
       long taken = 0;
-      while (!log.contain(LATE)) {
-        taken += read(route.getInputStream(), 1);
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+      Pace pace = new Pace();
+      while (!log.contain(LATE.formatted("1s"))) {
+        taken += read(route.getInputStream(), 1 << 17);
+        pace.awaitTimeOf(taken);
       }
       long all = (long) COUNT * BLOCK.length();
       assertTrue(taken + read(route.getInputStream(), all - taken) >= all);
@@ -91,7 +94,7 @@ class SlowRouteTest {
 
   @Test
   void shouldCloseARouteThatTakesAPartWhereTheConfigurationSaysSo() throws IOException {
-    try (EmbeddedServer server = start("write_timeout: close\n");
+    try (EmbeddedServer server = start("300ms", "write_timeout: close\n");
         Socket route = flood(server)) {
       while (server.subscriptions() > 0) {
         read(route.getInputStream(), 1);
@@ -107,12 +110,12 @@ class SlowRouteTest {
     int count = 0;
     try {
       while (read < least && count >= 0) {
-        read += count;
         count = from.read(into);
+        read += Math.max(0, count);
       }
     } catch (SocketException reset) { // an end too
       return read;
     }
-    return read + Math.max(0, count);
+    return read;
   }
 }

@@ -51,7 +51,7 @@ class JavaClientTest {
   }
 
   private static Connection connect() throws IOException, InterruptedException {
-    return Nats.connect(Options.builder().server(server.url()).noReconnect().build());
+    return Nats.connect(server.clientOptions().noReconnect().build());
   }
 
   @Test
@@ -141,8 +141,7 @@ class JavaClientTest {
 
   @Test
   void shouldAnswerRequestsOfBothStyles() throws Exception {
-    Options oldStyle =
-        Options.builder().server(server.url()).noReconnect().oldRequestStyle().build();
+    Options oldStyle = server.clientOptions().noReconnect().oldRequestStyle().build();
     try (Connection service = connect();
         Connection client = connect();
         Connection old = Nats.connect(oldStyle)) {
@@ -169,8 +168,7 @@ class JavaClientTest {
 
   @Test
   void shouldTellARequesterThatNobodyAnswers() throws Exception {
-    Options reporting =
-        Options.builder().server(server.url()).noReconnect().reportNoResponders().build();
+    Options reporting = server.clientOptions().noReconnect().reportNoResponders().build();
     try (Connection plain = connect();
         Connection told = Nats.connect(reporting)) {
       CompletableFuture<Message> cancelled = plain.request("nobody.here", null);
@@ -220,8 +218,7 @@ class JavaClientTest {
   @Test
   void shouldSayHowLargeAMessageMayBe() throws Exception {
     try (EmbeddedServer small = EmbeddedServer.start("max_payload: 1000\n");
-        Connection client =
-            Nats.connect(Options.builder().server(small.url()).noReconnect().build())) {
+        Connection client = Nats.connect(small.clientOptions().noReconnect().build())) {
       assertEquals(1000, client.getMaxPayload());
       Subscription subscription = client.subscribe("size");
       client.publish("size", new byte[1000]);

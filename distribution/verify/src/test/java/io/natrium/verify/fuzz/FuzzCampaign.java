@@ -87,7 +87,7 @@ final class FuzzCampaign {
         errors.add(line.substring(5));
       } else if (!line.startsWith("INFO {")
           && !frame.isMessage()
-          && !Set.of("PING", "PONG", "+OK").contains(line)) {
+          && !Set.of("PONG", "+OK").contains(line)) {
         strange.add(line);
       }
     }

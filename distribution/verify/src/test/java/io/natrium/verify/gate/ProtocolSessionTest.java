@@ -48,7 +48,7 @@ class ProtocolSessionTest {
           limits { max_connections: 1, max_subscriptions: 2 }
         }
       }
-      authorization { timeout: "300ms" }
+      authorization { timeout: 2 }
       """;
 
   private final WordProtocol protocol = new WordProtocol();

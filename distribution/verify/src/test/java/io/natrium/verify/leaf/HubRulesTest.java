@@ -194,8 +194,8 @@ class HubRulesTest {
     assertEquals(20, lines(alone).size());
     assertEquals(List.of(), lines(isolated));
     east.close();
-    Frame next = alone.frame();
-    assertEquals("LS- work q", (next.line().equals("PING") ? alone.frame() : next).line());
+
+    assertEquals("LS- work q", alone.frame().line());
   }
 
   @Test

@@ -6,6 +6,8 @@ import static io.natrium.verify.leaf.Servers.remote;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.InternalClient;
 import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.Frame;
@@ -20,6 +22,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -176,6 +179,12 @@ class LeafLinkTest {
     EmbeddedServer otherLeaf = servers.start(cluster("L", leaf), remote(otherHub, ""));
     List<RawClient> clients = new ArrayList<>();
     for (EmbeddedServer server : List.of(hub, otherHub, leaf, otherLeaf)) {
+      // Three of the four links connect all servers too, and the last one changes the paths.
+      Await.until(
+          "the server has its links",
+          () ->
+              document(server, "ROUTEZ").number("num_routes") == 1
+                  && document(server, "LEAFZ").number("leafnodes") == 1);
       RawClient client = servers.client(server);
       client.send("SUB all 1\r\n" + (clients.size() % 2 == 0 ? "SUB work q 2\r\n" : ""));
       clients.add(client);
@@ -184,6 +193,8 @@ class LeafLinkTest {
       for (RawClient subscriber : clients) {
         assertEquals(List.of(), servers.settle(publisher, subscriber));
       }
+    }
+    for (RawClient publisher : clients) {
       publisher.send("PUB all 0\r\n\r\n" + "PUB work 0\r\n\r\n".repeat(10));
       RawClient nearestWorker = clients.get(clients.indexOf(publisher) / 2 * 2);
       for (RawClient subscriber : clients) {
@@ -193,5 +204,18 @@ class LeafLinkTest {
     }
     hub.close();
     assertCrosses(otherHub, leaf);
+  }
+
+  private static JsonObject document(EmbeddedServer server, String name) {
+    String subject = "$SYS.REQ.SERVER." + server.server().identity().id() + '.' + name;
+    try (InternalClient system = server.server().client("$SYS")) {
+      byte[] answer =
+          system
+              .request(subject, new byte[0], Duration.ofSeconds(30))
+              .toCompletableFuture()
+              .join()
+              .payload();
+      return JsonObject.read(new String(answer, UTF_8)).object("data");
+    }
   }
 }

@@ -106,6 +106,13 @@ final class Servers implements AfterEachCallback {
    * was published. Returns those messages.
    */
   List<Frame> settle(RawClient publisher, RawClient subscriber) throws IOException {
+    // A new link tells the existing interest in any order. The second mark comes after all of it.
+    List<Frame> frames = untilMark(publisher, subscriber);
+    frames.addAll(untilMark(publisher, subscriber));
+    return frames;
+  }
+
+  private List<Frame> untilMark(RawClient publisher, RawClient subscriber) throws IOException {
     String mark = "mark." + ++marks;
     List<Frame> frames = new ArrayList<>();
     subscriber.send("SUB %s %s\r\nUNSUB %s 1\r\n".formatted(mark, mark, mark));

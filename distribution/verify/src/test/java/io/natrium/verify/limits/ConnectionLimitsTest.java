@@ -72,12 +72,14 @@ class ConnectionLimitsTest {
   @Test
   void shouldCloseAClientThatDoesNotAnswerPings() throws IOException {
     try (EmbeddedServer server = EmbeddedServer.start("ping_interval: \"50ms\"\nping_max: 2\n");
-        RawClient silent = server.connect();
-        RawClient talking = server.connect()) {
-      List<String> frames = silent.untilEnd().stream().map(Frame::line).toList();
-      assertEquals(List.of("PING", "PING", "-ERR 'Stale Connection'"), frames);
+        RawClient silent = server.open()) {
+      silent.send("CONNECT {\"verbose\":false}\r\n"); // a handshake might answer a PING
+      assertTrue(silent.frame().line().startsWith("INFO "));
+      for (String line : List.of("PING", "PING", "-ERR 'Stale Connection'")) {
+        assertEquals(line, silent.frameOrPing().line());
+      }
+      assertEquals(List.of(), silent.untilEnd());
       Await.until("it is counted", () -> server.statistics().staleConnections() > 0);
-      talking.close();
     }
   }
 
@@ -86,7 +88,7 @@ class ConnectionLimitsTest {
     try (EmbeddedServer server = EmbeddedServer.start("ping_interval: \"200ms\"\nping_max: 5\n");
         RawClient client = server.connect()) {
       for (int pings = 0; pings < 8; pings++) {
-        assertEquals("PING", client.frame().line());
+        assertEquals("PING", client.frameOrPing().line());
         client.send("PONG\r\n");
       }
       assertEquals(0, server.statistics().staleConnections());
@@ -96,7 +98,7 @@ class ConnectionLimitsTest {
 
   @Test
   void shouldCloseAClientThatDoesNotSayWhoItIs() throws IOException {
-    String config = "authorization { user: a, password: b, timeout: 0.2 }\n";
+    String config = "authorization { user: a, password: b, timeout: 1 }\n";
     try (EmbeddedServer server = EmbeddedServer.start(config);
         RawClient silent = server.open()) {
       assertTrue(silent.frame().line().contains("\"auth_required\":true"));

@@ -8,6 +8,7 @@ import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.Frame;
 import io.natrium.verify.client.LogLines;
+import io.natrium.verify.client.Pace;
 import io.natrium.verify.client.RawClient;
 import io.natrium.verify.client.Task;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SlowConsumerTest {
 
   private static final String BLOCK = "x".repeat(16 * 1024);
+  private static final int FLOOD = 1536;
 
   @TempDir private Path folder;
 
@@ -39,7 +41,7 @@ class SlowConsumerTest {
       List<Frame> before = slow.untilEnd();
       assertTrue(before.stream().allMatch(Frame::isMessage), "nothing but messages before the end");
       assertEquals(1, server.statistics().slowConsumers());
-      assertTrue(log.contain("Slow Consumer Detected: MaxPending of 1048576 Exceeded"));
+      log.await("Slow Consumer Detected: MaxPending of 1048576 Exceeded");
       Await.until("its memory is back", () -> server.statistics().outboundMemory() == 0);
       assertEquals(0, server.subscriptions());
     }
@@ -60,6 +62,7 @@ class SlowConsumerTest {
       Await.until("the deadline passed", () -> server.statistics().slowConsumers() == 1);
       assertTrue(slow.untilEnd().stream().allMatch(Frame::isMessage));
       String line = "Slow Consumer Detected: WriteDeadline of 200ms exceeded with ";
+      log.await(line);
       assertTrue(
           log.lines().stream()
               .anyMatch(
@@ -84,21 +87,23 @@ class SlowConsumerTest {
 
   @Test
   void shouldKeepAReceiverThatTakesAPartWhereWritesAreRetried() throws IOException {
-    String config = "write_deadline: \"300ms\"\nwrite_timeout: retry\n";
+    String config = "write_deadline: \"1s\"\nwrite_timeout: retry\n";
     try (LogLines log = new LogLines(folder);
         EmbeddedServer server = EmbeddedServer.start(config);
         RawClient slow = server.connectNarrow();
         RawClient publisher = server.connect()) {
       flood(slow, publisher);
       int taken = 0;
+      Pace pace = new Pace();
       while (server.statistics().slowConsumers() == 0) {
-        taken += takeOne(slow);
+        slow.message();
+        pace.awaitTimeOf((long) ++taken * BLOCK.length());
       }
-      for (; taken < 1024; taken++) {
+      for (; taken < FLOOD; taken++) {
         assertEquals(BLOCK.length(), slow.message().body().length);
       }
       assertEquals(List.of(), slow.flush());
-      assertTrue(log.contain("Slow Consumer Detected: WriteDeadline of 300ms exceeded with "));
+      assertTrue(log.contain("Slow Consumer Detected: WriteDeadline of 1s exceeded with "));
       assertEquals(2, server.statistics().connections());
     }
   }
@@ -106,16 +111,16 @@ class SlowConsumerTest {
   private static void flood(RawClient slow, RawClient publisher) throws IOException {
     slow.subscribe("flood", "1");
     slow.flush();
-    for (int i = 0; i < 1024; i++) {
+    for (int i = 0; i < FLOOD; i++) {
       publisher.publish("flood", BLOCK);
     }
     assertEquals(List.of(), publisher.flush());
   }
 
   /** Takes a message, slowly enough for the deadline to pass long before the last one. */
-  private static int takeOne(RawClient slow) throws IOException {
+  private static void takeOne(RawClient slow) throws IOException {
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
-    return slow.frameOrEnd() == null ? 0 : 1;
+    slow.frameOrEnd();
   }
 
   @Test

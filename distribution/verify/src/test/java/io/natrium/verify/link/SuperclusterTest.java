@@ -8,12 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.cluster.ClusterPlugin;
 import io.natrium.gateway.GatewayPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
-import io.natrium.spi.session.InternalClient;
 import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
-import io.nats.client.Options;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -65,24 +63,9 @@ class SuperclusterTest {
 
   private Connection connect(EmbeddedServer server) throws Exception {
     Connection client =
-        Nats.connect(
-            new Options.Builder()
-                .server(server.url())
-                .connectionTimeout(PATIENCE)
-                .oldRequestStyle()
-                .noReconnect()
-                .build());
+        Nats.connect(server.clientOptions().oldRequestStyle().noReconnect().build());
     open.push(client);
     return client;
-  }
-
-  private static void awaitReach(EmbeddedServer from, EmbeddedServer to) {
-    String subject = UUID.randomUUID().toString();
-    try (InternalClient here = from.server().client();
-        InternalClient there = to.server().client()) {
-      there.subscribe(subject, null, message -> {});
-      Await.until("interest crosses", () -> here.hasInterest(subject));
-    }
   }
 
   private void assertAnswers(EmbeddedServer asking, EmbeddedServer answering) throws Exception {
@@ -92,8 +75,8 @@ class SuperclusterTest {
         .createDispatcher(request -> responder.publish(request.getReplyTo(), request.getData()))
         .subscribe(subject, "q");
     responder.flush(PATIENCE);
-    awaitReach(asking, answering);
-    awaitReach(answering, asking);
+    asking.awaitLinkTo(answering);
+    answering.awaitLinkTo(asking);
     Connection requester = connect(asking);
     for (int i = 0; i < 20; i++) {
       assertNotNull(requester.request(subject, new byte[1], PATIENCE));
@@ -108,7 +91,7 @@ class SuperclusterTest {
             "A",
             "",
             "cluster { listen: \"127.0.0.1:-1\", routes: [\"" + url(seed, "cluster") + "\"] }");
-    awaitReach(seed, second);
+    seed.awaitLinkTo(second);
     String toSeed = "gateways: [{name: A, url: \"" + url(seed, "gateway") + "\"}]";
     EmbeddedServer b = start("B", toSeed, "");
     EmbeddedServer c = start("C", toSeed, "");
@@ -136,7 +119,7 @@ class SuperclusterTest {
   }
 
   private static String withStreams(Path folder, String name) {
-    return "server_name: %s, jetstream { store_dir: '%s', raft_heartbeat: '50ms' }"
+    return "server_name: %s, jetstream { store_dir: '%s', raft_heartbeat: '300ms' }"
         .formatted(name, folder.resolve(name));
   }
 

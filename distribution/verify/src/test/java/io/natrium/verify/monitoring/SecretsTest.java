@@ -35,7 +35,7 @@ class SecretsTest {
       http: "127.0.0.1:-1"
       monitoring { user: ops, password: "keep-me-hidden-1", token: "keep-me-hidden-2" }
       websocket { listen: "127.0.0.1:-1", no_tls: true }
-      jetstream { max_mem: 1MB }
+      jetstream { max_mem: 1MB, store_dir: '%s' }
       leafnodes { remotes: [{account: APP, url: "nats://leaf:keep-me-hidden-3@127.0.0.1:1"}] }
       accounts {
         SYS: { users: [{user: sys, password: "keep-me-hidden-4"}] }
@@ -76,7 +76,7 @@ class SecretsTest {
     try (LogLines log = LogLines.withTrace(folder);
         EmbeddedServer server =
             EmbeddedServer.start(
-                CONFIG,
+                CONFIG.formatted(folder),
                 builder ->
                     builder
                         .plugin("monitoring", new MonitoringPlugin())

@@ -9,6 +9,7 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.tcp.TcpPlugin;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,13 +43,16 @@ class AuthReloadTest {
         .write(directory, "auth-basic.jar");
   }
 
-  private NatsServer start(String timeout) {
+  private Path configure(String timeout) throws Exception {
+    return Files.writeString(
+        directory.resolve("server.conf"),
+        "host: 127.0.0.1, port: -1, authorization { user: alice, password: secret, timeout: '%s' }"
+            .formatted(timeout));
+  }
+
+  private NatsServer start() throws Exception {
     return NatsServer.builder()
-        .configText(
-            "host: 127.0.0.1\nport: -1\n"
-                + "authorization { user: alice, password: secret, timeout: \""
-                + timeout
-                + "\" }\n")
+        .configFile(configure("60s"))
         .plugin("tcp", new TcpPlugin())
         .pluginsDirectory(directory)
         .build()
@@ -86,7 +90,7 @@ class AuthReloadTest {
 
   @Test
   void shouldLetPeersWaitDuringAReloadAndNobodyInUnchecked() throws Exception {
-    try (NatsServer server = start("60s")) {
+    try (NatsServer server = start()) {
       String url = server.ports().nats().get(0);
       List<Thread> threads = new ArrayList<>();
       for (int i = 0; i < 2; i++) {
@@ -118,15 +122,19 @@ class AuthReloadTest {
 
   @Test
   void shouldLetNobodyInWhileTheAuthenticatorIsGone() throws Exception {
-    try (NatsServer server = start("200ms")) {
+    try (NatsServer server = start()) {
       String url = server.ports().nats().get(0);
       assertEquals("PONG", connect(url, "secret"));
+      configure("200ms");
+      server.reload();
       PluginResult gone = server.unloadPlugin("auth-basic", GRACE).join();
       assertEquals(PluginResult.Outcome.DONE, gone.outcome(), gone.reason());
       assertEquals("-ERR 'Authentication Timeout'", connect(url, "secret"));
       assertEquals("-ERR 'Authentication Timeout'", connect(url, "wrong"));
       PluginResult back = server.loadPlugin(directory.resolve("auth-basic.jar")).join();
       assertEquals(PluginResult.Outcome.DONE, back.outcome(), back.reason());
+      configure("60s");
+      server.reload();
       assertEquals("PONG", connect(url, "secret"));
       assertEquals(VIOLATION, connect(url, "wrong"));
     }

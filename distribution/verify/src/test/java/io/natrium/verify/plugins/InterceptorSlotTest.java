@@ -76,17 +76,8 @@ class InterceptorSlotTest {
     client.send("PUB a " + payload.length() + "\r\n" + payload + "\r\n");
   }
 
-  /** The next line that has to do with messages; the server asks now and then who is there. */
-  private String next() throws Exception {
-    String line = client.line();
-    while (line.equals("PING")) {
-      line = client.line();
-    }
-    return line;
-  }
-
   private void assertNext(String payload) throws Exception {
-    assertEquals("MSG a 1 " + payload.length(), next());
+    assertEquals("MSG a 1 " + payload.length(), client.line());
     assertEquals(payload, client.line());
   }
 
@@ -125,7 +116,7 @@ class InterceptorSlotTest {
     String thrice = "PUB b 1\r\n1\r\n".repeat(3);
     client.send(thrice);
     for (int i = 0; i < 3; i++) {
-      assertEquals("MSG b 2 1", next());
+      assertEquals("MSG b 2 1", client.line());
       assertEquals("1", client.line());
     }
     Path late =
@@ -134,7 +125,7 @@ class InterceptorSlotTest {
     assertEquals(Outcome.DONE, server.loadPlugin(late).join().outcome());
     client.send(thrice);
     for (int i = 0; i < 3; i++) {
-      assertEquals("MSG b 2 9", next());
+      assertEquals("MSG b 2 9", client.line());
       assertEquals("checked 1", client.line());
     }
   }
@@ -151,7 +142,7 @@ class InterceptorSlotTest {
   void shouldRefuseMessagesWhileItsPluginIsFailed() throws Exception {
     server.pluginHost().fail("check", "it misbehaved").join();
     publish("1");
-    assertEquals(REFUSAL, next());
+    assertEquals(REFUSAL, client.line());
     assertEquals(1, server.pluginHost().refusedMessages());
     reload(Outcome.DONE);
     publish("2");
@@ -165,7 +156,7 @@ class InterceptorSlotTest {
     server.pluginHost().fail("check", "it misbehaved").join();
     reload(Outcome.FAILED);
     publish("1");
-    assertEquals(REFUSAL, next());
+    assertEquals(REFUSAL, client.line());
     SourceJar.of("check", MARK.formatted("true")).write(directory, "check.jar");
     reload(Outcome.DONE);
     publish("2");

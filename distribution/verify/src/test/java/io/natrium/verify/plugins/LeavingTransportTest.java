@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.junit.ReservedPorts;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
@@ -58,7 +59,7 @@ class LeavingTransportTest {
 
   private NatsServer start(String more) {
     return NatsServer.builder()
-        .configText("host: 127.0.0.1\nport: -1\n" + more)
+        .configText("host: 127.0.0.1\nport: " + ReservedPorts.next() + "\n" + more)
         .pluginsDirectory(directory)
         .build()
         .start();
@@ -100,19 +101,11 @@ class LeavingTransportTest {
   }
 
   private static void assertWarnedThenClosed(WireClient client) throws Exception {
-    String warning = lineAfterPings(client);
+    String warning = client.line();
     assertNotNull(warning, "closed without a warning");
     assertTrue(warning.startsWith("INFO ") && warning.contains("\"ldm\":true"), warning);
-    assertEquals(null, lineAfterPings(client));
+    assertEquals(null, client.line());
     client.close();
-  }
-
-  private static String lineAfterPings(WireClient client) throws IOException {
-    String line = client.line();
-    while ("PING".equals(line)) {
-      line = client.line();
-    }
-    return line;
   }
 
   private void replaceTransport(NatsServer server) throws Exception {

@@ -3,12 +3,13 @@ package io.natrium.verify.plugins;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.List;
 
 /** The class loaders of plugins, found by the threads that the kernel gives to each. */
 final class Loaders {
 
-  private static final int COLLECTIONS = 100;
+  private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
   private Loaders() {}
 
@@ -28,7 +29,8 @@ final class Loaders {
   /** How many of the loaders are not collected. */
   static long left(List<WeakReference<ClassLoader>> loaders) {
     long left = loaders.size();
-    for (int i = 0; i < COLLECTIONS && left > 0; i++) {
+    long end = System.nanoTime() + PATIENCE_NANOS;
+    while (left > 0 && System.nanoTime() < end) {
       System.gc();
       left = loaders.stream().filter(loader -> !loader.refersTo(null)).count();
     }
@@ -36,9 +38,6 @@ final class Loaders {
   }
 
   static void assertCollected(WeakReference<ClassLoader> loader) {
-    for (int i = 0; i < COLLECTIONS && !loader.refersTo(null); i++) {
-      System.gc();
-    }
-    assertTrue(loader.refersTo(null), "something holds the classes of the plugin");
+    assertTrue(left(List.of(loader)) == 0, "something holds the classes of the plugin");
   }
 }

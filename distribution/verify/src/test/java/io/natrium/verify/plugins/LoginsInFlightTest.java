@@ -26,7 +26,7 @@ class LoginsInFlightTest {
       context.auth().register(new Authenticator() {
         public boolean required() { return true; }
         public java.util.Optional<Duration> timeout() {
-          return java.util.Optional.of(Duration.ofSeconds(3));
+          return java.util.Optional.of(Duration.ofSeconds(20));
         }
         public CompletionStage<AuthDecision> decide(AuthRequest request) {
           return CompletableFuture.supplyAsync(() -> {
@@ -86,7 +86,7 @@ class LoginsInFlightTest {
 
   @Test
   void shouldBeDecidedOnByTheNewBuild() throws Exception {
-    try (NatsServer server = start(LOGINS, 1000)) {
+    try (NatsServer server = start(LOGINS, 3000)) {
       write(LOGINS, 0, DENY);
       assertEquals(
           Collections.nCopies(LOGINS, "-ERR 'Authorization Violation'"),

@@ -32,7 +32,7 @@ final class Traffic implements AutoCloseable {
   private final List<Client> subscribers = new ArrayList<>();
   private final Queue<String> faults = new ConcurrentLinkedQueue<>();
   private final Thread thread;
-  private volatile boolean publishing = true;
+  private boolean publishing = true;
   private volatile boolean running = true;
   private final AtomicLong published = new AtomicLong();
   private final AtomicLong received = new AtomicLong();
@@ -108,7 +108,7 @@ final class Traffic implements AutoCloseable {
           serve(key);
         }
         selector.selectedKeys().clear();
-        if (publishing && System.nanoTime() - next >= 0) {
+        if (System.nanoTime() - next >= 0) {
           next = System.nanoTime() + TICK_NANOS;
           publish();
         }
@@ -118,7 +118,10 @@ final class Traffic implements AutoCloseable {
     }
   }
 
-  private void publish() {
+  private synchronized void publish() {
+    if (!publishing) {
+      return;
+    }
     for (Client client : publishers) {
       String number = Long.toString(client.sequence + 1);
       String text =
@@ -246,14 +249,11 @@ final class Traffic implements AutoCloseable {
    * @return what went wrong, empty if nothing did
    */
   List<String> finish() throws InterruptedException {
-    publishing = false;
+    synchronized (this) { // so that no round is under way
+      publishing = false;
+    }
     long end = System.nanoTime() + PATIENCE_NANOS;
-    // a publisher's own count is final once the thread saw that it is to stop
-    long before;
-    do {
-      before = published.get();
-      TimeUnit.MILLISECONDS.sleep(20);
-    } while (before != published.get());
+
     while (received.get() < expected() && faults.isEmpty() && System.nanoTime() < end) {
       TimeUnit.MILLISECONDS.sleep(20);
     }

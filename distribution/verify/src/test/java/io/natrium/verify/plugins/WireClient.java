@@ -91,7 +91,11 @@ final class WireClient implements AutoCloseable {
 
   /** The next line without its end; null when the server closed the connection. */
   String line() throws IOException {
-    return in.readLine();
+    String line = in.readLine();
+    while ("PING".equals(line)) { // comes about two seconds after CONNECT
+      line = in.readLine();
+    }
+    return line;
   }
 
   @Override

@@ -131,14 +131,17 @@ class ProgramTest {
 
   @Test
   void goesIntoLameDuckMode() throws Exception {
-    Path config = write("lame_duck_grace_period: \"1s\"\nlame_duck_duration: \"30s\"\n");
+    Path config = write("lame_duck_grace_period: \"3s\"\nlame_duck_duration: \"30s\"\n");
     ServerUnderTest server = run("-a", LOCAL, "-p", "-1", "-c", config.toString());
-    server.port();
-    server.signal("USR2");
-    server.awaitLine("Entering lame duck mode, stop accepting new clients");
-    server.signal("TERM");
-    server.awaitLine("Trapped \"terminated\" signal");
-    assertEquals(0, server.awaitEnd());
+    // Without a client the server would end before the second signal.
+    try (Socket client = new Socket(LOCAL, server.port())) {
+      assertTrue(firstLine(client).startsWith("INFO {"));
+      server.signal("USR2");
+      server.awaitLine("Entering lame duck mode, stop accepting new clients");
+      server.signal("TERM");
+      server.awaitLine("Trapped \"terminated\" signal");
+      assertEquals(0, server.awaitEnd());
+    }
   }
 
   @Test

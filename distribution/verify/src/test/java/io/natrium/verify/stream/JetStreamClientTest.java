@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.natrium.jetstream.JetStreamPlugin;
+import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
 import io.nats.client.Connection;
 import io.nats.client.ConsumerContext;
@@ -60,7 +61,7 @@ class JetStreamClientTest {
         EmbeddedServer.start(
             "port: -1\njetstream { store_dir: \"" + directory + "\" }\n",
             builder -> builder.plugin("jetstream", new JetStreamPlugin()));
-    client = Nats.connect(server.url());
+    client = Nats.connect(server.clientOptions().build());
   }
 
   @AfterEach
@@ -176,6 +177,7 @@ class JetStreamClientTest {
             seen.add("end");
           }
         });
+    Await.until("the watcher has the keys", () -> seen.contains("end"));
     keys.delete("size");
     List<String> all = new ArrayList<>();
     for (int i = 0; i < 4; i++) {

@@ -30,7 +30,7 @@ class MemoryStreamTest {
 
   @BeforeEach
   void connect() throws Exception {
-    client = Nats.connect(server.url());
+    client = Nats.connect(server.clientOptions().build());
   }
 
   @AfterEach
@@ -91,7 +91,7 @@ class MemoryStreamTest {
     Subscription subscriber = client.subscribe("orders.>");
     subscriber.setPendingLimits(-1, -1);
     client.flush(PATIENCE);
-    try (Connection publisher = Nats.connect(server.url())) {
+    try (Connection publisher = Nats.connect(server.clientOptions().build())) {
       for (int i = 0; i < count; i++) {
         publisher.publish("orders.many", Integer.toString(i).getBytes(US_ASCII));
       }

@@ -62,7 +62,7 @@ class MirrorTest {
   }
 
   private static Connection connect(EmbeddedServer server, String user) throws Exception {
-    return Nats.connect(server.url().replace("//", "//" + user + ':' + user + '@'));
+    return Nats.connect(server.clientOptions().userInfo(user, user).build());
   }
 
   private static StreamInfo await(

@@ -72,7 +72,7 @@ class StreamBackupTest {
             EmbeddedServer.start(
                 "port: -1\njetstream { store_dir: \"" + directory + "\" }\n",
                 builder -> builder.plugin("jetstream", new JetStreamPlugin()));
-        Connection client = Nats.connect(server.url())) {
+        Connection client = Nats.connect(server.clientOptions().build())) {
       JetStreamManagement streams = client.jetStreamManagement();
       streams.addStream(StreamConfiguration.builder().name("S").subjects("s.>").build());
       for (int i = 0; i < 500; i++) {

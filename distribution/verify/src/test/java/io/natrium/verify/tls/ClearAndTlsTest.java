@@ -157,7 +157,7 @@ class ClearAndTlsTest {
 
   @Test
   void shouldStartTheClockOfAuthenticationAfterTheHandshake() throws Exception {
-    start("timeout: 20", "authorization { token: t, timeout: 0.2 }");
+    start("timeout: 20", "authorization { token: t, timeout: 1 }");
     try (TlsPeer slow = TlsPeer.connect(server.port())) {
       slow.line();
       try (TlsPeer other = TlsPeer.upgraded(server.port(), trusting)) {

@@ -111,7 +111,8 @@ final class TlsPeer implements AutoCloseable {
         return line.isEmpty() ? null : line.toString();
       }
       if (next == '\n') {
-        return line.toString().trim();
+        String text = line.toString().trim();
+        return text.equals("PING") ? line() : text; // comes about two seconds after CONNECT
       }
       line.append((char) next);
     }
@@ -121,7 +122,7 @@ final class TlsPeer implements AutoCloseable {
   String ping() throws IOException {
     send("PING\r\n");
     String answer = line();
-    while (answer != null && (answer.equals("PING") || answer.startsWith("INFO"))) {
+    while (answer != null && answer.startsWith("INFO")) {
       answer = line();
     }
     return answer;

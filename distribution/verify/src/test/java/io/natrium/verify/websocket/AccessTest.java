@@ -114,7 +114,8 @@ class AccessTest {
   @Test
   void shouldPingInItsOwnTime() throws IOException {
     try (WebsocketServer server =
-            WebsocketServer.start("ping_interval: \"100ms\"", "ping_interval: \"1h\"");
+            WebsocketServer.start(
+                "ping_interval: \"100ms\"", "ping_interval: \"1h\", ping_max: 300");
         RawWebsocket client = RawWebsocket.open(server.port()).handshake()) {
       assertEquals("PING", client.line("PING"));
       client.send("PONG\r\n");

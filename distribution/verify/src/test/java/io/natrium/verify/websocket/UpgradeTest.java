@@ -27,7 +27,7 @@ class UpgradeTest {
   static void start() {
     server =
         WebsocketServer.start(
-            "handshake_timeout: \"300ms\"\nheaders { X-Own: \"yes\", Strict-Transport-Security: \"max\" }",
+            "handshake_timeout: \"30s\"\nheaders { X-Own: \"yes\", Strict-Transport-Security: \"max\" }",
             "");
   }
 
@@ -129,8 +129,9 @@ class UpgradeTest {
 
   @Test
   void shouldCloseWhenNoRequestComes() throws IOException {
-    try (RawWebsocket silent = RawWebsocket.connect(server.port());
-        RawWebsocket slow = RawWebsocket.connect(server.port())) {
+    try (WebsocketServer hasty = WebsocketServer.start("handshake_timeout: \"300ms\"", "");
+        RawWebsocket silent = RawWebsocket.connect(hasty.port());
+        RawWebsocket slow = RawWebsocket.connect(hasty.port())) {
       slow.write("GET / HTTP/1.1\r\nHost: ".getBytes(US_ASCII));
       assertThrows(EOFException.class, silent::receive);
       assertThrows(EOFException.class, slow::receive);

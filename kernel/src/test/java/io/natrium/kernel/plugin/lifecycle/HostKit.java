@@ -34,9 +34,10 @@ public final class HostKit implements AutoCloseable {
     return this;
   }
 
-  /** Makes every deadline this short. */
+  /** Makes the deadlines this short, but for that of the declaration, which loads classes. */
   HostKit impatient(Duration deadline) {
-    deadlines = new CallDeadlines(deadline, deadline, deadline, deadline, deadline);
+    deadlines =
+        new CallDeadlines(CallDeadlines.STANDARD.declare(), deadline, deadline, deadline, deadline);
     return this;
   }
 

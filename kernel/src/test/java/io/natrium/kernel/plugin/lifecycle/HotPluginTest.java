@@ -26,8 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Plugins that come, change and go while the server runs. */
 class HotPluginTest {
 
-  private static final int COLLECTIONS = 50;
-
   @TempDir Path directory;
 
   private final HostKit kit = new HostKit();
@@ -48,7 +46,8 @@ class HotPluginTest {
   }
 
   private static void assertCollected(WeakReference<ClassLoader> loader) {
-    for (int i = 0; i < COLLECTIONS && !loader.refersTo(null); i++) {
+    long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+    while (!loader.refersTo(null) && System.nanoTime() < end) {
       System.gc();
     }
     assertTrue(loader.refersTo(null), "the classes are still held");

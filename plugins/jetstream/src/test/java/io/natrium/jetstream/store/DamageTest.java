@@ -82,11 +82,7 @@ class DamageTest {
         owner.runUntil(() -> streams.log.waiting() == 0);
       }
       if (i == 2_000) {
-        try (Stream<Path> files = Files.walk(original)) {
-          for (Path file : files.filter(Files::isRegularFile).toList()) {
-            EARLIER.put(original.relativize(file), Files.readAllBytes(file));
-          }
-        }
+        EARLIER.putAll(StoreContent.read(original));
       }
     }
     streams.log.close();
@@ -120,7 +116,8 @@ class DamageTest {
   private List<Path> copyAll() throws IOException {
     List<Path> files = new ArrayList<>();
     try (Stream<Path> all = Files.walk(original)) {
-      for (Path file : all.toList()) {
+      for (Path file :
+          all.sorted().toList()) { // so that a seed picks the same files on each machine
         Path to = copy.resolve(original.relativize(file).toString());
         if (Files.isDirectory(file)) {
           Files.createDirectories(to);

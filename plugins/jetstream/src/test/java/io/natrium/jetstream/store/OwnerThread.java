@@ -25,12 +25,17 @@ final class OwnerThread implements Executor {
 
   /** Runs tasks until something is so. */
   void runUntil(BooleanSupplier condition) throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     while (!condition.getAsBoolean()) {
-      Runnable task = tasks.poll(10, TimeUnit.SECONDS);
-      if (task == null) {
-        throw new AssertionError("Nothing happens any more");
+      if (System.nanoTime() > end) {
+        throw new AssertionError("It does not become so");
       }
-      task.run();
+      // A worker can make the condition true without a task for the owner, as when it deletes a
+      // file.
+      Runnable task = tasks.poll(10, TimeUnit.MILLISECONDS);
+      if (task != null) {
+        task.run();
+      }
     }
   }
 }

@@ -9,11 +9,29 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Looks into the files of a store, as somebody would who has the disk. */
-final class StoreContent {
+public final class StoreContent {
 
   private StoreContent() {}
+
+  /**
+   * The bytes of each file by its relative path. Begins again if a running store removes a file
+   * meanwhile.
+   */
+  public static Map<Path, byte[]> read(Path directory) throws IOException {
+    Map<Path, byte[]> content = new TreeMap<>();
+    try {
+      for (Path file : files(directory)) {
+        content.put(directory.relativize(file), Files.readAllBytes(file));
+      }
+    } catch (NoSuchFileException removed) {
+      return read(directory);
+    }
+    return content;
+  }
 
   /** All files below a directory. Those that the store deletes meanwhile may be among them. */
   static List<Path> files(Path directory) {
