@@ -48,6 +48,15 @@ final class ChronicleSegment {
   /** Pieces of zeros that one append writes ahead at most. */
   private static final long PIECES = 256;
 
+  /** The mean size of batches from which zeros cost more than they save in a force. */
+  private static final int BULK = 16 << 10;
+
+  /** With less usable space, the disk is nearly full. */
+  private static final long LOW_SPACE = 8L * AHEAD;
+
+  /** Bytes behind a document that the library may touch: padding and the next header. */
+  private static final int TRAILER = 128;
+
   private final ByteBuffer zeros = ByteBuffer.allocateDirect(SLICE);
   private final Path directory;
   private final Path file;
@@ -57,6 +66,9 @@ final class ChronicleSegment {
   private final long largest;
   private long end;
   private long filled;
+
+  /** The moving average of the sizes of batches. */
+  private int meanBatch;
 
   static {
     // The library would start threads, ask for the disk's space, and greet on standard output.
@@ -112,16 +124,15 @@ final class ChronicleSegment {
               .build();
       appender = opened.createAppender();
       queue = opened;
-      write(ByteBuffer.allocate(4)); // the file is made with its first document
+      write(ByteBuffer.allocate(4), false); // the file is made with its first document
       Files.createLink(file, only(directory));
       channel = FileChannel.open(file, StandardOpenOption.WRITE);
-    } catch (RuntimeException | InternalError e) {
+    } catch (IOException | RuntimeException | InternalError e) {
       if (opened != null) {
         opened.close();
       }
       throw new IOException("Cannot begin the segment " + file, e);
     }
-    filled = end + PAGE - 1 & -PAGE;
   }
 
   /** Fails on a full disk, before anything is mapped. */
@@ -159,9 +170,14 @@ final class ChronicleSegment {
 
   /** Appends a batch and returns its offset. */
   long append(ByteBuffer batch) throws IOException {
-    fill(end + batch.remaining() + OWN, batch.remaining());
+    int length = batch.remaining();
+    meanBatch += (Math.min(length, SLICE) - meanBatch) / 16;
+    boolean isBulk = meanBatch >= BULK && usableSpace() >= LOW_SPACE + length;
+    if (!isBulk) {
+      fill(end + length + OWN, length);
+    }
     try {
-      return write(batch);
+      return write(batch, isBulk);
     } catch (RuntimeException | InternalError e) {
       throw new IOException("Cannot append to " + file, e);
     }
@@ -178,19 +194,26 @@ final class ChronicleSegment {
     // On a disk that is nearly full, the rest is for the records that free space.
     int piece = (int) Math.min(SLICE, Long.highestOneBit(4L * batch | PAGE));
     long ahead = Math.min(AHEAD, PIECES * piece);
-    long most = file.toFile().getUsableSpace() < 8L * AHEAD ? until : until + ahead;
+    long most = usableSpace() < LOW_SPACE ? until : until + ahead;
+    filled = Math.max(filled, end + PAGE - 1 & -PAGE);
     while (filled < most) {
       zeros.clear().limit(piece - (int) (filled % piece));
       filled += channel.write(zeros, filled);
     }
   }
 
-  private long write(ByteBuffer batch) {
+  private long usableSpace() {
+    return file.toFile().getUsableSpace();
+  }
+
+  private long write(ByteBuffer batch, boolean isBulk) throws IOException {
     try (DocumentContext document = appender.writingDocument()) {
       try {
         Bytes<?> bytes = document.wire().bytes();
         long offset = bytes.writePosition();
-        if (batch.hasArray()) {
+        if (isBulk) {
+          writeThroughChannel(batch, bytes);
+        } else if (batch.hasArray()) {
           bytes.write(batch.array(), batch.arrayOffset() + batch.position(), batch.remaining());
         } else {
           byte[] copy = new byte[batch.remaining()];
@@ -200,10 +223,24 @@ final class ChronicleSegment {
         end = bytes.writePosition();
         batch.position(batch.limit());
         return offset;
-      } catch (RuntimeException | InternalError e) {
+      } catch (IOException | RuntimeException | InternalError e) {
         document.rollbackOnClose();
         throw e;
       }
+    }
+  }
+
+  /**
+   * Writes the content of an open document past the mapping. That needs no zeros and takes no page
+   * faults, so the disk gets each byte once.
+   */
+  private void writeThroughChannel(ByteBuffer batch, Bytes<?> document) throws IOException {
+    channel.write(zeros.clear().limit(TRAILER), document.writePosition() + batch.remaining());
+    for (int at = batch.position(); at < batch.limit(); ) {
+      ByteBuffer slice = batch.slice(at, Math.min(SLICE, batch.limit() - at));
+      int written = channel.write(slice, document.writePosition());
+      document.writeSkip(written); // a rollback clears the document up to here
+      at += written;
     }
   }
 
