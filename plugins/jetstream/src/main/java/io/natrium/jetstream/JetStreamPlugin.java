@@ -4,6 +4,7 @@ import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.options.JetStreamSection;
 import io.natrium.jetstream.options.MachineLimits;
 import io.natrium.jetstream.store.FileJournals;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
@@ -11,6 +12,7 @@ import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.plugin.ServerReady;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -68,6 +70,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     configured = declaration.section(new JetStreamSection(this::reloaded));
     declaration.uses(ServerProfile.class, true);
     declaration.usesAll(JournalProvider.class, this::offer);
+    declaration.uses(ServerReady.class, false);
     declaration.provides(LeaderHandover.class);
     KernelServices.declare(declaration);
     declaration.startWithin(LONGEST_START);
@@ -83,6 +86,17 @@ public final class JetStreamPlugin implements ServerPlugin {
     synchronized (this) {
       isEnding = false; // one object may live several times
       follow();
+    }
+    given.whenAvailable(ServerReady.class, ready -> ready.ifPresent(any -> prepare()));
+  }
+
+  /**
+   * A new store begins with its first stream, whose client should not wait for libraries to load.
+   */
+  private synchronized void prepare() {
+    if (running != null) {
+      journals.prepare();
+      switching.execute(() -> JsonObject.read("{\"subjects\":[]}"));
     }
   }
 

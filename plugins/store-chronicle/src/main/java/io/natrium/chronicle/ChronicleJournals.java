@@ -16,7 +16,7 @@ public final class ChronicleJournals implements JournalProvider {
   /**
    * Makes the provider.
    *
-   * @param background loads the library while the store is read, which takes a second on a slow
+   * @param background loads the library ahead of the first batch, which takes a second on a slow
    *     machine
    */
   public ChronicleJournals(Executor background) {
@@ -31,9 +31,14 @@ public final class ChronicleJournals implements JournalProvider {
   @Override
   public Journal open(Path directory, long segmentSize) throws IOException {
     ChronicleJournal journal = new ChronicleJournal(directory);
+    prepare();
+    return journal;
+  }
+
+  @Override
+  public void prepare() {
     if (!isPrepared.getAndSet(true)) {
       background.execute(ChronicleSegment::prepare);
     }
-    return journal;
   }
 }

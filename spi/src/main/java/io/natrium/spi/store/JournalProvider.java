@@ -15,6 +15,12 @@ public interface JournalProvider {
   String kind();
 
   /**
+   * Says that a journal may be opened soon, so that a provider with a slow library can load it in
+   * the background. Must not block. Thread: any.
+   */
+  default void prepare() {}
+
+  /**
    * Opens the journal of a directory, which exists, is locked by the caller, and may hold segments
    * of an earlier process. They are on stable storage when this returns. May block.
    *
