@@ -310,6 +310,7 @@ final class Consumer {
         && subscribers.answered(on)
         && config.ackPolicy() == AckPolicy.FLOW_CONTROL
         && sequence > 0
+        && sequence <= messages.lastSequence() // else it speaks of a former stream
         && number <= state.deliveredNumber()) { // else it speaks of a former consumer of this name
       settlement.settleAll(Math.min(sequence, state.deliveredSequence()), now);
     }

@@ -157,6 +157,9 @@ final class PushSubscribers implements Receivers {
     window = Math.min(LARGEST_WINDOW, window * 2);
     unanswered = Math.max(0, unanswered - asked);
     question = "";
+    if (unanswered > window) {
+      ask(); // a large message has filled the new window too, so no delivery will ask
+    }
     return true;
   }
 

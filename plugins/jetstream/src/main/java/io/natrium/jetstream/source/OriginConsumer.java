@@ -37,7 +37,6 @@ final class OriginConsumer {
 
   private static final long SOON = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long LATEST = TimeUnit.SECONDS.toNanos(5);
-  private static final long NEVER = Long.MAX_VALUE;
 
   /** A request that nobody hears stays in this server, so it may look often for the link. */
   private static final long WHILE_UNLINKED = TimeUnit.SECONDS.toNanos(1);
@@ -99,15 +98,15 @@ final class OriginConsumer {
     if (subscription != null && heard + SILENCE > now) {
       due = heard + SILENCE;
     } else {
-      ask();
+      ask(now);
     }
   }
 
-  private void ask() {
+  private void ask(long now) {
     disconnect();
     Outbox outbox = shard.outbox(copying.account());
 
-    due = NEVER;
+    due = now + 2 * LONGEST_ANSWER.toNanos(); // in case the answer cannot be handled
     int number = ++asked;
     outbox
         .client()

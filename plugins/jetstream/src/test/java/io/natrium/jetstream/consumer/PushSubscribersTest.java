@@ -120,4 +120,35 @@ class PushSubscribersTest {
     it.pass(500);
     assertEquals(1, it.inboxes.take("to").size());
   }
+
+  @Test
+  void asksAgainAfterAMessageThatIsLargerThanTheWindow() {
+    it.consumer(
+        config ->
+            config.deliverSubject("to").flowControl(true).idleHeartbeat(Duration.ofSeconds(1)));
+    subscribe();
+    it.publish("s.a", "x".repeat(1_500_000), "x".repeat(5_000_000), "last").run();
+    it.consumer.flowed(it.inboxes.take("to").get(1).reply(), 0, 0, it.now);
+    it.consumer.flowed(it.inboxes.take("to").get(0).reply(), 0, 0, it.now);
+    it.run();
+    assertEquals(List.of("last"), it.inboxes.texts("to"));
+  }
+
+  @Test
+  void settlesNothingForAnAnswerThatSpeaksOfAFormerStream() {
+    it.consumer(
+        config ->
+            config
+                .deliverSubject("to")
+                .ackPolicy(AckPolicy.FLOW_CONTROL)
+                .ackWait(Duration.ZERO)
+                .maxAckPending(1)
+                .flowControl(true)
+                .idleHeartbeat(Duration.ofSeconds(1)));
+    subscribe();
+    it.publish("s.a", "1").run();
+    it.consumer.flowed(it.inboxes.take("to").get(1).reply(), 1, 500, it.now);
+    it.run();
+    assertEquals(List.of(), it.takeEvents());
+  }
 }
