@@ -3,6 +3,7 @@
 import argparse
 import contextlib
 import functools
+import os
 import random
 import subprocess
 import tempfile
@@ -43,15 +44,41 @@ def fill(server, count):
         server.client.publish('B', then=id)
         server.client.settle(1)
     server.client.settle()
+    os.sync()
 
 
-def backup(server, _):
+def save(server, folder):
+    """The command line decompresses the backup to count its bytes, and writes it to a file."""
+    server.nats(f'stream backup B {folder}/backup --no-progress')
+
+
+def discard(server, _):
+    """A client that only confirms the chunks shows what the server takes."""
+    def take(chunk):
+        if chunk.reply:
+            client.publish(chunk.reply)
+        elif not chunk.payload:
+            ends.append(chunk.headers)
+    client, ends = server.client, []
+    inbox = f'{client.prefix}.backup.{next(client.numbers)}'
+    client.subscribe(inbox, take)
+    client.api('STREAM.SNAPSHOT.B', deliver_subject=inbox)
+    while not ends:
+        client.step()
+    assert ends[0].startswith(b'NATS/1.0 204'), ends
+
+
+def backups(server, _):
+    return ''.join(f'\n  {receive.__name__}: {backup(server, receive)}' for receive in (save, discard))
+
+
+def backup(server, receive):
     load = server.command('bench js pub sync B --stream B --no-progress --msgs 10000000 --sleep 1ms')
     with (tempfile.TemporaryDirectory() as work,
           subprocess.Popen(load, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as publisher):
         try:
             before = server.client.state('B')['messages']
-            took = timed(server, lambda: server.nats(f'stream backup B {work}/backup --no-progress'))
+            took = timed(server, lambda: receive(server, work))
             return f'{took}; {server.client.state("B")["messages"] - before} publishes meanwhile'
         finally:
             publisher.kill()
@@ -65,8 +92,10 @@ def publishing(server, count, compression='none'):
 # what is timed, with how many messages, and the keys of the block jetstream
 MODES = {
     'mirror': (mirror, 250_000, ''),
-    'backup': (backup, 1_000_000, ''),
-    'encrypted': (publishing, 150_000, 'key: secret, cipher: aes'),
+    'backup': (backups, 1_000_000, ''),
+    'plain': (publishing, 150_000, ''),
+    'aes': (publishing, 150_000, 'key: secret, cipher: aes'),
+    'chacha': (publishing, 150_000, 'key: secret, cipher: chacha'),
     'compressed': (functools.partial(publishing, compression='s2'), 150_000, ''),
 }
 
@@ -82,7 +111,7 @@ def main():
         with tempfile.TemporaryDirectory() as work, contextlib.ExitStack() as running:
             servers = [running.enter_context(Server(command, f'{work}/{number}', keys))
                        for number, command in enumerate(options.commands)]
-            if measure is backup:
+            if measure is backups:
                 for server in servers:
                     fill(server, count)
             for command, server in list(zip(options.commands, servers)) * options.rounds:

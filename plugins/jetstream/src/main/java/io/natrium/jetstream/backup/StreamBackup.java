@@ -22,8 +22,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends a stream as it is at the beginning; messages that are deleted meanwhile are left out.
- * Blocks the thread that runs it.
+ * Sends a stream as it is at the beginning; messages that are deleted meanwhile are left out. Where
+ * newer messages replace older ones, as in a bucket, the newer ones follow then: no key may be
+ * missing. Blocks the thread that runs it.
  */
 public final class StreamBackup {
 
@@ -42,8 +43,17 @@ public final class StreamBackup {
     void piece(Packed entries) throws IOException;
   }
 
-  /** Bytes of messages that are read at a time, so that the stream's thread goes on soon. */
-  private static final int PIECE = 512 << 10;
+  /**
+   * Bytes of messages that are read at a time, so that the stream's thread goes on soon. With its
+   * last message, a piece mostly fits into one frame.
+   */
+  private static final int PIECE = S2OutputStream.FRAME - (16 << 10);
+
+  /**
+   * Newer messages that may follow, beside one for each that was there. A flood must not keep a
+   * backup from ending.
+   */
+  private static final int MOST_NEWER = 100_000;
 
   private final AccountStreams streams;
   private final StreamInfo info;
@@ -52,6 +62,13 @@ public final class StreamBackup {
 
   /** Owner: the thread of the stream. */
   private StoredMessages source;
+
+  /**
+   * Messages that were read, and those of them that were there at the beginning. Owner: the same.
+   */
+  private long passed;
+
+  private long original;
 
   /**
    * Makes a backup.
@@ -162,15 +179,29 @@ public final class StreamBackup {
     source = messages;
     StoredMessages.Filter all = messages.choice(List.of());
     Record record = new Record();
-    long last = info.state().lastSeq();
     long sequence = messages.next(from, all);
-    while (sequence > 0 && sequence <= last && piece.position() < PIECE) {
+    while (isWanted(sequence) && piece.position() < PIECE) {
       if (messages.read(sequence, record)) {
         ArchiveEntry.write(piece, record.time(), sequence, record.message());
+        passed++;
+        original += sequence <= info.state().lastSeq() ? 1 : 0;
+        sequence++; // gaps are rare, so a failed read finds them
+      } else {
+        sequence = messages.next(sequence + 1, all);
       }
-      sequence = messages.next(sequence + 1, all);
     }
     ErrorCode.CLUSTER_NOT_AVAILABLE.when(messages.awaitsRepair());
-    return sequence > last ? 0 : sequence;
+    return isWanted(sequence) ? sequence : 0;
+  }
+
+  private boolean isWanted(long sequence) {
+    StreamInfo.State begun = info.state();
+    if (sequence <= begun.lastSeq()) {
+      return sequence > 0;
+    }
+    boolean replaces = info.config().maxMsgsPerSubject() > 0 || info.config().allowRollupHdrs();
+    return replaces
+        && original < begun.messages()
+        && passed - original < begun.messages() + MOST_NEWER;
   }
 }

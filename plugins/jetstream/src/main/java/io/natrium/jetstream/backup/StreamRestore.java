@@ -197,10 +197,7 @@ public final class StreamRestore {
       CopyingStream.Copied copied =
           into.mirror(entry.message(), entry.sequence(), entry.time(), now);
       if (copied != CopyingStream.Copied.STORED) {
-        throw ErrorCode.STREAM_RESTORE_FAILED.exception(
-            copied == CopyingStream.Copied.WAIT
-                ? "the stream is full"
-                : into.refusal().description());
+        throw ErrorCode.STREAM_RESTORE_FAILED.exception(into.refusal().description());
       }
     }
     if (upTo >= into.next()) {

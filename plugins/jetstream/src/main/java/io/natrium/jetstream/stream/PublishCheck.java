@@ -162,7 +162,9 @@ final class PublishCheck {
     if (error != null) {
       return reject(answer, error);
     }
-    if (config.discard() == Discard.NEW) {
+    // A backup may hold messages from before a limit was lowered, and values that later ones
+    // replace.
+    if (config.discard() == Discard.NEW && !config.isRestoring()) {
       String limit = limit(passed, size, headers, batch);
       if (!limit.isEmpty()) {
         return inFlight.count() == 0
@@ -195,7 +197,7 @@ final class PublishCheck {
   ApiError size(Message message) {
     int headers = message.headerLength();
     int most = config.maxMsgSize();
-    if (most >= 0 && (long) headers + message.payloadLength() > most) {
+    if (most >= 0 && (long) headers + message.payloadLength() > most && !config.isRestoring()) {
       return ErrorCode.STREAM_MESSAGE_EXCEEDS_MAXIMUM.with();
     }
     if (headers > MOST_HEADERS) {
@@ -398,13 +400,10 @@ final class PublishCheck {
   /** Which limit a message would break, empty for none. */
   private String limit(Message message, long size, PublishHeaders headers, BatchCheck batch) {
     long most = config.maxMsgsPerSubject();
-    int subject = find(message);
+    int subject = most > 0 ? find(message) : SubjectIndex.NONE;
     int ofSubject =
-        batch.count(message)
-            + (subject == SubjectIndex.NONE
-                ? 0
-                : subjects.count(subject) + subjects.flights(subject));
-    boolean replaces = most > 0 && ofSubject >= most;
+        subject == SubjectIndex.NONE ? 0 : subjects.count(subject) + subjects.flights(subject);
+    boolean replaces = most > 0 && ofSubject + batch.count(message) >= most;
     if (replaces && config.discardNewPerSubject() && !headers.has(ROLLUP)) {
       return "maximum messages per subject exceeded";
     }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -58,9 +59,18 @@ class BackupTest {
   }
 
   private List<byte[]> backup(String stream) throws Exception {
+    return receive(beginBackup(stream));
+  }
+
+  /** The window has one chunk, so the backup waits for {@link #receive}. */
+  private BlockingQueue<Message> beginBackup(String stream) throws Exception {
     BlockingQueue<Message> chunks = new LinkedBlockingQueue<>();
     client.subscribe("backup", null, message -> chunks.add(message.copy()));
-    ask(API + "SNAPSHOT." + stream, "{\"deliver_subject\":\"backup\"}");
+    ask(API + "SNAPSHOT." + stream, "{\"deliver_subject\":\"backup\",\"window_size\":1}");
+    return chunks;
+  }
+
+  private List<byte[]> receive(BlockingQueue<Message> chunks) throws Exception {
     List<byte[]> all = new ArrayList<>();
     for (Message chunk = chunks.poll(10, TimeUnit.SECONDS); chunk.payloadLength() > 0; ) {
       all.add(chunk.payload());
@@ -108,5 +118,41 @@ class BackupTest {
     assertEquals("s.new.later", ask(get, "{\"seq\":2}").object("message").text("subject"));
     ask("s.b", "1");
     assertEquals("again.s.new.b", again.poll(10, TimeUnit.SECONDS));
+  }
+
+  @Test
+  void shouldKeepAKeyThatIsReplacedDuringTheBackup() throws Exception {
+    String config =
+        """
+        {"name":"S","subjects":["s.*"],"max_msgs_per_subject":1,"max_msgs":5,"discard":"new"}""";
+    ask(API + "CREATE.S", config);
+    byte[] value = new byte[600_000];
+    new Random(1).nextBytes(value);
+    for (int key = 1; key <= 5; key++) {
+      ask(Message.of("s." + key, null, null, value));
+    }
+    BlockingQueue<Message> chunks = beginBackup("S");
+    ask("s.1", "new");
+    ask("s.5", "new");
+    List<byte[]> backup = receive(chunks);
+    ask(API + "DELETE.S", "");
+
+    JsonObject state = send(backup, beginRestore("S", config)).object("state");
+
+    assertEquals(5, state.number("messages"));
+    assertEquals(7, state.number("last_seq"));
+  }
+
+  @Test
+  void shouldRestoreMessagesFromBeforeALimitWasLowered() throws Exception {
+    ask(API + "CREATE.S", "{\"name\":\"S\"}");
+    ask("S", "long");
+    List<byte[]> backup = backup("S");
+    ask(API + "DELETE.S", "");
+
+    JsonObject restored = send(backup, beginRestore("S", "{\"max_msg_size\":1}"));
+
+    assertEquals(1, restored.object("state").number("messages"));
+    assertEquals(10054, ask("S", "long").object("error").number("err_code"));
   }
 }

@@ -17,6 +17,7 @@ public final class BlockEncoder {
 
   private static final int MAX_TABLE_BITS = 14;
   private static final int MIN_MATCH = 4;
+  private static final int LONGEST_STEP = 47;
 
   /** Where it no longer pays to look for matches. Also keeps reads of eight bytes inside. */
   private static final int TAIL = 15;
@@ -79,7 +80,6 @@ public final class BlockEncoder {
     int i = from + 1;
     while (i < last) {
       // The longer nothing is found, the larger the steps: random bytes cost little.
-      int misses = 32;
       int match;
       while (true) {
         int bytes = (int) INT.get(in, i);
@@ -89,7 +89,7 @@ public final class BlockEncoder {
         if ((int) INT.get(in, match) == bytes) {
           break;
         }
-        i += misses++ >>> 5;
+        i += Math.min(LONGEST_STEP, 1 + (i - written >>> 4));
         if (i >= last) {
           literal(in, written, to);
           return;

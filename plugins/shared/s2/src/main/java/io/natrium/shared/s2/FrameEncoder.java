@@ -14,23 +14,30 @@ public final class FrameEncoder {
 
   private final BlockEncoder blocks;
   private final byte[] start;
+  private final int frameSize;
   private final CRC32C crc = new CRC32C();
   private boolean started;
   private boolean compresses = true;
 
   /** Makes an encoder of a Snappy stream. */
   public FrameEncoder() {
-    this("sNaPpY", new BlockEncoder());
+    this("sNaPpY", new BlockEncoder(), Frames.SNAPPY_BLOCK);
   }
 
-  private FrameEncoder(String identifier, BlockEncoder blocks) {
+  private FrameEncoder(String identifier, BlockEncoder blocks, int frameSize) {
+    this.frameSize = frameSize;
     this.start = ("\u00ff\6\0\0" + identifier).getBytes(StandardCharsets.ISO_8859_1);
     this.blocks = blocks;
   }
 
   /** Makes an encoder of an S2 stream, which is shorter and faster where much repeats. */
   public static FrameEncoder s2() {
-    return new FrameEncoder("S2sTwO", new BlockEncoder(true));
+    return s2(Frames.SNAPPY_BLOCK);
+  }
+
+  /** Likewise with frames of 64 KiB to 4 MiB, counted before compression. */
+  static FrameEncoder s2(int frameSize) {
+    return new FrameEncoder("S2sTwO", new BlockEncoder(true), frameSize);
   }
 
   /** Has the next frames hold the bytes as they are, or compressed again. */
@@ -56,8 +63,8 @@ public final class FrameEncoder {
       System.arraycopy(start, 0, out, o, START);
       o += START;
     }
-    for (int i = from; i < to; i += Frames.SNAPPY_BLOCK) {
-      o = frame(in, i, Math.min(to - i, Frames.SNAPPY_BLOCK), out, o);
+    for (int i = from; i < to; i += frameSize) {
+      o = frame(in, i, Math.min(to - i, frameSize), out, o);
     }
     return o - at;
   }

@@ -4,12 +4,16 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Objects;
 
-/** Writes a compressed stream to another one, in frames of 64 KiB. One thread at a time. */
+/** Writes an S2 stream to another stream. One thread at a time. */
 public final class S2OutputStream extends OutputStream {
+
+  /** Most bytes of a frame. Long writes are encoded without a copy, short ones are gathered. */
+  public static final int FRAME = 512 << 10;
+
   private final OutputStream out;
-  private final FrameEncoder frames = new FrameEncoder();
+  private final FrameEncoder frames = FrameEncoder.s2(FRAME);
   private final byte[] pending = new byte[Frames.SNAPPY_BLOCK];
-  private final byte[] encoded = new byte[FrameEncoder.maxEncodedLength(Frames.SNAPPY_BLOCK)];
+  private final byte[] encoded = new byte[FrameEncoder.maxEncodedLength(FRAME)];
   private int length;
 
   public S2OutputStream(OutputStream out) {
@@ -27,20 +31,16 @@ public final class S2OutputStream extends OutputStream {
   @Override
   public void write(byte[] bytes, int from, int count) throws IOException {
     Objects.checkFromIndexSize(from, count, bytes.length);
-    int i = from;
-    int end = from + count;
-    while (i < end) {
-      if (length == pending.length) {
-        encode();
-      }
-      int piece = Math.min(end - i, pending.length - length);
-      if (piece == pending.length) {
-        out.write(encoded, 0, frames.encode(bytes, i, i + piece, encoded, 0));
-      } else {
-        System.arraycopy(bytes, i, pending, length, piece);
-        length += piece;
-      }
-      i += piece;
+    if (length > 0 && count > pending.length - length) {
+      encode();
+    }
+    if (count < pending.length) {
+      System.arraycopy(bytes, from, pending, length, count);
+      length += count;
+      return;
+    }
+    for (int at = from, end = from + count; at < end; at += FRAME) {
+      out.write(encoded, 0, frames.encode(bytes, at, Math.min(end, at + FRAME), encoded, 0));
     }
   }
 

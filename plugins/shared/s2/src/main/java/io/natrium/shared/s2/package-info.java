@@ -1,9 +1,8 @@
 /**
  * S2, the compression that nats-server uses between servers and for backups. It extends Snappy.
  *
- * <p>Reads everything that Go's S2 writes, of dictionaries apart. Writes what both S2 and Snappy
- * read. A <b>block</b> is compressed bytes alone, a <b>stream</b> is blocks in frames with
- * checksums:
+ * <p>Reads everything that Go's S2 writes, of dictionaries apart. Writes S2, or its subset Snappy.
+ * A <b>block</b> is compressed bytes alone, a <b>stream</b> is blocks in frames with checksums:
  *
  * <ul>
  *   <li>{@link io.natrium.shared.s2.BlockDecoder} and {@link io.natrium.shared.s2.BlockEncoder} for

@@ -150,4 +150,24 @@ class RoundTripTest {
     assertEquals(
         0, new S2InputStream(new ByteArrayInputStream(out.toByteArray())).readAllBytes().length);
   }
+
+  @Test
+  void shortAndLongWritesKeepTheirOrder() throws IOException {
+    byte[] text = GoFixturesTest.fixture("text");
+    byte[] bytes = new byte[3 * S2OutputStream.FRAME];
+    for (int i = 0; i < bytes.length; i++) {
+      bytes[i] = text[i % text.length];
+    }
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (S2OutputStream compressing = new S2OutputStream(out)) {
+      int at = 0;
+      for (int count : new int[] {1, 65_535, 1, 65_536, 40_000, 40_000}) {
+        compressing.write(bytes, at, count);
+        at += count;
+      }
+      compressing.write(bytes, at, bytes.length - at);
+    }
+    assertArrayEquals(
+        bytes, new S2InputStream(new ByteArrayInputStream(out.toByteArray())).readAllBytes());
+  }
 }
