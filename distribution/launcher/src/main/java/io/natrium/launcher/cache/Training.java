@@ -125,7 +125,8 @@ public final class Training {
       client.request("$JS.API.INFO", "");
       client.request(
           "$JS.API.STREAM.CREATE.S",
-          "{\"name\":\"S\",\"subjects\":[\"S.*\"],\"allow_direct\":true}");
+          "{\"name\":\"S\",\"subjects\":[\"S.*\"],\"allow_direct\":true,"
+              + "\"allow_atomic\":true,\"allow_batched\":true}");
       client.request("$JS.API.STREAM.INFO.S", "");
       client.request(
           "$JS.API.CONSUMER.CREATE.S.C",
@@ -135,6 +136,9 @@ public final class Training {
         client.request("$JS.API.DIRECT.GET.S", "{\"seq\":" + i + "}");
         client.request("$JS.API.DIRECT.GET.S.S." + i, "");
         client.request("$JS.API.CONSUMER.MSG.NEXT.S.C", "{\"batch\":1}");
+        if (i % 10 == 0) {
+          client.publishBatches("S.batches");
+        }
       }
     }
   }

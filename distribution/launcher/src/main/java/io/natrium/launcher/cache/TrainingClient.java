@@ -13,6 +13,7 @@ import java.net.URI;
 final class TrainingClient implements AutoCloseable {
 
   private static final int PATIENCE_MILLIS = 60_000;
+  private static final int STORED_BATCH = 100;
   private static final String BATCH =
       "PUB training.a 5\r\nhello\r\nHPUB training.b reply 12 17\r\nNATS/1.0\r\n\r\nhello\r\n"
               .repeat(250)
@@ -63,6 +64,35 @@ final class TrainingClient implements AutoCloseable {
   void request(String subject, String payload) throws IOException {
     send("PUB " + subject + " _INBOX." + ++requests + " " + payload.length() + "\r\n" + payload);
     await("MSG ");
+  }
+
+  /**
+   * Publishes to a stream without waiting for each message: singly, in a fast batch, in an atomic
+   * one.
+   */
+  void publishBatches(String subject) throws IOException {
+    StringBuilder lines = new StringBuilder();
+    for (int i = 1; i <= STORED_BATCH; i++) {
+      boolean isLast = i == STORED_BATCH;
+      int operation = i == 1 ? 0 : isLast ? 2 : 1;
+      String headers = "NATS/1.0\r\nNats-Batch-Id: a\r\nNats-Batch-Sequence: " + i;
+      headers += isLast ? "\r\nNats-Batch-Commit: 1\r\n\r\n" : "\r\n\r\n";
+      lines.append("PUB " + subject + " _INBOX." + ++requests + " 5\r\nhello\r\n");
+      lines.append(
+          "PUB " + subject + " _INBOX.f.10.fail." + i + "." + operation + ".$FI 5\r\nhello\r\n");
+      lines.append(
+          "HPUB "
+              + subject
+              + " "
+              + headers.length()
+              + " "
+              + headers.length()
+              + "\r\n"
+              + headers
+              + "\r\n");
+    }
+    send(lines + "PUB " + subject + " _INBOX.last 0\r\n");
+    await("MSG _INBOX.last");
   }
 
   private void flush() throws IOException {

@@ -9,7 +9,7 @@ import java.util.Arrays;
  */
 final class Answers {
 
-  private static final int KEPT = 1 << 16;
+  private static final int KEPT = 1 << 18;
 
   private final Message message = new Message();
   private final Answer answer = new Answer();

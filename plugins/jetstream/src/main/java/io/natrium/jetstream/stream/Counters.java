@@ -154,7 +154,8 @@ final class Counters {
             (stream, of) -> {
               Map<String, String> subjects = new TreeMap<>();
               if (of instanceof Map<?, ?> values) {
-                values.forEach((subject, last) -> subjects.put((String) subject, (String) last));
+                values.forEach(
+                    (subject, last) -> subjects.put((String) subject, String.valueOf(last)));
               }
               sources.put(stream, subjects);
             });

@@ -2,7 +2,9 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 
 /**
@@ -67,6 +69,10 @@ final class Inbox {
   private Parcel first;
   private Parcel last;
   private Parcel spare;
+
+  /** More spare parcels of the largest size, so that the next burst makes no garbage. */
+  private final Deque<Parcel> surplus = new ArrayDeque<>();
+
   private long taken;
   private long refused;
   private volatile long waiting;
@@ -118,7 +124,7 @@ final class Inbox {
   }
 
   private Parcel grow(int length) {
-    Parcel parcel = spare;
+    Parcel parcel = spare == null ? surplus.poll() : spare;
     spare = null;
     if (parcel == null || parcel.size() < length) {
       int size = last == null ? SMALLEST : Math.min(LARGEST, last.size() * 4);
@@ -167,6 +173,8 @@ final class Inbox {
     synchronized (this) {
       if (parcel.size() <= LARGEST && (spare == null || spare.size() < parcel.size())) {
         spare = parcel;
+      } else if (parcel.size() == LARGEST && surplus.size() < PATIENCE / 2 / LARGEST) {
+        surplus.push(parcel);
       }
     }
     return next;

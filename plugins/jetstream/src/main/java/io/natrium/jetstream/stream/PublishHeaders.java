@@ -6,6 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Wire;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -20,6 +23,9 @@ final class PublishHeaders {
   /** What {@link #ttl} gives for a time that is invalid. */
   static final long INVALID = -2;
 
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final long EACH_BYTE = 0x0101010101010101L;
   private static final PublishHeader[] ALL = PublishHeader.values();
   private static final PublishHeader[][] BY_LENGTH = byLength();
   private static final byte[] VERSION = Wire.HEADER_VERSION.getBytes(US_ASCII);
@@ -62,19 +68,32 @@ final class PublishHeaders {
 
   /** Where the next line begins. */
   private int lineEnd(int from, int end) {
-    for (int at = from; at < end - 1; at++) {
-      if (bytes[at] == '\r' && bytes[at + 1] == '\n') {
-        return at + 2;
+    int at = from;
+    do {
+      at = indexOf('\n', at + 1, end);
+    } while (at < end && bytes[at - 1] != '\r');
+    return Math.min(at + 1, end);
+  }
+
+  /** Finds a character, eight bytes at a time; {@code end} if it is not there. */
+  private int indexOf(char wanted, int from, int end) {
+    int at = from;
+    while (at < end && at <= bytes.length - Long.BYTES) {
+      long word = (long) WORDS.get(bytes, at) ^ wanted * EACH_BYTE;
+      long zeros = (word - EACH_BYTE) & ~word & (EACH_BYTE << 7);
+      if (zeros != 0) {
+        return Math.min(end, at + Long.numberOfTrailingZeros(zeros) / Byte.SIZE);
       }
+      at += Long.BYTES;
     }
-    return end;
+    while (at < end && bytes[at] != wanted) {
+      at++;
+    }
+    return Math.min(at, end);
   }
 
   private void readLine(int from, int end) {
-    int colon = from;
-    while (colon < end && bytes[colon] != ':') {
-      colon++;
-    }
+    int colon = indexOf(':', from, end);
     int length = colon - from;
     if (colon == end || length >= BY_LENGTH.length) {
       return;
@@ -158,7 +177,7 @@ final class PublishHeaders {
 
   /** The value as text, empty if the header is not there. */
   String text(PublishHeader header) {
-    return new String(bytes, offset(header), length(header), UTF_8);
+    return has(header) ? new String(bytes, offset(header), length(header), UTF_8) : "";
   }
 
   /** Whether the value is a text. */

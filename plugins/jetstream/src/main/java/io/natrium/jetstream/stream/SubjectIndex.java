@@ -50,6 +50,13 @@ final class SubjectIndex {
 
   private int free = NONE;
   private int size;
+
+  /**
+   * The subject that was found last. A publish asks several times, and a compare costs less than a
+   * hash.
+   */
+  private int recent = NONE;
+
   private int age;
 
   /** How many subjects have messages, or will have. */
@@ -74,7 +81,13 @@ final class SubjectIndex {
 
   /** The number of a subject, {@link #NONE} if it has no messages. */
   int find(byte[] bytes, int offset, int length) {
-    return find(bytes, offset, length, hash(bytes, offset, length));
+    return isRecent(bytes, offset, length)
+        ? recent
+        : find(bytes, offset, length, hash(bytes, offset, length));
+  }
+
+  private boolean isRecent(byte[] bytes, int offset, int length) {
+    return recent != NONE && isUsed(recent) && is(recent, bytes, offset, length);
   }
 
   private int find(byte[] bytes, int offset, int length, int hash) {
@@ -82,6 +95,7 @@ final class SubjectIndex {
     for (int at = hash & mask; table[at] != 0; at = at + 1 & mask) {
       int number = table[at] - 1;
       if (hashes[number] == hash && is(number, bytes, offset, length)) {
+        recent = number;
         return number;
       }
     }
@@ -90,6 +104,9 @@ final class SubjectIndex {
 
   /** The number of a subject, which is given one if it has none. */
   int number(byte[] bytes, int offset, int length) {
+    if (isRecent(bytes, offset, length)) {
+      return recent;
+    }
     int hash = hash(bytes, offset, length);
     int known = find(bytes, offset, length, hash);
     return known == NONE ? add(bytes, offset, length, hash) : known;
