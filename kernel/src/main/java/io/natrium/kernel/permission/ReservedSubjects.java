@@ -13,6 +13,7 @@ public final class ReservedSubjects {
   private static final byte[] REPLICATION = "$JSC.NATRIUM.".getBytes(US_ASCII);
   private static final byte[] SERVICE_REPLY = "_R_.".getBytes(US_ASCII);
   private static final byte[] STREAMS = "$JS.".getBytes(US_ASCII);
+  private static final byte[] MQTT = "$MQTT.".getBytes(US_ASCII);
   private static final byte[] SYSTEM_QUEUE = "_sys_".getBytes(US_ASCII);
 
   private ReservedSubjects() {}
@@ -40,6 +41,14 @@ public final class ReservedSubjects {
     return first == '_'
         && (startsWith(bytes, offset, length, GATEWAY_REPLY)
             || startsWith(bytes, offset, length, SERVICE_REPLY));
+  }
+
+  /**
+   * True if only a client that may publish everything may use a subject, also as a reply subject.
+   * The server passes the wills and messages that MQTT stores there on to any other subject.
+   */
+  public static boolean needsAllPermissions(byte[] bytes, int offset, int length) {
+    return length > 0 && bytes[offset] == '$' && startsWith(bytes, offset, length, MQTT);
   }
 
   /** True if a client may not join a queue group. */

@@ -2,6 +2,7 @@ package io.natrium.kernel.session;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.permission.PublishGuard;
+import io.natrium.kernel.permission.ReservedSubjects;
 import io.natrium.kernel.permission.Rights;
 import io.natrium.spi.account.AccountLimits;
 import io.natrium.spi.auth.AuthRequest;
@@ -129,12 +130,25 @@ public final class Authorization {
 
   /** Judges a publish, see {@link PublishGuard}. */
   int judgePublish(byte[] bytes, int offset, int length) {
-    return guard == null ? PublishGuard.ALLOWED : guard.judge(bytes, offset, length);
+    if (guard == null) {
+      return PublishGuard.ALLOWED;
+    }
+    return ReservedSubjects.needsAllPermissions(bytes, offset, length)
+        ? PublishGuard.DENIED
+        : guard.judge(bytes, offset, length);
+  }
+
+  /** True if the client may not use a reply subject. */
+  boolean refusesReply(byte[] bytes, int offset, int length) {
+    return ReservedSubjects.refusesReply(bytes, offset, length)
+        || (guard != null && ReservedSubjects.needsAllPermissions(bytes, offset, length));
   }
 
   /** True if the client may publish to a subject other than as an answer. */
   boolean mayPublish(byte[] subject) {
-    return guard == null || guard.allows(subject, 0, subject.length);
+    return guard == null
+        || (guard.allows(subject, 0, subject.length)
+            && !ReservedSubjects.needsAllPermissions(subject, 0, subject.length));
   }
 
   /** The least limit of server, account and user. */

@@ -162,7 +162,9 @@ public final class PublishPipeline {
       LOG.error("{} - Publish Violation - Subject {}", session.label(), subject);
       deny(VIOLATION + subject, traced);
     } else if (message.replyLength() > 0
-        && ReservedSubjects.refusesReply(buffer, message.replyOffset(), message.replyLength())) {
+        && session
+            .authorization()
+            .refusesReply(buffer, message.replyOffset(), message.replyLength())) {
       String reply = Quoted.of(buffer, message.replyOffset(), message.replyLength());
       LOG.error("{} - Publish Violation - Reply {}", session.label(), reply);
       deny("Permissions Violation for Publish with Reply of " + reply, traced);

@@ -16,6 +16,7 @@ import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.verify.auth.CalloutService;
+import io.natrium.verify.client.RawClient;
 import io.nats.client.NKey;
 import io.nats.client.Options;
 import java.io.IOException;
@@ -86,6 +87,7 @@ class AccessTest {
               { user: ann, password: ann }
               { user: bob, password: bob, permissions: {
                   publish: ["public.>"], subscribe: { allow: [">"], deny: ["secret.>"] } } }
+              { user: cat, password: cat, permissions: { publish: { deny: "secret.>" } } }
               { user: web, password: web, allowed_connection_types: ["WEBSOCKET"] }
             ] }
             """,
@@ -193,6 +195,18 @@ class AccessTest {
       connect("ann").open("heir").leave(); // comes in when the former connection is gone
       nats.publish("$MQTT.own", "real".getBytes(UTF_8));
       assertEquals("real", seen.poll(20, TimeUnit.SECONDS));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"$MQTT.sess.x", "$MQTT.msgs.x", "$MQTT.JSA.x", "echo $MQTT.sess.x"})
+  void shouldKeepRestrictedNatsClientsFromTheSubjectsOfTheServer(String subjects)
+      throws IOException {
+    try (RawClient cat = server.nats().open()) {
+      cat.frame();
+      cat.send("CONNECT {\"user\":\"cat\",\"pass\":\"cat\",\"verbose\":false}\r\n");
+      cat.send("PUB " + subjects + " 0\r\n\r\n");
+      assertTrue(cat.flush().get(0).line().startsWith("-ERR 'Permissions Violation for Publish"));
     }
   }
 
