@@ -60,6 +60,7 @@ public final class Training {
     boolean hasJetStream = first.pluginHost().plugin("jetstream").isPresent();
     boolean hasCluster = first.pluginHost().plugin("cluster").isPresent();
     boolean hasMonitoring = first.pluginHost().plugin("monitoring").isPresent();
+    boolean hasLeafNodes = first.pluginHost().plugin("leafnode").isPresent();
     gatherProfiles(first);
     Training training = new Training(servers, Files.createTempDirectory("natrium-training-"));
     try {
@@ -69,6 +70,9 @@ public final class Training {
       }
       if (hasJetStream) {
         training.useStream();
+      }
+      if (hasLeafNodes) {
+        training.joinHub();
       }
     } finally {
       training.deleteFolder();
@@ -139,6 +143,21 @@ public final class Training {
         if (i % 10 == 0) {
           client.publishBatches("S.batches");
         }
+      }
+    }
+  }
+
+  private void joinHub() throws IOException {
+    try (NatsServer hub =
+            start(
+                "leafnodes { listen: '127.0.0.1:-1', isolate: true, authorization { timeout: 60 } }");
+        TrainingClient subscriber = connect(hub)) {
+      String url = hub.ports().of("leafnodes").get(0);
+      subscriber.exchangeMessages(0);
+      try (NatsServer leaf = start("leafnodes { remotes: [{ url: '%s' }] }".formatted(url));
+          TrainingClient publisher = connect(leaf)) {
+        publisher.exchangeMessages(0);
+        publisher.reach(subscriber);
       }
     }
   }

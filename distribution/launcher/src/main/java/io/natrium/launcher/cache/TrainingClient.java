@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.URI;
+import java.util.concurrent.TimeUnit;
 
 /** A client of the server of a training. Every method blocks. Thread: the main thread. */
 final class TrainingClient implements AutoCloseable {
@@ -93,6 +94,15 @@ final class TrainingClient implements AutoCloseable {
     }
     send(lines + "PUB " + subject + " _INBOX.last 0\r\n");
     await("MSG _INBOX.last");
+  }
+
+  /** Publishes until a message has reached a client of another server. */
+  void reach(TrainingClient other) throws IOException {
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+    while (!other.in.ready() && System.nanoTime() - deadline < 0) {
+      send("PUB _INBOX.far 5\r\nhello");
+      flush();
+    }
   }
 
   private void flush() throws IOException {
