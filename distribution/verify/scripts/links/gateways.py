@@ -1,11 +1,17 @@
 #!/usr/bin/env python3
 """Tries superclusters of Natrium (N) and nats-server (R). A dash in the kinds separates clusters."""
+import base64
+import itertools
+import json
+import signal
 import socket
+import threading
 import time
 
 import checks
+import leaves
 from checks import ACCOUNTS, JETSTREAM, connected
-from lab import Cable, free_port, main, same, until
+from lab import Cable, background, free_port, main, same, until
 
 
 def block(server, cluster, remotes, more='', host='127.0.0.1'):
@@ -43,6 +49,31 @@ def traffic(lab, kinds):
         assert min(checks.shares(cluster[0], far)) > 100
         same(len(cluster[-1].get('gatewayz')['outbound_gateways']), len(clusters) - 1)
     checks.everything(sum(clusters, []))
+
+
+def leaf_nodes(lab, kinds):
+    """Two clusters have a leaf node each, with a domain of its own. The leaf nodes reach each other across the gateway."""
+    clusters, sites = plan(lab, kinds)[:2], []
+    for cluster, other in (clusters, clusters[::-1]):
+        for server in cluster:
+            server.start(block(server, cluster, {'A': clusters[0][0].gateway}) + leaves.leafnodes(leaves.listens(server)))
+        name = 'site' + cluster[0].name[0]
+        sites.append(lab.server(other[0].kind, name).start(
+            leaves.with_streams(name) + leaves.leafnodes('', leaves.remote(cluster[-1].leaf))))
+    checks.once_and_in_order(sum(clusters, sites))
+    clients = connected(sum(clusters, sites))
+    for site, client in zip(sites, clients):
+        client.serve(f'service.{site.name} q', site.name)
+        until(lambda: 'error' not in client.api('STREAM.CREATE.S', name='S', subjects=[site.name]), 'a stream')
+    settle(*clients)
+    for site, client in itertools.product(sites, clients + connected(sum(clusters, []), 'b')):
+        same(client.request('service.' + site.name), site.name, client.info['server_name'])
+    for (site, other), client, cluster in zip((sites, sites[::-1]), clients, clusters):
+        same(checks.shares(cluster[0], [site, other]), [600, 0], 'the own leaf node first')
+        same(checks.shares(site, [other]), [600])
+        same(json.loads(client.request(other.name))['domain'], other.name)
+        client.api('STREAM.CREATE.COPY', name='COPY', mirror={'name': 'S', 'external': {'api': f'$JS.{other.name}.API'}})
+        until(lambda: leaves.stored(client, 'COPY') == 1, 'a mirror')
 
 
 def cabled(lab, kinds):
@@ -154,12 +185,18 @@ def streams_elsewhere(lab, kinds):
         checks.use_stream(client, f'S{n}', num_replicas=3, placement={'cluster': 'A'})
 
 
-def streams_moved(lab, kinds):
-    """Two clusters of one kind have JetStream. A stream stays where it was created, until it is moved."""
-    clusters = plan(lab, kinds[0] * 3 + '-' + kinds[0] * 3)
+def with_streams(lab, kind):
+    """Two clusters of three servers with JetStream."""
+    clusters = plan(lab, kind * 3 + '-' + kind * 3)
     for cluster in clusters:
         for server in cluster:
             server.start(block(server, cluster, {other[0].name[0]: other[0].gateway for other in clusters}) + JETSTREAM)
+    return clusters
+
+
+def streams_moved(lab, kinds):
+    """Two clusters of one kind have JetStream. A stream stays where it was created, until it is moved."""
+    clusters = with_streams(lab, kinds[0])
     clients = connected(sum(clusters, []))
     west, east = clients[0], clients[-1]
 
@@ -191,6 +228,55 @@ def streams_moved(lab, kinds):
     return f'moved in {took:.1f} s with {stored} messages'
 
 
+def interrupted_moves(lab, kinds):
+    """A stream moves to and fro under a writer, and each move meets a fault. No acknowledged message is lost."""
+    clusters = with_streams(lab, kinds[0])
+    home, away = clusters
+    servers, bystander = {server.name: server for server in home + away}, lab.server(kinds[0], 'C0')
+    bystander.start(block(bystander, [], {'A': home[0].gateway, 'B': away[0].gateway}))
+    client, acknowledged, done, seconds = connected([bystander] + home + away)[0], {}, threading.Event(), {}
+    config = {'num_replicas': 3, 'placement': {'cluster': 'A'}}
+    checks.use_stream(client, 'S', **config)
+    for _ in range(100):  # so that a move takes a while
+        client.request('S', 'x' * 200_000)
+
+    def write():
+        for n in itertools.takewhile(lambda _: not done.wait(.03), itertools.count()):
+            if sequence := json.loads(client.request('S', str(n), 1) or '{}').get('seq'):
+                acknowledged[str(n)] = sequence
+
+    def holders(path='STREAM.INFO.S'):
+        """The leader comes first."""
+        time.sleep(.05)
+        group = client.api(path).get('cluster', {})
+        return [group.get('leader', '')] + [each['name'] for each in group.get('replicas', [])]
+    writer = background(write)
+    lab.callback(done.set)
+    for fault in ('leader killed', 'target killed', 'meta leader killed', 'old cluster paused', 'new cluster killed'):
+        victims = {'leader killed': [servers[holders()[0]]], 'target killed': away[:1],
+                   'meta leader killed': [servers[home[0].get('jsz')['meta_cluster']['leader']]],
+                   'old cluster paused': home, 'new cluster killed': away}[fault]
+        config['placement'], goal = {'cluster': away[0].name[0]}, [server.name for server in away]
+        until(lambda: time.sleep(.1) or 'error' not in client.api('STREAM.UPDATE.S', name='S', subjects=['S'], **config), 'a move')
+        until(lambda: len(holders()) > 3, f'{fault}: the middle of the move')
+        for server in victims:
+            server.process.send_signal(signal.SIGSTOP if 'paused' in fault else signal.SIGKILL)
+        time.sleep(6 if 'paused' in fault else 2)
+        for server in victims:
+            server.process.send_signal(signal.SIGCONT) if 'paused' in fault else server.start()
+        seconds[fault] = until(lambda: sorted(holders()) == goal == sorted(holders('CONSUMER.INFO.S.push')), f'{fault}: moved', 90)
+        before = len(acknowledged)
+        until(lambda: len(acknowledged) > before, f'{fault}: the stream takes messages')
+        until(lambda: time.sleep(.2) or not any(server.get('jsz')['streams'] for server in home), f'{fault}: no copy stays', 60)
+        home, away = away, home
+    done.set()
+    writer.join()
+    same(client.api('CONSUMER.INFO.S.push')['ack_floor']['stream_seq'], 1, 'the consumer')
+    for data, sequence in acknowledged.items():
+        same(base64.b64decode(client.api('STREAM.MSG.GET.S', seq=sequence)['message']['data']).decode(), data)
+    return f'{len(acknowledged)} acknowledged messages; seconds from healing to the end of the move: {seconds}'
+
+
 if __name__ == '__main__':
-    main(__doc__, [traffic, nearest, late_interest, failover, tls, strangers, reloads, streams_of_both, streams_elsewhere,
-                   streams_moved, *checks.faults(cabled)], 'NN-RR-N,RN-NR-R')
+    main(__doc__, [traffic, leaf_nodes, nearest, late_interest, failover, tls, strangers, reloads, streams_of_both,
+                   streams_elsewhere, streams_moved, interrupted_moves, *checks.faults(cabled)], 'NN-RR-N,RN-NR-R')

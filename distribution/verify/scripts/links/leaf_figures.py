@@ -5,6 +5,7 @@ speed.py measures the rate through one link. AGAIN is how often the 1,000 leaf n
 For `small_heap`, EDGE is bin/nats-server of an edge build that has the jar of JetStream in lib/.
 """
 import json
+import multiprocessing
 import os
 import resource
 import selectors
@@ -13,8 +14,10 @@ import struct
 import subprocess
 import time
 
+import speed
+from checks import connected
 from lab import main, same, until
-from leaves import leafnodes, linked, listens, nats, remote, stored, with_streams
+from leaves import leafnodes, linked, listens, nats, pair, remote, stored, with_streams
 
 LEAVES = 1000
 
@@ -48,10 +51,18 @@ def storm(hub, greetings):
     return sockets, arrivals[-1] - start
 
 
+def status(pid):
+    return open(f'/proc/{pid}/stat').read().split(')')[1].split()
+
+
+def times(pid):
+    """Seconds of processor time in the process itself, and in the operating system."""
+    return [int(ticks) / os.sysconf('SC_CLK_TCK') for ticks in status(pid)[11:13]]
+
+
 def used(server):
     """Seconds of processor time, and resident MB."""
-    fields = open(f'/proc/{server.process.pid}/stat').read().split(')')[1].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf('SC_CLK_TCK'), int(fields[21]) * resource.getpagesize() / 1e6
+    return sum(times(server.process.pid)), int(status(server.process.pid)[21]) * resource.getpagesize() / 1e6
 
 
 def many(lab, kind, more=''):
@@ -83,6 +94,45 @@ def many_isolated(lab, kind):
     return many(lab, kind, 'isolate: true')
 
 
+def relay(source, sink, size):
+    """Passes bytes on without a look at them. Without a source it makes them up, without a sink it drops them."""
+    os.sched_setaffinity(0, [speed.FIRST if source and sink else speed.LAST])
+    buffer = memoryview(bytearray(1 << 18))
+    while size > 0:
+        count = source.recv_into(buffer) if source else len(buffer)
+        if sink:
+            sink.sendall(buffer[:count])
+        size -= count
+
+
+def relayed(size=1 << 30):
+    """Microseconds of processor time that two relays in the places of leaf node and hub take for 1 KiB."""
+    with socket.create_server(('127.0.0.1', 0)) as listener:
+        ends = [None, *(end for _ in range(3) for end in (socket.create_connection(listener.getsockname()), listener.accept()[0])), None]
+    chain = [multiprocessing.Process(target=relay, args=(*ends[n:n + 2], size)) for n in range(0, 8, 2)]
+    for process in chain:
+        process.start()
+    chain[-1].join()
+    return sum(sum(times(process.pid)) for process in chain[1:3]) / (size >> 10) * 1e6
+
+
+def bounds(lab, kinds):
+    """Microseconds for a message of 1 KiB, in the servers and in the operating system. The kinds take turns; use NR."""
+    for mode in ('off', 's2_fast'):
+        both = speed.pinned(lambda: [pair(lab, kind * 2, f'compression: {mode}')[::-1] for kind in kinds])
+        for servers in both:
+            connected(servers)
+        speed.load(both[0], '1to1-1024', float(os.environ.get('WARM', 10)))
+        for servers in both * speed.ROUNDS:
+            before = [times(server.process.pid) for server in servers]
+            result = speed.load(servers, '1to1-1024', 1)
+            own, system = (sum(times(server.process.pid)[n] - former[n] for server, former in zip(servers, before)) for n in (0, 1))
+            scale = result['us_per_del'] / (own + system)
+            print(f'{mode} {servers[0].kind}: {result["del_rate"]:.0f} a second, {own * scale:.2f} + {system * scale:.2f} us, '
+                  f'the generator uses {result["own_util"]:.2f} of its processor', flush=True)
+        print(f'two relays: {relayed():.2f} us', flush=True)
+
+
 def small_heap(lab, kind):
     """The edge build stores six times its heap while the hub is down, and forwards all of it."""
     hub, site, count = lab.server(kind, 'hub'), lab.server('N', 'site'), 200_000
@@ -102,4 +152,4 @@ def small_heap(lab, kind):
 
 
 if __name__ == '__main__':
-    main(__doc__, [many, many_isolated, small_heap], 'R,N')
+    main(__doc__, [many, many_isolated, bounds, small_heap], 'R,N')

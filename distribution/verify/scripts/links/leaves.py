@@ -159,6 +159,33 @@ def permissions(lab, kinds):
     settle(*clients.values())
 
 
+def restricted(lab, kinds):
+    """A leaf node with few permissions answers imported services and feeds a source and a consumer, also behind a route."""
+    hub, leaf = servers(lab, kinds)
+    second = lab.server(kinds[0], 'second')
+    users = USERS % (', {user: l, password: l, permissions: {publish: ["settle.>", "_INBOX.>", "$JS.>", "$JSC.R.>"]}}',
+                     'jetstream: on, exports: [{service: work}]', 'imports: [{service: {account: A, subject: work}}]')
+    for server in (hub, second):
+        server.start(users + 'jetstream { store_dir: STORE, domain: hub }' + cluster('H', server, hub, second)
+                     + leafnodes(listens(server)))
+    down = leaf.start(with_streams('leaf') + leafnodes('', remote(hub.leaf, login='l:l@'))).client()
+    down.serve('work')
+    until(lambda: 'error' not in down.api('STREAM.CREATE.local', name='local'), 'a stream')
+    down.request('local', 'stored')
+    for server in (hub, second):
+        up = server.client()
+        up.subscribe('>')
+        pushed = up.subscribe('_INBOX.' + server.name)
+        settle(up, down)
+        same(server.client('b').request('work'), 'ok', 'an imported service')
+        up.request('$JS.leaf.API.CONSUMER.CREATE.local',
+                   json.dumps({'stream_name': 'local', 'config': {'deliver_subject': '_INBOX.' + server.name}}))
+        until(lambda: [message.subject for message in pushed] == ['local'], 'a consumer')
+    source = {'name': 'local', 'external': {'api': '$JS.leaf.API'}}
+    until(lambda: 'error' not in up.api('STREAM.CREATE.ALL', name='ALL', sources=[source]), 'a stream', 60)
+    until(lambda: stored(up, 'ALL') == 1, 'the source')
+
+
 def proxy(lab, secure):
     """The port of an HTTP proxy for the user p."""
     listener = socket.create_server(('127.0.0.1', free_port()))
@@ -406,6 +433,31 @@ def domains(lab, kinds):
     return f'after the restart of the hub: its source {seconds["ALL"]} s, the mirror of the leaf {seconds["COPY"]} s'
 
 
+def forwarding(lab, kinds):
+    """A source at the hub and a mirror at the leaf node get each message once and in order, through all faults."""
+    hub, leaf = servers(lab, kinds)
+    cable, pings = Cable(lab, hub.leaf), 'ping_interval: "1s", ping_max: 3'
+    hub.start(with_streams('hub') + leafnodes(listens(hub, pings + ', no_advertise: true')))
+    leaf.start(with_streams('leaf') + leafnodes(pings, remote(cable.port)))
+    cable.delay, count, seconds = .02, 0, {}
+    for server, name, fields in ((leaf, 'S', {}), (hub, 'ALL', {'sources': [{'name': 'S', 'external': {'api': '$JS.leaf.API'}}]}),
+                                 (leaf, 'COPY', {'mirror': {'name': 'ALL', 'external': {'api': '$JS.hub.API'}}})):
+        settle(hub.client(), leaf.client())
+        until(lambda: 'error' not in server.client().api('STREAM.CREATE.' + name, name=name, **fields), 'a stream')
+    for fault, victim in ((checks.killed, hub), (checks.killed, leaf), (checks.paused, hub), (checks.partitioned, leaf),
+                          (checks.half_open, leaf)):
+        down = leaf.client()
+        for count in range(count + 1, count + 101):  # faster than the cable
+            same(json.loads(down.request('S', f'{count} {os.urandom(4000).hex()}'))['seq'], count)
+        with fault(victim, [cable], []):
+            what = f'{victim.name} {fault.__name__}'
+        down = leaf.client()
+        seconds[what] = until(lambda: time.sleep(.2) or stored(down, 'COPY') == count, what, 120)
+    copies = [base64.b64decode(down.api('STREAM.MSG.GET.COPY', seq=n + 1)['message']['data']) for n in range(count)]
+    same([int(copy.split()[0]) for copy in copies], list(range(1, count + 1)))
+    return f'seconds until all is there and back: {seconds}'
+
+
 def objects(lab, kinds):
     """Buckets of one name stay apart; a leaf without JetStream uses those of the hub by domain, or by default."""
     hub, leaf = servers(lab, kinds)
@@ -535,5 +587,5 @@ def audience(lab, kinds):
 
 
 if __name__ == '__main__':
-    main(__doc__, [core, permissions, ways, logins, operator, callout, ocsp, lame_duck, domains, objects, replicated, extension,
-                   loops, failover, audience, *checks.faults(cabled)], 'NR,RN,NN')
+    main(__doc__, [core, permissions, restricted, ways, logins, operator, callout, ocsp, lame_duck, domains, forwarding,
+                   objects, replicated, extension, loops, failover, audience, *checks.faults(cabled)], 'NR,RN,NN')
