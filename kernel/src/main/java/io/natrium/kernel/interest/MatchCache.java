@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.spi.link.LinkRole;
 import java.util.Arrays;
+import java.util.function.Predicate;
 
 /**
  * The match results of one loop for one account, so that a publish on a known subject costs a probe
@@ -83,6 +84,28 @@ public final class MatchCache {
     return result.isLasting()
         ? result
         : remember(replies, bytes, offset, length, SubjectHash.of(bytes, offset, length));
+  }
+
+  /**
+   * As {@link #match}, among the subscriptions that a filter accepts; null accepts all. Allocates
+   * if the filter refuses one.
+   */
+  public MatchResult matchAmong(
+      Predicate<SubscriptionEntry> filter, byte[] bytes, int offset, int length) {
+    if (filter == null) {
+      return match(bytes, offset, length);
+    }
+    int hash = SubjectHash.of(bytes, offset, length);
+    index.match(bytes, offset, length, hash, collector);
+    boolean acceptsAll = true;
+    for (int i = 0; i < collector.count(); i++) {
+      acceptsAll &= filter.test(collector.get(i));
+    }
+    collector.clear();
+    return acceptsAll
+        ? match(bytes, offset, length)
+        : MatchResult.of(
+            index, bytes, offset, length, hash, MatchCollector.among(filter), from, false);
   }
 
   private boolean isFirst(int hash) {

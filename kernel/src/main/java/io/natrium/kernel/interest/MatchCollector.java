@@ -2,6 +2,7 @@ package io.natrium.kernel.interest;
 
 import io.natrium.spi.link.LinkRole;
 import java.util.Arrays;
+import java.util.function.Predicate;
 
 /** Gathers the subscriptions of one match. Owned by one loop and used again. */
 final class MatchCollector {
@@ -10,6 +11,16 @@ final class MatchCollector {
   private SubscriptionEntry[] entries = new SubscriptionEntry[32];
   private int count;
   private boolean returned;
+
+  /** Null accepts all. */
+  private Predicate<SubscriptionEntry> filter;
+
+  /** A collector for which only the subscriptions that a filter accepts take messages. */
+  static MatchCollector among(Predicate<SubscriptionEntry> filter) {
+    MatchCollector collector = new MatchCollector();
+    collector.filter = filter;
+    return collector;
+  }
 
   /** From now on it matches replies that have come back by their gateway prefix. */
   void matchReturnedReplies() {
@@ -49,6 +60,7 @@ final class MatchCollector {
     for (int i = 0; i < count; i++) {
       LinkReceiver link = entries[i].link();
       if ((link == null || link.takes(from, subject, 0, subject.length))
+          && (filter == null || filter.test(entries[i]))
           && goesWith(entries[i], wayBack)
           && !(isServed && entries[i].isOnEachServer())
           && (denied ? entries[i].mapped(subject) != null : entries[i].takes(subject))) {

@@ -1,25 +1,20 @@
 package io.natrium.kernel.link;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.MappingTable;
 import io.natrium.kernel.account.StreamImport;
 import io.natrium.kernel.interest.ByteKey;
 import io.natrium.kernel.interest.SubscriptionEntry;
-import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.session.Session;
 import io.natrium.kernel.session.Shadows;
-import io.natrium.kernel.trace.TraceRequest;
 import io.natrium.spi.link.LeafTerms;
 import io.natrium.spi.link.LinkAccount;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
-import io.natrium.spi.subject.Subjects;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Applies to a leaf node connection what an account applies to its clients: permissions, limits,
@@ -27,15 +22,13 @@ import java.util.List;
  */
 final class LeafAccount implements LinkAccount {
 
-  private static final byte[] SERVICE_REPLY = "_R_.".getBytes(US_ASCII);
-
   private final Session session;
   private final Account account;
   private final LinkedAccount linked;
   private final boolean solicited;
 
   /** Null if the other server may publish everything. */
-  private final PublishGuard guard;
+  private final LeafGuard guard;
 
   private final Publication mapped = new Publication();
   private final ByteKey probe = ByteKey.probe();
@@ -47,7 +40,10 @@ final class LeafAccount implements LinkAccount {
     this.solicited = terms.solicited();
     this.account = session.account();
     this.imports = account.streamImports();
-    this.guard = session.authorization().guard();
+    this.guard =
+        session.authorization().guard() == null
+            ? null
+            : new LeafGuard(session, terms.checksStreamSubjects());
 
     this.linked = link.bind(this, terms, account);
   }
@@ -74,7 +70,7 @@ final class LeafAccount implements LinkAccount {
     session.subscribedBehind(subscriptions);
     if (entry != null) {
 
-      entry.replies(guard == null ? null : guard.permits());
+      entry.replies(guard == null ? null : guard.permissions().permits());
       shadows.follow(entry, account);
     }
     if (former != null) {
@@ -95,13 +91,14 @@ final class LeafAccount implements LinkAccount {
 
   @Override
   public PublishResult publish(Message message, List<byte[]> queues) {
-    if (guard != null && !mayPublish(message)) {
+    if (guard != null && !guard.mayPublish(message)) {
       return PublishResult.DENIED;
     }
-    if (guard != null && !mayTrace(message)) {
-      // DENIED would let any client of the other server close the connection.
+    if (guard != null && !(guard.mayTrace(message) && guard.mayShow(message))) {
+      // DENIED would let any client close the connection.
       return PublishResult.NO_INTEREST;
     }
+    Predicate<SubscriptionEntry> receivers = guard == null ? null : guard.receivers();
     MappingTable mappings = account.mappings();
     byte[] subject =
         mappings == null
@@ -109,7 +106,7 @@ final class LeafAccount implements LinkAccount {
             : mappings.map(
                 message.buffer(), message.subjectOffset(), message.subjectLength(), probe);
     if (subject == null) {
-      return linked.publish(message, queues);
+      return linked.publish(message, queues, receivers);
     }
     if (subject == MappingTable.DROPPED) {
       return PublishResult.NO_INTEREST;
@@ -121,7 +118,8 @@ final class LeafAccount implements LinkAccount {
         null,
         message);
     // The other server knows no queue groups of the new subject.
-    PublishResult result = linked.publish(mapped.message(), queues.isEmpty() ? null : queues);
+    PublishResult result =
+        linked.publish(mapped.message(), queues.isEmpty() ? null : queues, receivers);
     mapped.letGo();
     return result;
   }
@@ -131,45 +129,13 @@ final class LeafAccount implements LinkAccount {
     if (account.mappings() == null
         && (guard == null
             || (first.headerLength() == 0
-                && guard.allows(first.buffer(), first.subjectOffset(), first.subjectLength())))) {
+                && guard
+                    .permissions()
+                    .allows(first.buffer(), first.subjectOffset(), first.subjectLength())))) {
       linked.publishRow(first, times, stride);
     } else {
       LinkAccount.super.publishRow(first, times, stride);
     }
-  }
-
-  /** Replies of services pass, and a reply over gateways counts without its prefix (LEAF-17). */
-  private boolean mayPublish(Message message) {
-    byte[] buffer = message.buffer();
-    int start = message.subjectOffset();
-    int end = start + message.subjectLength();
-    while (ReplyPrefix.begins(buffer, start, end - start)) {
-      start += ReplyPrefix.LENGTH; // each further server may take one off
-    }
-    return begins(buffer, start, end, SERVICE_REPLY)
-        || guard.judge(buffer, start, end - start) != PublishGuard.DENIED;
-  }
-
-  /** The server publishes a trace for the other server, so its permissions apply. */
-  private boolean mayTrace(Message message) {
-    byte[] buffer = message.buffer();
-    int start = message.headerOffset();
-    int length = message.headerLength();
-    if (length == 0
-        || TraceRequest.glance(buffer, start, length) != TraceRequest.Glance.DESTINATION) {
-      return true;
-    }
-    TraceRequest request = TraceRequest.in(buffer, start, length);
-    if (request == null || request.external()) {
-      return true;
-    }
-    byte[] destination = request.destination().getBytes(UTF_8);
-    return !Subjects.isValidLiteral(destination, 0, destination.length)
-        || guard.allows(destination, 0, destination.length);
-  }
-
-  private static boolean begins(byte[] buffer, int start, int end, byte[] prefix) {
-    return Arrays.mismatch(buffer, start, end, prefix, 0, prefix.length) == prefix.length;
   }
 
   /** All traffic of a leaf node connection has the origin of its handshake. */

@@ -23,6 +23,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * One account of a link: the interest of the other server in it. It may come before the account,
@@ -144,9 +145,14 @@ final class LinkedAccount implements LinkAccount, Publisher {
     }
   }
 
-  /** Inside the kernel, null stands for all queue groups. */
   @Override
   public PublishResult publish(Message message, List<byte[]> queues) {
+    return publish(message, queues, null);
+  }
+
+  /** Publishes to some queue groups and some subscriptions; null stands for all of either. */
+  PublishResult publish(
+      Message message, List<byte[]> queues, Predicate<SubscriptionEntry> receivers) {
     if (account == null) {
       return PublishResult.NO_INTEREST;
     }
@@ -174,7 +180,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
     boolean delivered =
         isReturnedReply(message)
             ? prefixed().deliverReply(publication)
-            : route(publication, queues, mapped);
+            : route(publication, queues, receivers, mapped);
     return delivered ? PublishResult.DELIVERED : PublishResult.NO_INTEREST;
   }
 
@@ -190,18 +196,25 @@ final class LinkedAccount implements LinkAccount, Publisher {
     return prefixed;
   }
 
-  private boolean route(Publication publication, List<byte[]> queues, boolean alone) {
+  private boolean route(
+      Publication publication,
+      List<byte[]> queues,
+      Predicate<SubscriptionEntry> receivers,
+      boolean alone) {
     FanOut fanOut = link.context().fanOut();
     Message copy = publication.message();
     MessageTrace trace =
-        copy.headerLength() == 0 ? null : LinkTraces.begin(copy, account, link.peer(name));
+        copy.headerLength() == 0 || receivers != null
+            ? null
+            : LinkTraces.begin(copy, account, link.peer(name));
     if (trace != null) {
       boolean found = fanOut.routeTraced(this, link.cache(account), publication, queues, trace);
       link.traced(trace);
       return found;
     }
     MatchResult match =
-        link.cache(account).match(copy.buffer(), copy.subjectOffset(), copy.subjectLength());
+        link.cache(account)
+            .matchAmong(receivers, copy.buffer(), copy.subjectOffset(), copy.subjectLength());
     if (queues != null && queues.isEmpty() && !alone) {
       return match.plain().length > 0 && fanOut.route(this, match, publication);
     }

@@ -26,25 +26,23 @@ final class StreamDelivery {
 
   /** True if the reply has the subject to show. */
   static boolean is(Message message) {
-    byte[] buffer = message.buffer();
-    int start = message.replyOffset();
-    int length = message.replyLength();
-    return length > ACKNOWLEDGEMENT.length
-        && Arrays.equals(
-            buffer,
-            start,
-            start + ACKNOWLEDGEMENT.length,
-            ACKNOWLEDGEMENT,
-            0,
-            ACKNOWLEDGEMENT.length)
-        && separator(message) > 0;
+    return separator(message) > 0;
   }
 
   private static int separator(Message message) {
-    byte[] buffer = message.buffer();
-    int end = message.replyOffset() + message.replyLength();
+    int start = message.replyOffset();
+    return separator(message.buffer(), start, start + message.replyLength());
+  }
+
+  /** The offset of the {@code @} before the subject to show in a reply subject, -1 for none. */
+  static int separator(byte[] buffer, int start, int end) {
+    int prefix = ACKNOWLEDGEMENT.length;
+    if (end - start <= prefix
+        || !Arrays.equals(buffer, start, start + prefix, ACKNOWLEDGEMENT, 0, prefix)) {
+      return -1;
+    }
     int dots = 0;
-    for (int at = message.replyOffset(); at < end - 1; at++) {
+    for (int at = start; at < end - 1; at++) {
       if (buffer[at] == '.') {
         dots++;
       } else if (buffer[at] == '@' && dots >= LEAST_DOTS) {

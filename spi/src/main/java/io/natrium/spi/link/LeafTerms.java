@@ -15,6 +15,8 @@ import java.util.Objects;
  * @param solicited true if this server has opened the connection; otherwise the other server has
  *     chosen its role itself
  * @param headers true if it takes messages with headers
+ * @param checksStreamSubjects true if its user needs the permission to publish to the subject that
+ *     a message of a stream shows
  */
 @Preview
 public record LeafTerms(
@@ -23,7 +25,8 @@ public record LeafTerms(
     String identity,
     boolean isolated,
     boolean solicited,
-    boolean headers) {
+    boolean headers,
+    boolean checksStreamSubjects) {
 
   public LeafTerms {
     Objects.requireNonNull(cluster, "cluster");

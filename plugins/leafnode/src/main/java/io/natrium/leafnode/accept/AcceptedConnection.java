@@ -53,7 +53,7 @@ final class AcceptedConnection extends LeafConnection {
   private final ListenerOptions options;
   private final String nonce;
   private State state = State.GREETED;
-  private List<String> identity = List.of();
+  private List<List<String>> identities = List.of();
 
   AcceptedConnection(LocalServer server, LeafListener listener, String nonce) {
     super(server);
@@ -257,12 +257,8 @@ final class AcceptedConnection extends LeafConnection {
             LeafPeer.Abilities.read(connect));
     Optional<SubjectRules> subscribe = grant.permissions().flatMap(Permissions::subscribe);
     Optional<SubjectRules> publish = grant.permissions().flatMap(Permissions::publish);
-    boolean isKnown = !peer.name().isEmpty() && !peer.account().isEmpty();
-    identity =
-        isKnown
-            ? List.of(peer.name(), peer.cluster(), peer.account(), grant.account())
-            : List.of(nonce);
-    listener.enter(identity, this);
+    identities = identities(peer, grant, connect.text("server_id"));
+    listener.enter(identities, this);
     JsonOut info = listener.info().optional("client_id", id()).optional("connect_info", true);
     info.name("remote_account").value(grant.account());
     info.optional("acc_is_sys", grant.account().equals(server().context().accounts().system()));
@@ -275,6 +271,21 @@ final class AcceptedConnection extends LeafConnection {
             .orElse(Border.OPEN)
             .denying(connect.texts("deny_pub"), peer.account(), grant.account());
     establish(grant, peer, exports, publish.map(Border::of).orElse(Border.OPEN));
+  }
+
+  /**
+   * What makes a later connection one of the same server. Each leaf node can claim any name, so the
+   * user has to be the same too, or the server ID together with the address.
+   */
+  private List<List<String>> identities(LeafPeer peer, Grant grant, String serverId) {
+    if (peer.name().isEmpty() || peer.account().isEmpty()) {
+      return List.of();
+    }
+    List<String> byUser =
+        List.of(peer.name(), peer.cluster(), peer.account(), grant.account(), grant.user());
+    List<String> byAddress =
+        List.of(serverId, channel().peer().host(), peer.account(), grant.account());
+    return serverId.isEmpty() ? List.of(byUser) : List.of(byUser, byAddress);
   }
 
   private static void write(JsonOut out, SubjectRules rules) {
@@ -310,6 +321,6 @@ final class AcceptedConnection extends LeafConnection {
 
   @Override
   protected void ended(Duration wait) {
-    listener.leave(identity, this);
+    listener.leave(identities, this);
   }
 }

@@ -24,9 +24,11 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,8 +52,10 @@ public final class LeafListener implements ProtocolProvider, ClusterGossip.Liste
   private final SecureRandom random = new SecureRandom();
   private final Map<String, List<String>> urlsByServer = new ConcurrentHashMap<>();
 
+  private final Set<AcceptedConnection> accepted = ConcurrentHashMap.newKeySet();
+
   /** The established connections, by what makes two of them the same. */
-  private final Map<List<String>, AcceptedConnection> accepted = new ConcurrentHashMap<>();
+  private final Map<List<String>, AcceptedConnection> byIdentity = new ConcurrentHashMap<>();
 
   private final List<Registration> gossip = new ArrayList<>(); // control thread
   private volatile Optional<Authenticator> users = Optional.empty();
@@ -155,20 +159,25 @@ public final class LeafListener implements ProtocolProvider, ClusterGossip.Liste
     info.optional("tls_verify", tls.filter(TlsOptions::verify).isPresent());
     info.name("ip").value(address.toString()).name("info_on_connect").value(true);
     info.optional("ws_connect_urls", server.place().websocketUrls());
-    return info.optional(
-        "leafnode_urls", urlsByServer.values().stream().flatMap(List::stream).distinct().toList());
+    Set<String> urls = new LinkedHashSet<>();
+    urlsByServer.values().forEach(urls::addAll);
+    return info.optional("leafnode_urls", urls);
   }
 
   /** A server that connects again replaces its former connection, which may be dead (LEAF-05). */
-  void enter(List<String> identity, AcceptedConnection connection) {
-    AcceptedConnection former = accepted.put(identity, connection);
-    if (former != null) {
-      former.replaced();
+  void enter(List<List<String>> identities, AcceptedConnection connection) {
+    accepted.add(connection);
+    for (List<String> identity : identities) {
+      AcceptedConnection former = byIdentity.put(identity, connection);
+      if (former != null && accepted.remove(former)) {
+        former.replaced();
+      }
     }
   }
 
-  void leave(List<String> identity, AcceptedConnection connection) {
-    accepted.remove(identity, connection);
+  void leave(List<List<String>> identities, AcceptedConnection connection) {
+    accepted.remove(connection);
+    identities.forEach(identity -> byIdentity.remove(identity, connection));
   }
 
   /**
@@ -187,7 +196,7 @@ public final class LeafListener implements ProtocolProvider, ClusterGossip.Liste
   public void joined(String serverId, JsonObject info) {
     List<String> urls = info.texts("leafnode_urls");
     if (!urls.isEmpty() && !urls.equals(urlsByServer.put(serverId, urls))) {
-      accepted.values().forEach(AcceptedConnection::sendNews);
+      accepted.forEach(AcceptedConnection::sendNews);
     }
   }
 
@@ -195,7 +204,7 @@ public final class LeafListener implements ProtocolProvider, ClusterGossip.Liste
   public void left(String serverId) {
     // A server that stops loses all its routes, and its leaf nodes need the addresses then.
     if (accepting && urlsByServer.remove(serverId) != null) {
-      accepted.values().forEach(AcceptedConnection::sendNews);
+      accepted.forEach(AcceptedConnection::sendNews);
     }
   }
 
@@ -208,7 +217,7 @@ public final class LeafListener implements ProtocolProvider, ClusterGossip.Liste
 
   /** Closes the connections that do not fit the options of a reload. */
   public void review() {
-    accepted.values().forEach(AcceptedConnection::review);
+    accepted.forEach(AcceptedConnection::review);
   }
 
   /** Takes no more leaf nodes, and leaves the connected ones alone. */

@@ -237,6 +237,7 @@ public final class LeafSection implements ConfigSection<Optional<LeafOptions>> {
         "authorization",
         List.of(Set.copyOf(listener.access().users()), listener.access().account()));
     fixed.put("min_version", listener.minVersion());
+    fixed.put("check_stream_subjects", listener.checksStreamSubjects());
     fixed.put("pings or write limits", options.timing());
     fixed.put("isolate_leafnode_interest", options.isolates());
     fixed.put("share_object_stores", options.sharesObjectStores());

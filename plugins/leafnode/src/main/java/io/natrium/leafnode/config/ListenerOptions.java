@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param advertise the address that leaf nodes are told; its port may be 0
  * @param noAdvertise true if they are told none
  * @param minVersion the oldest server that may connect, empty for all
+ * @param checksStreamSubjects true if permissions apply to the subjects that streams show
  */
 public record ListenerOptions(
     HostPort listen,
@@ -23,7 +24,8 @@ public record ListenerOptions(
     Optional<TlsOptions> tls,
     LeafAccess access,
     Optional<Version> minVersion,
-    CompressionOptions compression) {
+    CompressionOptions compression,
+    boolean checksStreamSubjects) {
 
   static ListenerOptions read(ConfigFields block, LocalAccounts accounts) {
     Optional<TlsOptions> tls = LeafSection.tls(block);
@@ -34,7 +36,8 @@ public record ListenerOptions(
         tls,
         LeafAccess.read(LeafSection.block(block, "authorization"), tls, accounts),
         block.text("min_version", "minimum_version").flatMap(text -> minimum(block, text)),
-        LeafSection.compression(block));
+        LeafSection.compression(block),
+        block.bool("check_stream_subjects").orElse(false));
   }
 
   private static Optional<Version> minimum(ConfigFields block, String text) {

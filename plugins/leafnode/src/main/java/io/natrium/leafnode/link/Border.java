@@ -49,18 +49,25 @@ public final class Border {
   }
 
   private static byte[][] patterns(List<String> subjects) {
-    return subjects.stream()
-        .filter(subject -> !subject.contains(" ") && Subjects.isValid(subject))
-        .map(subject -> subject.getBytes(UTF_8))
-        .toArray(byte[][]::new);
+    List<byte[]> patterns = new ArrayList<>();
+    for (String subject : subjects) {
+      byte[] pattern = subject.getBytes(UTF_8);
+      if (subject.indexOf(' ') < 0 && Subjects.isValid(pattern, 0, pattern.length)) {
+        patterns.add(pattern);
+      }
+    }
+    return patterns.toArray(new byte[0][]);
   }
 
   /** The same border with more denied subjects. */
   Border denying(List<String> subjects) {
-    return new Border(
-        allow,
-        Stream.of(deny, patterns(subjects)).flatMap(Stream::of).toArray(byte[][]::new),
-        deniedGroups);
+    if (subjects.isEmpty()) {
+      return this;
+    }
+    byte[][] more = patterns(subjects);
+    byte[][] all = Arrays.copyOf(deny, deny.length + more.length);
+    System.arraycopy(more, 0, all, deny.length, more.length);
+    return new Border(allow, all, deniedGroups);
   }
 
   /**

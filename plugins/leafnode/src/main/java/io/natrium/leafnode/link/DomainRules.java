@@ -18,9 +18,13 @@ record DomainRules(List<String> denied, List<String> ownApi) {
 
   private static final Logger LOG = LoggerFactory.getLogger(DomainRules.class);
 
+  /** In the account of the streams with {@code cluster_traffic: owner}. */
+  private static final String REPLICATION = "$JSC.NATRIUM.>";
+
   static DomainRules of(LocalServer server, String account, LeafPeer.Abilities peer) {
     if ("".equals(server.options().defaultDomains().get(account))) {
-      return new DomainRules(List.of(), List.of()); // the account uses whichever JetStream answers
+      // The account uses whichever JetStream answers.
+      return new DomainRules(List.of(REPLICATION), List.of());
     }
     Advertisement own = server.place();
     List<String> denied = new ArrayList<>(List.of("$JS.API.>", "$KV.>", "$OBJ.>"));
@@ -35,7 +39,7 @@ record DomainRules(List<String> denied, List<String> ownApi) {
       // Servers of one domain form one meta group over the system account (JSC-23).
       denied.addAll(sameDomain ? List.of("$NRG.>") : List.of("$NRG.>", "$JSC.>"));
     } else {
-      denied.add("$JSC.NATRIUM.>"); // replication with cluster_traffic: owner
+      denied.add(REPLICATION);
     }
     if (system && sameDomain) {
       LOG.info(

@@ -193,7 +193,8 @@ public abstract class LeafConnection extends LinkConnection {
                 identity,
                 other.isolated(),
                 isSolicited(),
-                other.abilities().headers()),
+                other.abilities().headers(),
+                server.options().listener().checksStreamSubjects()),
             this::announce);
     establish(Dialect.LEAF, server.pings());
     peer = other;

@@ -1,8 +1,10 @@
 package io.natrium.leafnode.link;
 
 import io.natrium.spi.session.CloseReason;
+import io.natrium.spi.subject.AccountHash;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -10,6 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LeafTable {
 
   private final Set<LeafConnection> open = ConcurrentHashMap.newKeySet();
+  private final Map<String, String> hashes = new ConcurrentHashMap<>();
+
+  /** The hash of an account, which is too slow to compute for each of many connections. */
+  String hashOf(String account) {
+    return hashes.computeIfAbsent(account, AccountHash::of);
+  }
 
   void opened(LeafConnection connection) {
     open.add(connection);

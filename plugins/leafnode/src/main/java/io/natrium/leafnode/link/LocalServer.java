@@ -9,7 +9,6 @@ import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.plugin.ServerProfile;
-import io.natrium.spi.subject.AccountHash;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
@@ -56,7 +55,7 @@ public record LocalServer(
   /** The subject that returns to an account only through a loop (LEAF-05). */
   byte[] loopProbe(String account) {
     String id = context.server().id();
-    return (Border.LOOP_PROBE + id.substring(id.length() - 14) + AccountHash.of(account))
+    return (Border.LOOP_PROBE + id.substring(id.length() - 14) + table.hashOf(account))
         .getBytes(UTF_8);
   }
 

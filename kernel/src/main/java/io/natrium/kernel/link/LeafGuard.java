@@ -1,0 +1,130 @@
+package io.natrium.kernel.link;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.kernel.interest.SubscriptionEntry;
+import io.natrium.kernel.permission.PublishGuard;
+import io.natrium.kernel.session.Session;
+import io.natrium.kernel.trace.TraceRequest;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.Subjects;
+import io.natrium.spi.wire.Quoted;
+import java.util.Arrays;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Judges the messages of a leaf node whose user may not publish everything (LEAF-17).
+ *
+ * <p>The protocol needs two things beyond the permissions: replies of imported services, and the
+ * subjects that the messages of a stream show. Such a message reaches only the subscriptions that
+ * {@link #receivers} accepts. Owned by the loop of the connection.
+ */
+final class LeafGuard {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LeafGuard.class);
+  private static final byte[] SERVICE_REPLY = "_R_.".getBytes(US_ASCII);
+  private static final byte[] GATEWAY_REPLY = "_GR_.".getBytes(US_ASCII);
+
+  private final Session session;
+  private final PublishGuard permissions;
+  private final boolean checksStreamSubjects;
+  private final Predicate<SubscriptionEntry> limited = this::reaches;
+  private boolean passesAsReply;
+  private boolean warned;
+
+  /** Holds the shown subject if the user may not publish to it; null otherwise. */
+  private byte[] shown;
+
+  private int shownOffset;
+  private int shownLength;
+
+  LeafGuard(Session session, boolean checksStreamSubjects) {
+    this.session = session;
+    this.permissions = session.authorization().guard();
+    this.checksStreamSubjects = checksStreamSubjects;
+  }
+
+  PublishGuard permissions() {
+    return permissions;
+  }
+
+  /** False if the other server is at fault. A reply over gateways counts without its prefix. */
+  boolean mayPublish(Message message) {
+    byte[] buffer = message.buffer();
+    int end = message.subjectOffset() + message.subjectLength();
+    int start = behindPrefixes(buffer, message.subjectOffset(), end);
+    passesAsReply = permissions.judge(buffer, start, end - start) == PublishGuard.DENIED;
+    return !passesAsReply || begins(buffer, start, end, SERVICE_REPLY);
+  }
+
+  /** False if the message is dropped for the subject that it shows. */
+  boolean mayShow(Message message) {
+    byte[] buffer = message.buffer();
+    int end = message.replyOffset() + message.replyLength();
+    int start = behindPrefixes(buffer, message.replyOffset(), end);
+    shownOffset = StreamDelivery.separator(buffer, start, end) + 1;
+    shownLength = end - shownOffset;
+    boolean permitted = shownOffset == 0 || permissions.allows(buffer, shownOffset, shownLength);
+    shown = permitted ? null : buffer;
+    if (permitted || !checksStreamSubjects) {
+      return true;
+    }
+    if (!warned) {
+      warned = true;
+      LOG.warn(
+          "{} - check_stream_subjects drops messages: the user may not publish to {}",
+          session.label(),
+          Quoted.of(buffer, shownOffset, shownLength));
+    }
+    return false;
+  }
+
+  /** The server publishes a trace for the other server, so its permissions apply. */
+  boolean mayTrace(Message message) {
+    byte[] buffer = message.buffer();
+    int start = message.headerOffset();
+    int length = message.headerLength();
+    if (length == 0
+        || TraceRequest.glance(buffer, start, length) != TraceRequest.Glance.DESTINATION) {
+      return true;
+    }
+    TraceRequest request = TraceRequest.in(buffer, start, length);
+    if (request == null || request.external()) {
+      return true;
+    }
+    byte[] destination = request.destination().getBytes(UTF_8);
+    return !Subjects.isValidLiteral(destination, 0, destination.length)
+        || permissions.allows(destination, 0, destination.length);
+  }
+
+  /** Who may get the message that was judged last; null for all subscribers. */
+  Predicate<SubscriptionEntry> receivers() {
+    return passesAsReply || shown != null ? limited : null;
+  }
+
+  /** A subscriber of the shown subject would take the message for one that was published there. */
+  private boolean reaches(SubscriptionEntry entry) {
+    byte[] subject = entry.subjectBytes();
+    boolean awaitsReplies =
+        begins(subject, 0, subject.length, SERVICE_REPLY)
+            || begins(subject, 0, subject.length, GATEWAY_REPLY);
+    return (awaitsReplies || !passesAsReply)
+        && (shown == null || !Subjects.matches(subject, shown, shownOffset, shownLength));
+  }
+
+  /** Each further server may take one gateway prefix off. */
+  private static int behindPrefixes(byte[] buffer, int from, int end) {
+    int start = from;
+    while (ReplyPrefix.begins(buffer, start, end - start)) {
+      start += ReplyPrefix.LENGTH;
+    }
+    return start;
+  }
+
+  private static boolean begins(byte[] buffer, int start, int end, byte[] prefix) {
+    return Arrays.mismatch(buffer, start, end, prefix, 0, prefix.length) == prefix.length;
+  }
+}
