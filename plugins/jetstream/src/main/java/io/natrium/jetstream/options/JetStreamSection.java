@@ -81,7 +81,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
             fields.durationOrSeconds("scrub_interval").orElse(standard.scrubInterval()),
             encryption(fields),
             tarBackups(fields),
-            fields.text("domain").orElse(""),
+            domain(fields),
             fields.bool("strict").orElse(true),
             limit(fields, "request_queue_limit", standard.requestQueueLimit()),
             limit(fields, "info_queue_limit", standard.infoQueueLimit()),
@@ -91,6 +91,17 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
             ClusterSettings.read(fields, root));
     fields.finish();
     return options;
+  }
+
+  /** The domain becomes the second token of {@code $JS.<domain>.API.>} (CONF-34). */
+  private static String domain(ConfigFields fields) {
+    String domain = fields.text("domain").orElse("");
+    if (!domain.isEmpty() && !domain.matches("[^\\s.*>]+")) {
+      fields.error("domain", "invalid domain name: may not contain ., * or >, or white space");
+    } else if (Set.of("ACK", "FC", "SNAPSHOT", "EVENT").contains(domain)) {
+      fields.error("domain", "invalid domain name: " + Quoted.of(domain) + " is reserved");
+    }
+    return domain;
   }
 
   /** Three threads use the files of the store, so it keeps every limit that is valid (STO-11). */

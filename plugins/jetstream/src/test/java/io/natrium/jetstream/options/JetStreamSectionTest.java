@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JetStreamSectionTest {
 
@@ -98,6 +100,15 @@ class JetStreamSectionTest {
     assertFalse(problems.hasErrors());
     read(map("max_concurrent_io", 2));
     assertTrue(problems.toString().contains("between 4 and 8192, got 2"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ACK", "FC", "SNAPSHOT", "EVENT", "site.one", "site one", "*", "a>"})
+  void shouldRefuseADomainThatIsNoTokenOfItsOwn(String domain) {
+    assertEquals("ack", read(map("domain", "ack")).domain());
+    assertFalse(problems.hasErrors());
+    read(map("domain", domain));
+    assertTrue(problems.toString().contains("invalid domain name"));
   }
 
   @Test

@@ -34,6 +34,8 @@ import java.util.function.Function;
 public final class LeafSection implements ConfigSection<Optional<LeafOptions>> {
 
   private static final String DEFAULT_DOMAINS = "default_js_domain";
+  private static final Set<String> RESERVED_DOMAINS =
+      Set.of("API", "ACK", "FC", "SNAPSHOT", "EVENT");
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final Function<LeafOptions, ReloadPlan> change;
@@ -127,7 +129,7 @@ public final class LeafSection implements ConfigSection<Optional<LeafOptions>> {
                 DEFAULT_DOMAINS,
                 "`default_js_domain` references non existing account " + Quoted.of(account));
           } else if (!domain.isEmpty()
-              && (!Subjects.isValidLiteral(domain) || domain.equals("API"))) {
+              && (!Subjects.isValidLiteral(domain) || RESERVED_DOMAINS.contains(domain))) {
             fields.error(
                 DEFAULT_DOMAINS,
                 "default_js_domain contains account "
