@@ -11,7 +11,7 @@ import time
 import checks
 import leaves
 from checks import ACCOUNTS, JETSTREAM, connected
-from lab import Cable, background, free_port, main, same, until
+from lab import Cable, background, free_port, main, same, settle, until
 
 
 def block(server, cluster, remotes, more='', host='127.0.0.1'):

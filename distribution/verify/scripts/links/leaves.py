@@ -163,7 +163,7 @@ def restricted(lab, kinds):
     """A leaf node with few permissions answers imported services and feeds a source and a consumer, also behind a route."""
     hub, leaf = servers(lab, kinds)
     second = lab.server(kinds[0], 'second')
-    users = USERS % (', {user: l, password: l, permissions: {publish: ["settle.>", "_INBOX.>", "$JS.>", "$JSC.R.>"]}}',
+    users = USERS % (', {user: l, password: l, permissions: {publish: ["settle.>", "_INBOX.>", "_R_.>", "$JS.>", "$JSC.R.>"]}}',
                      'jetstream: on, exports: [{service: work}]', 'imports: [{service: {account: A, subject: work}}]')
     for server in (hub, second):
         server.start(users + 'jetstream { store_dir: STORE, domain: hub }' + cluster('H', server, hub, second)
@@ -184,6 +184,20 @@ def restricted(lab, kinds):
     source = {'name': 'local', 'external': {'api': '$JS.leaf.API'}}
     until(lambda: 'error' not in up.api('STREAM.CREATE.ALL', name='ALL', sources=[source]), 'a stream', 60)
     until(lambda: stored(up, 'ALL') == 1, 'the source')
+
+
+def responder(lab, kinds):
+    """A leaf node whose user has nothing but `allow_responses` streams the answers of an imported service."""
+    hub, leaf = servers(lab, kinds)
+    hub.start(USERS % (', {user: l, password: l, permissions: {allow_responses: true}}',
+                       'exports: [{service: work, response_type: stream}]', 'imports: [{service: {account: A, subject: work}}]')
+              + leafnodes(listens(hub)))
+    down, up = leaf.start(PLAIN + leafnodes('', remote(hub.leaf, login='l:l@'))).client(), hub.client('b')
+    down.subscribe('work', lambda request: [down.publish(request.reply, part) for part in 'abc'])
+    until(lambda: up.request('work', seconds=1), 'an answer', 10)
+    answers = up.subscribe('answers')
+    up.publish('work', reply='answers')
+    until(lambda: len(answers) == 3, 'all answers', 10)
 
 
 def proxy(lab, secure):
@@ -587,5 +601,5 @@ def audience(lab, kinds):
 
 
 if __name__ == '__main__':
-    main(__doc__, [core, permissions, restricted, ways, logins, operator, callout, ocsp, lame_duck, domains, forwarding,
-                   objects, replicated, extension, loops, failover, audience, *checks.faults(cabled)], 'NR,RN,NN')
+    main(__doc__, [core, permissions, restricted, responder, ways, logins, operator, callout, ocsp, lame_duck, domains,
+                   forwarding, objects, replicated, extension, loops, failover, audience, *checks.faults(cabled)], 'NR,RN,NN')

@@ -94,7 +94,7 @@ final class LeafAccount implements LinkAccount {
     if (guard != null && !guard.mayPublish(message)) {
       return PublishResult.DENIED;
     }
-    if (guard != null && !(guard.mayTrace(message) && guard.mayShow(message))) {
+    if (guard != null && !guard.passes(message)) {
       // DENIED would let any client close the connection.
       return PublishResult.NO_INTEREST;
     }

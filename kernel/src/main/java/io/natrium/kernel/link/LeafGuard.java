@@ -60,8 +60,18 @@ final class LeafGuard {
     return !passesAsReply || begins(buffer, start, end, SERVICE_REPLY);
   }
 
-  /** False if the message is dropped for the subject that it shows. */
-  boolean mayShow(Message message) {
+  /**
+   * False if the message is dropped, after {@link #mayPublish}. A leaf node holds back replies
+   * without a permission by itself, unless its user has {@code allow_responses}, which it does not
+   * learn.
+   */
+  boolean passes(Message message) {
+    return (!passesAsReply || permissions.permits() != null)
+        && mayTrace(message)
+        && mayShow(message);
+  }
+
+  private boolean mayShow(Message message) {
     byte[] buffer = message.buffer();
     int end = message.replyOffset() + message.replyLength();
     int start = behindPrefixes(buffer, message.replyOffset(), end);
@@ -83,7 +93,7 @@ final class LeafGuard {
   }
 
   /** The server publishes a trace for the other server, so its permissions apply. */
-  boolean mayTrace(Message message) {
+  private boolean mayTrace(Message message) {
     byte[] buffer = message.buffer();
     int start = message.headerOffset();
     int length = message.headerLength();

@@ -22,6 +22,7 @@ class RestrictedLeafTest {
       """
       accounts { A { users: [
         { user: one, password: p, permissions: { publish: ["inbox.*", public] } }
+        { user: service, password: p, permissions: { publish: public, allow_responses: true } }
         { user: two, password: p }
       ] } }
       no_auth_user: two
@@ -49,11 +50,21 @@ class RestrictedLeafTest {
   }
 
   @Test
+  void shouldDropTheReplyOfAUserThatMayNotAnswer() throws IOException {
+    EmbeddedServer hub = servers.start(USERS, LISTEN);
+    RawClient requester = subscriber(hub, "_R_.a.>");
+    RawClient leaf = servers.rawLeaf(hub, ONE);
+    leaf.send("LMSG _R_.a.b 0\r\n\r\n");
+    assertEquals(List.of(), leaf.flush());
+    assertEquals(List.of(), subjects(requester));
+  }
+
+  @Test
   void shouldGiveTheReplyOfAServiceOnlyToThoseWhoAwaitSuchReplies() throws IOException {
     EmbeddedServer hub = servers.start(USERS, LISTEN);
     RawClient requester = subscriber(hub, "_R_.a.>");
     RawClient observer = subscriber(hub, ">");
-    RawClient leaf = servers.rawLeaf(hub, ONE);
+    RawClient leaf = servers.rawLeaf(hub, "'user':'service','pass':'p'");
     leaf.send("LMSG _R_.a.b 0\r\n\r\n".repeat(2) + "LMSG public 0\r\n\r\n");
     leaf.flush();
     assertEquals(List.of("_R_.a.b", "_R_.a.b"), subjects(requester));
