@@ -61,7 +61,11 @@ final class RecordScanner {
       end = batches.end();
     }
     if (last > number && number >= 0) {
-      salvage(end, input.size());
+      if (input.size() - end > MOST_BETWEEN) {
+        salvage(end, input.size());
+      } else {
+        receiver.lost(); // the segment ends before the first record of the missing batches
+      }
     }
   }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Damages the files of a store. Every message must be there as it was, or be known to be lost; and
@@ -197,6 +198,24 @@ class DamageTest {
     }
     assertTrue(harmed > 0, "nothing was hit");
     workers.shutdownNow();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 8, BatchHeader.LENGTH})
+  void reportsACutThatLeavesNoPartOfARecord(int bytesOfHeader) throws IOException {
+    List<Path> files = copyAll();
+    Path last = copy.resolve(files.get(files.size() - 1));
+    byte[] bytes = Files.readAllBytes(last);
+    int batch = bytes.length / 2;
+    while (RecordFormat.getInt(bytes, batch) != BatchHeader.MAGIC) {
+      batch++;
+    }
+    Files.write(last, Arrays.copyOf(bytes, batch + bytesOfHeader));
+    ScheduledExecutorService workers = Executors.newScheduledThreadPool(2);
+    ModelStreams streams = open(copy, new OwnerThread(), workers);
+    streams.log.close();
+    workers.shutdownNow();
+    assertTrue(streams.losses > 0);
   }
 
   private void deleteAll() throws IOException {
