@@ -3,9 +3,14 @@ package io.natrium.chronicle;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.zip.CRC32;
 
 /**
@@ -24,8 +29,8 @@ final class KeptClasses {
       return new ChronicleJournals(background); // on the class path of an application
     }
     URL jar = KeptClasses.class.getProtectionDomain().getCodeSource().getLocation();
-    ClassLoader kept = kept(jar, own.getParent());
     try {
+      ClassLoader kept = kept(jar, own.getParent(), background);
       return (JournalProvider)
           kept.loadClass(ChronicleJournals.class.getName())
               .getConstructor(Executor.class)
@@ -35,18 +40,37 @@ final class KeptClasses {
     }
   }
 
-  private static ClassLoader kept(URL jar, ClassLoader parent) throws IOException {
+  private static ClassLoader kept(URL jar, ClassLoader parent, Executor background)
+      throws IOException, ReflectiveOperationException {
     String key = "natrium.chronicle:" + checksum(jar);
-    synchronized (parent) {
+    synchronized (JournalProvider.class) {
       // the properties are the one thing that outlives a plugin
       if (System.getProperties().get(key) instanceof ClassLoader loader
           && loader.getParent() == parent) {
         return loader;
       }
-      ClassLoader loader = new URLClassLoader("chronicle", new URL[] {jar}, parent);
+      ClassLoader loader = newLoader(jar, parent, background);
       System.getProperties().put(key, loader);
       return loader;
     }
+  }
+
+  /**
+   * Makes the loader on a thread that has no class of the plugin on its stack, not even a lambda.
+   * Up to Java 23 a loader keeps the access control context of its maker, and so the plugin's
+   * loader.
+   */
+  private static ClassLoader newLoader(URL jar, ClassLoader parent, Executor background)
+      throws ReflectiveOperationException {
+    MethodHandle constructor =
+        MethodHandles.publicLookup()
+            .unreflectConstructor(
+                URLClassLoader.class.getConstructor(String.class, URL[].class, ClassLoader.class));
+    Supplier<?> maker =
+        MethodHandleProxies.asInterfaceInstance(
+            Supplier.class,
+            MethodHandles.insertArguments(constructor, 0, "chronicle", new URL[] {jar}, parent));
+    return (ClassLoader) CompletableFuture.supplyAsync(maker, background).join();
   }
 
   private static long checksum(URL jar) throws IOException {

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -304,9 +305,15 @@ public abstract class PluginContractTest {
         .toList();
   }
 
-  /** The plugin's class loader, which its threads have as context. */
+  /**
+   * The plugin's class loader, which its threads have as context. A plugin may change that of its
+   * workers.
+   */
   private static WeakReference<ClassLoader> loader(String id) {
-    return new WeakReference<>(threads(id).get(0).getContextClassLoader());
+    Thread control =
+        Collections.max(
+            threads(id), Comparator.comparing(thread -> thread.getName().contains("-control-")));
+    return new WeakReference<>(control.getContextClassLoader());
   }
 
   private static void assertNoThreadOf(WeakReference<ClassLoader> loader) {

@@ -153,6 +153,7 @@ public final class PluginThreads implements PluginExecutors {
     try {
       body.run();
     } finally {
+      Thread.currentThread().setContextClassLoader(null); // a library may keep the ended thread
       synchronized (live) {
         if (!joining) { // whoever joins waits for the very end of the thread
           live.remove(Thread.currentThread());
