@@ -5,6 +5,7 @@ The ways are `nats stream backup` and `restore` in both directions, and `natrium
 """
 import argparse
 import hashlib
+import os
 import random
 import subprocess
 import tempfile
@@ -23,7 +24,7 @@ STREAMS = {
     'PURGED': {},
     'SEALED': {},
 }
-CONSUMER = 'long-name-' * 12
+CONSUMER = 'long-name-' * 12 + 'ü'
 
 
 def fill(client, dice):
@@ -122,7 +123,7 @@ def main():
                 first.client.api('STREAM.PURGE.SOURCED')  # now only sources.db knows how far it is
                 expected = describe(first.client)
         begin = time.monotonic()
-        subprocess.run([options.natrium, 'import-store', work + '/first'], check=True)
+        subprocess.run([options.natrium, 'import-store', work + '/first'], check=True, env={**os.environ, 'LC_ALL': 'C'})
         print(f'the import took {time.monotonic() - begin:.1f} s')
         with Server(options.natrium, work + '/first') as natrium:
             results.append(compare('imported', expected, natrium.client))

@@ -95,7 +95,7 @@ final class RunningJetStream {
       throw e;
     }
     LOG.info("JetStream keeps streams in {}", directory);
-    if (!Files.exists(directory) && !ImportCommand.streams(directory.getParent()).isEmpty()) {
+    if (!Files.exists(directory) && ImportCommand.findsStreams(directory.getParent())) {
       LOG.warn(
           "The streams of nats-server are not served. To take them over, stop this server and run: natrium import-store {}",
           directory.toAbsolutePath().getParent().getParent());

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.migration.ImportCommand;
 import io.natrium.spi.json.JsonObject;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class FixtureStoresTest {
 
+  private static final String STREAM = "jetstream/$G/streams/S/";
   private static final String CONFIG = "{'config':{'name':'S','subjects':['s.*']},'state':{}}";
 
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
@@ -135,13 +137,52 @@ class FixtureStoresTest {
   @Test
   void importsADamagedStoreOnlyOnRequest() throws IOException {
     unpack("nats-server-2.15");
-    Path block = directory.resolve("jetstream/$G/streams/S/msgs/2.blk");
+    Path block = directory.resolve(STREAM + "msgs/2.blk");
     Files.writeString(
         block, Files.readString(block, ISO_8859_1).replaceFirst("90 90", "90 91"), ISO_8859_1);
     assertEquals(1, importStore());
     assertFalse(Files.exists(server.store()));
     assertEquals(0, importStore("--skip-damaged"), printed::toString);
     assertEquals(52, server.start("").state("S").number("messages"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"meta.inf", "msgs/1.blk", "obs/C/meta.inf", "obs/C/o.dat"})
+  void skipsAFileThatIsCutShortOnlyOnRequest(String name) throws IOException {
+    unpack("nats-server-2.15");
+    Path file = directory.resolve(STREAM + name);
+    Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) / 2));
+
+    assertEquals(1, importStore(), printed::toString);
+    assertEquals(0, importStore("--skip-damaged"), printed::toString);
+    assertTrue(printed.toString(UTF_8).contains("DAMAGED $G > S"), printed::toString);
+    assertFalse(server.start("").api("STREAM.NAMES", "").has("error"));
+  }
+
+  @Test
+  void warnsOfAMissingBlock() throws IOException {
+    unpack("nats-server-2.15");
+    Files.delete(directory.resolve(STREAM + "msgs/2.blk"));
+
+    assertEquals(0, importStore(), printed::toString);
+    assertTrue(printed.toString(UTF_8).contains("index counts 53 messages"), printed::toString);
+  }
+
+  @Test
+  void importsNothingWhileTheFilesChange() throws IOException {
+    unpack("nats-server-2.15");
+    PrintStream changing =
+        new PrintStream(printed, true, UTF_8) {
+          @Override
+          public void println(String progress) {
+            assertTrue(directory.resolve(STREAM + "msgs/2.blk").toFile().setLastModified(0));
+            super.println(progress);
+          }
+        };
+
+    assertEquals(1, new ImportCommand().run(List.of(directory.toString()), changing, changing));
+    assertTrue(printed.toString(UTF_8).contains("stop nats-server"), printed::toString);
+    assertFalse(Files.exists(server.store()));
   }
 
   @ParameterizedTest

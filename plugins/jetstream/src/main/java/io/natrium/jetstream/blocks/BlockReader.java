@@ -58,9 +58,13 @@ final class BlockReader {
     int length = StreamFiles.bounded(head.get());
     InputStream body =
         new ByteArrayInputStream(content, head.position(), checksum - head.position());
-    return new SequenceInputStream(
-            new S2InputStream(body), new ByteArrayInputStream(content, checksum, Long.BYTES))
-        .readNBytes(length);
+    try {
+      return new SequenceInputStream(
+              new S2InputStream(body), new ByteArrayInputStream(content, checksum, Long.BYTES))
+          .readNBytes(length);
+    } catch (IOException damaged) {
+      return content; // holds no sound record, so the caller reports the block
+    }
   }
 
   /** Goes to the next record. False at the end, and where no record can be told any more. */

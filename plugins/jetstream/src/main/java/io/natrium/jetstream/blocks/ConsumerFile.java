@@ -27,7 +27,7 @@ final class ConsumerFile {
   static ConsumerSnapshot read(ConsumerConfig config, byte[] content) throws IOException {
     Packed in = new Packed(content, 0, content.length);
     if (in.hasMore() && (in.get() != MAGIC || in.get() != VERSION)) {
-      throw new IOException("the state of consumer " + config.name() + " is damaged");
+      throw damaged(config);
     }
     Mark floor = new Mark(in.get(), in.get());
     Mark delivered = new Mark(in.get(), in.get());
@@ -39,11 +39,18 @@ final class ConsumerFile {
           floor.sequence() + in.get(),
           new Pending(floor.number() + in.get(), (base - in.getSigned()) * SECOND));
     }
+    if (content.length > 0 && !in.hasMore()) {
+      throw damaged(config); // cut short: the number of redelivered messages is always there
+    }
     SortedMap<Long, Long> redelivered = new TreeMap<>();
     for (count = in.get(); count > 0 && in.hasMore(); count--) {
       redelivered.put(floor.sequence() + in.get(), in.get());
     }
     return new ConsumerSnapshot(config, delivered, floor, pending, redelivered);
+  }
+
+  private static IOException damaged(ConsumerConfig config) {
+    return new IOException("the state of consumer " + config.name() + " is damaged");
   }
 
   static byte[] write(ConsumerSnapshot consumer) {

@@ -34,6 +34,7 @@ final class Deletions {
   private long last;
 
   private long first;
+  private long messages;
 
   void add(long sequence) throws IOException {
     page(sequence).set((int) (sequence % PAGE));
@@ -66,6 +67,11 @@ final class Deletions {
     return first;
   }
 
+  /** The number of messages in the stream, 0 without an index. */
+  long messages() {
+    return messages;
+  }
+
   /** Takes the index of a stream; false if it is damaged. */
   boolean readIndex(String stream, byte[] content) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
@@ -78,7 +84,8 @@ final class Deletions {
       throw new IOException("index.db is of an unknown version of nats-server");
     }
     Packed in = new Packed(content, 2, end - 2);
-    skip(in, 2); // messages, bytes
+    messages = in.get();
+    skip(in, 1); // bytes
     first = in.get();
     skip(in, 1); // time
     last = in.get();

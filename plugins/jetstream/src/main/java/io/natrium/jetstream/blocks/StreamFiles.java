@@ -125,7 +125,11 @@ public final class StreamFiles {
       consumerBytes += content.length + name.end();
       bounded(EXPANSION * consumerBytes);
       if (name.group(2).equals(META)) {
-        consumers.put(name.group(1), json(content));
+        try {
+          consumers.put(name.group(1), json(content));
+        } catch (JsonException e) {
+          damage.found(name.group() + " is invalid, so the consumer is lost: " + e.getMessage());
+        }
       } else {
         states.put(name.group(1), content);
       }
@@ -178,13 +182,23 @@ public final class StreamFiles {
     return Math.max(last, deletions.first() - 1);
   }
 
+  /** How many messages the index counts, after the first pass; 0 without an index. */
+  public long indexedMessages() {
+    return deletions.messages();
+  }
+
   /** The consumers, after the first pass. */
   public List<ConsumerSnapshot> consumers() throws IOException {
     List<ConsumerSnapshot> all = new ArrayList<>();
     for (Map.Entry<String, JsonFields> each : consumers.entrySet()) {
       ConsumerConfig named =
           ConsumerConfigJson.read(each.getValue()).toBuilder().name(each.getKey()).build();
-      all.add(ConsumerFile.read(named, states.getOrDefault(each.getKey(), new byte[0])));
+      try {
+        all.add(ConsumerFile.read(named, states.getOrDefault(each.getKey(), new byte[0])));
+      } catch (IOException e) {
+        damage.found(e.getMessage() + ", so it begins anew");
+        all.add(ConsumerFile.read(named, new byte[0]));
+      }
     }
     return all;
   }

@@ -6,12 +6,14 @@ import io.natrium.spi.json.JsonException;
 import io.natrium.spi.plugin.OfflineCommand;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 
 /** {@code natrium import-store}: copies the streams of a nats-server. Used once, by one thread. */
 public final class ImportCommand implements OfflineCommand {
@@ -46,64 +48,76 @@ public final class ImportCommand implements OfflineCommand {
     }
     try {
       Path from = Path.of(paths.get(0), "jetstream");
-      copy(streams(from), Path.of(paths.get(paths.size() - 1), "jetstream", "natrium"));
+      copy(from, Path.of(paths.get(paths.size() - 1), "jetstream", "natrium"));
       return 0;
     } catch (IOException e) {
-      err.println(
-          "natrium import-store: " + (e instanceof FileSystemException ? e : e.getMessage()));
+      err.println("natrium import-store: " + reason(e));
       return FAILED;
     }
   }
 
   /**
-   * The folders of the streams that a nats-server has left, {@code ACCOUNT/streams/NAME}. Blocks.
+   * Whether a nats-server may have left streams. Blocks.
    *
    * @param root the folder {@code jetstream} in a {@code store_dir}
    */
-  public static List<Path> streams(Path root) throws IOException {
-    List<Path> found = new ArrayList<>();
-    for (Path account : folders(root)) {
-      found.addAll(folders(account.resolve("streams")));
-    }
-    return found;
-  }
-
-  /** The folders in one. nats-server puts a dot before those that it is about to delete. */
-  private static List<Path> folders(Path parent) throws IOException {
-    if (!Files.isDirectory(parent)) {
-      return List.of();
-    }
-    try (Stream<Path> all = Files.list(parent)) {
-      return all.filter(Files::isDirectory)
-          .filter(path -> !path.getFileName().toString().startsWith("."))
-          .sorted()
-          .toList();
+  public static boolean findsStreams(Path root) throws IOException {
+    try {
+      return Files.isDirectory(root) && !StreamFolder.all(root).isEmpty();
+    } catch (AccessDeniedException ofAnotherUser) {
+      return true;
     }
   }
 
-  private void copy(List<Path> streams, Path target) throws IOException {
-    if (streams.isEmpty()) {
+  private void copy(Path from, Path target) throws IOException {
+    Map<Path, String> before = versions(from);
+    if (before.isEmpty()) {
       throw new IOException("no streams found; name the store_dir, which has the folder jetstream");
     }
+    long number = 0;
     try (NewStore store = new NewStore(target, Encryption.ofEnvironment())) {
-      long number = 0;
-      for (Path folder : streams) {
-        String account = folder.getParent().getParent().getFileName().toString();
-        String name = account + " > " + folder.getFileName();
+      for (StreamFolder folder : StreamFolder.all(from)) {
         try {
-          StreamImport stream = new StreamImport(folder, what -> damaged(name, what));
-          out.println(name + ": " + stream.run(store, ++number, account));
+          StreamImport stream = new StreamImport(folder, what -> damaged(folder, what));
+          if (stream.readConfig()) {
+            out.println(folder + ": " + stream.run(store, ++number));
+          }
         } catch (IOException | JsonException e) {
-          throw new IOException(
-              "nothing is imported because of " + name + ": " + e.getMessage(), e);
+          requireUnchanged(from, before); // half a record of a running server is no damage
+          throw new IOException("nothing is imported because of " + folder + ": " + reason(e), e);
         }
       }
+      requireUnchanged(from, before);
       store.finish();
     }
-    out.println("imported " + streams.size() + " streams into " + target);
+    out.println("imported " + number + " streams into " + target);
   }
 
-  private void damaged(String stream, String what) throws IOException {
+  /** nats-server does not lock its store, so only its writes show that it runs. */
+  private static void requireUnchanged(Path from, Map<Path, String> before) throws IOException {
+    if (!versions(from).equals(before)) {
+      throw new IOException("nothing is imported because the files change: stop nats-server first");
+    }
+  }
+
+  private static Map<Path, String> versions(Path from) throws IOException {
+    Map<Path, String> versions = new HashMap<>();
+    for (StreamFolder folder : StreamFolder.all(from)) {
+      for (Path file : folder.files().values()) {
+        versions.put(file, Files.size(file) + " " + Files.getLastModifiedTime(file));
+      }
+    }
+    return versions;
+  }
+
+  private static String reason(Exception e) {
+    if (e instanceof AccessDeniedException denied) {
+      return "permission denied: " + denied.getFile();
+    }
+    return e instanceof FileSystemException ? e.toString() : e.getMessage();
+  }
+
+  private void damaged(StreamFolder stream, String what) throws IOException {
     if (!skipsDamage) {
       throw new IOException(what + "; " + SKIP + " imports the rest");
     }

@@ -9,16 +9,13 @@ import io.natrium.jetstream.stream.NewStream;
 import io.natrium.jetstream.stream.SourcePosition;
 import io.natrium.jetstream.stream.Timestamp;
 import io.natrium.spi.session.Message;
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 
 /** Copies one stream of nats-server with its consumers. Blocks; belongs to one thread. */
 final class StreamImport {
@@ -26,43 +23,60 @@ final class StreamImport {
   /** Bytes before the entries of {@code sources.db}: version, count, and the next sequence. */
   private static final int SOURCES_HEAD = 17;
 
-  private final Path folder;
+  private final StreamFolder folder;
+  private final Map<String, Path> paths;
+  private final StreamFiles.Damage damage;
   private final StreamFiles files;
   private NewStream stream;
 
   /** The content of {@code sources.db} until it is written. */
   private ByteBuffer sources;
 
-  StreamImport(Path folder, StreamFiles.Damage damage) {
+  StreamImport(StreamFolder folder, StreamFiles.Damage damage) throws IOException {
     this.folder = folder;
+    this.damage = damage;
+    paths = folder.files();
     files = new StreamFiles(damage);
   }
 
-  /** Copies, and says what it has copied. */
-  String run(NewStore store, long number, String account) throws IOException {
-    if (Files.exists(folder.resolve("meta.key"))) {
+  /** The first step. False if the stream has to be left out. */
+  boolean readConfig() throws IOException {
+    if (paths.containsKey("meta.key")) {
       throw new IOException("it is encrypted; move it with nats stream backup and restore");
     }
-    if (Files.exists(folder.resolve("__new_msgs__"))) {
+    if (Files.exists(folder.path().resolve("__new_msgs__"))) {
       throw new IOException("a purge is half done; start and stop nats-server once");
     }
-    List<String> names = names();
-    for (String name : names) {
+    byte[] config = paths.containsKey(StreamFiles.META) ? content(StreamFiles.META) : new byte[0];
+    try {
+      files.survey(StreamFiles.META, config);
+      return true;
+    } catch (IOException e) {
+      damage.found("the stream has no configuration: " + e.getMessage());
+      return false;
+    }
+  }
+
+  /** Copies, and says what it has copied. */
+  String run(NewStore store, long number) throws IOException {
+    for (String name : paths.keySet()) {
       files.survey(name, content(name));
     }
-    if (names.contains("sources.db")) {
+    if (paths.containsKey("sources.db")) {
       sources = ByteBuffer.wrap(content("sources.db")).order(ByteOrder.LITTLE_ENDIAN);
       if (sources.limit() < SOURCES_HEAD || sources.get(0) != 1) {
-        throw new IOException("sources.db is damaged, or of an unknown version of nats-server");
+        damage.found("sources.db is damaged, so sources may copy messages again");
+        sources = null;
       }
     }
     StreamConfig config = files.config().toBuilder().numReplicas(1).build();
-    if (config
-        .isRestoring()) { // a promoted mirror; the first start would take it for half a restore
+    // The first start would take a promoted mirror for half a restore.
+    if (config.isRestoring()) {
       config = config.toBuilder().subjects(List.of(config.name())).build();
     }
-    stream = new NewStream(store, number, account, Timestamp.nanos(files.createdAt()), config);
-    for (String name : names) {
+    stream =
+        new NewStream(store, number, folder.account(), Timestamp.nanos(files.createdAt()), config);
+    for (String name : paths.keySet()) {
       files.messages(name, content(name), this::message);
     }
     stream.skipTo(files.lastSequence());
@@ -74,23 +88,15 @@ final class StreamImport {
       store.add(single.record(number, Timestamp.nanos(files.createdAt(each.config().name()))));
     }
     String replicas = files.config().numReplicas() > 1 ? ", now with one replica" : "";
-    return stream.count() + " messages, " + consumers.size() + " consumers" + replicas;
-  }
-
-  /** The names of the files: the configuration first, the blocks ascending. */
-  private List<String> names() throws IOException {
-    try (Stream<Path> all = Files.walk(folder, FileVisitOption.FOLLOW_LINKS)) {
-      return all.filter(Files::isRegularFile)
-          .map(file -> folder.relativize(file).toString().replace(File.separatorChar, '/'))
-          .sorted(
-              Comparator.comparing((String name) -> !name.equals(StreamFiles.META))
-                  .thenComparingLong(StreamFiles::blockNumber))
-          .toList();
-    }
+    // No damage for sure: the index of a killed server counts messages that were removed since.
+    long indexed = files.indexedMessages();
+    String missing =
+        indexed > stream.count() ? "; WARNING: its index counts " + indexed + " messages" : "";
+    return stream.count() + " messages, " + consumers.size() + " consumers" + replicas + missing;
   }
 
   private byte[] content(String name) throws IOException {
-    Path file = folder.resolve(name);
+    Path file = paths.get(name);
     StreamFiles.bounded(Files.size(file));
     return Files.readAllBytes(file);
   }
