@@ -136,6 +136,12 @@ class StartScriptTest {
   }
 
   @Test
+  void keepsMachineCodeOutOfTheClassCache() throws Exception {
+    useJdk("25");
+    assertTrue(run().has("-XX:-AOTAdapterCaching"));
+  }
+
+  @Test
   void addsOptionsOfNewerJdksForThoseOnly() throws Exception {
     useJdk("17.0.1");
     assertFalse(run().has("--enable-native-access=ALL-UNNAMED"));
