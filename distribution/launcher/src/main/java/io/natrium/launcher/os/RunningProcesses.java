@@ -3,6 +3,8 @@ package io.natrium.launcher.os;
 import io.natrium.launcher.cli.SignalCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -17,7 +19,7 @@ public final class RunningProcesses implements SignalCommand.Processes {
   public List<Long> servers() {
     long self = ProcessHandle.current().pid();
     return ProcessHandle.allProcesses()
-        .filter(process -> process.pid() != self && isServer(process.info()))
+        .filter(process -> process.pid() != self && isServer(process))
         .map(ProcessHandle::pid)
         .sorted()
         .toList();
@@ -63,22 +65,33 @@ public final class RunningProcesses implements SignalCommand.Processes {
     return process.get().destroyForcibly() ? null : "operation not permitted";
   }
 
-  private static boolean isServer(ProcessHandle.Info info) {
-    String command = info.command().orElse("");
+  private static boolean isServer(ProcessHandle process) {
+    String command = process.info().command().orElse("");
     int slash = Math.max(command.lastIndexOf('/'), command.lastIndexOf('\\'));
     String name = command.substring(slash + 1);
     if (name.equals("nats-server") || name.equals("nats-server.exe")) {
       return true;
     }
-    String[] arguments = info.arguments().orElse(new String[0]);
     boolean main = false;
-    for (String argument : arguments) {
+    for (String argument : arguments(process)) {
       if (argument.startsWith("-Dnatrium.train")) {
         return false;
       }
       main |= argument.equals(MAIN_CLASS);
     }
     return main;
+  }
+
+  /**
+   * On Linux the JDK gives no arguments beyond 4096 bytes, and a server's class path may be longer.
+   */
+  private static String[] arguments(ProcessHandle process) {
+    try {
+      Path file = Path.of("/proc", Long.toString(process.pid()), "cmdline");
+      return Files.readString(file, StandardCharsets.ISO_8859_1).split("\0");
+    } catch (IOException endedOrNotLinux) {
+      return process.info().arguments().orElse(new String[0]);
+    }
   }
 
   private static String reason(String output) {
