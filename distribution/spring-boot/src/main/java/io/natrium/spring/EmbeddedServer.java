@@ -46,12 +46,11 @@ final class EmbeddedServer implements NatsConnectionDetails, AutoCloseable {
           "natrium.server.config-file stands alone: move config and store-dir into that file");
       builder.configFile(properties.configFile());
     }
-    customizers.forEach(customizer -> customizer.customize(builder));
-    server = builder.build();
     try {
-      server.start();
+      customizers.forEach(customizer -> customizer.customize(builder));
+      server = builder.build().start();
     } catch (RuntimeException failure) {
-      close();
+      FileSystemUtils.deleteRecursively(temporaryStore);
       throw failure;
     }
   }

@@ -27,6 +27,11 @@ public final class NatriumAutoConfiguration {
   private static final int FOR_EVER = -1;
 
   @Bean
+  static LastFlush natsLastFlush() {
+    return new LastFlush();
+  }
+
+  @Bean
   @ConditionalOnMissingBean
   @ConditionalOnProperty("natrium.url")
   NatsConnectionDetails natsConnectionDetails(NatriumProperties properties) {

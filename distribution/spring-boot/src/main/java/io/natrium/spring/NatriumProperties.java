@@ -6,7 +6,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties below {@code natrium}.
+ * The properties below {@code natrium}. An unknown one fails the start, since a misspelled URL
+ * would start an embedded server in production.
  *
  * @param url URLs of the servers to connect to, separated by commas. Without it an embedded server
  *     starts.
@@ -16,7 +17,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     request of JetStream.
  * @param server The embedded server.
  */
-@ConfigurationProperties("natrium")
+@ConfigurationProperties(prefix = "natrium", ignoreUnknownFields = false)
 public record NatriumProperties(
     String url,
     String username,

@@ -6,9 +6,12 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.testcontainers.NatriumContainer;
 import io.nats.client.Connection;
+import io.nats.client.Subscription;
 import io.nats.client.api.KeyValueConfiguration;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +26,9 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
+import org.springframework.boot.testcontainers.service.connection.ServiceConnectionAutoConfiguration;
+import org.springframework.context.annotation.Bean;
 
 class NatriumAutoConfigurationTest {
   private static final KeyValueConfiguration COLORS =
@@ -84,8 +90,75 @@ class NatriumAutoConfigurationTest {
   }
 
   @Test
+  void shouldSendTheLastMessagesBeforeItCloses() {
+    int count = 3000;
+    application.run(
+        first -> {
+          Connection receiver = first.getBean(Connection.class);
+          Subscription last = receiver.subscribe("last");
+          receiver.flush(Duration.ofSeconds(30));
+          application
+              .withPropertyValues("natrium.url=" + receiver.getConnectedUrl())
+              .run(
+                  second -> {
+                    Connection sender = second.getBean(Connection.class);
+                    byte[] payload = new byte[4096];
+                    for (int i = 0; i < count; i++) {
+                      sender.publish("last", payload);
+                    }
+                  });
+          receiver.flush(Duration.ofSeconds(30));
+          assertThat(last.getPendingMessageCount()).isEqualTo(count);
+        });
+  }
+
+  /** An embedded server stands in for the container, so this needs no engine. */
+  @Test
+  void shouldLogInToTheContainerOfAServiceConnection() {
+    application
+        .withPropertyValues(
+            "natrium.username=ann",
+            "natrium.password=secret",
+            "natrium.server.config=authorization { user: ann, password: secret, timeout: 30 }")
+        .run(
+            first ->
+                application
+                    .withConfiguration(
+                        AutoConfigurations.of(ServiceConnectionAutoConfiguration.class))
+                    .withBean(
+                        URI.class,
+                        () -> URI.create(first.getBean(NatsConnectionDetails.class).getUrl()))
+                    .withUserConfiguration(StartedContainer.class)
+                    .run(
+                        second -> {
+                          assertThat(second).doesNotHaveBean(NatsServer.class);
+                          assertThat(first.getBean(NatsServer.class).connections()).isEqualTo(2);
+                        }));
+  }
+
+  static class StartedContainer {
+    @Bean
+    @ServiceConnection
+    NatriumContainer container(URI server) {
+      return new NatriumContainer("natrium") {
+        @Override
+        public boolean isRunning() {
+          return true;
+        }
+
+        @Override
+        public String getNatsUrl() {
+          return server.toString();
+        }
+      }.withUser("ann", "secret");
+    }
+  }
+
+  @Test
   void shouldSayWhatIsWrongWithTheProperties() {
     assertRefused("set natrium.url", "natrium.server.enabled=false");
+    assertRefused("natrium.urls", "natrium.urls=nats://127.0.0.1:1");
+    assertRefused("natrium.url[0]", "natrium.url[0]=nats://127.0.0.1:1");
     assertRefused("natrium.url is empty", "natrium.url=");
     assertRefused("unknown field \"max_paylod\"", "natrium.server.config=max_paylod: 1");
     assertRefused("store_dir", "natrium.server.config=jetstream { store_dir: target/streams }");

@@ -10,11 +10,15 @@ import io.nats.client.Message;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
 
-/** The application with a server in a container: {@code mvn verify -Pcontainers}. */
+/** The application with a server in a container. */
+@EnabledIf(
+    value = "com.example.orders.ContainerEngine#hasImage",
+    disabledReason = "needs a container engine with the image natrium")
 @SpringBootTest
 class ContainerIT {
 
