@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.auth.basic.BasicAuthPlugin;
@@ -27,7 +26,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
@@ -38,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Java of the documentation compiles, and its configurations pass {@code -t}. */
 class SnippetsTest {
-  private static final Pattern FENCE = Pattern.compile("(?ms)^ *```(\\w*)\n(.*?)^ *```");
   private static final Pattern MEMBER =
       Pattern.compile("\\s*(@|public |class |record |interface )");
   private static final List<String> PACKAGES =
@@ -81,8 +78,6 @@ class SnippetsTest {
           "$JS_KEY",
           "secret");
 
-  private record Snippet(String place, String text) {}
-
   /** An excerpt of an example is compiled there, with the libraries that it needs. */
   @Test
   void shouldCompileTheJava(@TempDir Path folder) throws IOException {
@@ -92,7 +87,7 @@ class SnippetsTest {
     }
     String imports = imports();
     List<Path> sources = new ArrayList<>();
-    for (Snippet snippet : snippets("java")) {
+    for (Snippet snippet : Snippet.fenced("java")) {
       if (examples.indexOf(tokens(snippet.text())) < 0) {
         String name = snippet.place().replaceAll("\\W", "_");
         sources.add(
@@ -114,7 +109,7 @@ class SnippetsTest {
   @Test
   void shouldAcceptTheConfigurations() throws IOException {
     assertAll(
-        snippets("conf").stream()
+        Snippet.fenced("conf").stream()
             .map(
                 snippet -> () -> assertDoesNotThrow(() -> check(snippet.text()), snippet.place())));
   }
@@ -139,21 +134,6 @@ class SnippetsTest {
         .pluginWhenConfigured("quotas", new QuotasPlugin())
         .pluginWhenConfigured("websocket", new WebsocketPlugin())
         .test();
-  }
-
-  private static List<Snippet> snippets(String language) throws IOException {
-    List<Snippet> snippets = new ArrayList<>();
-    for (Path page : Repository.files("**.md", "README.md", "distribution/docs")) {
-      String text = Files.readString(page);
-      for (MatchResult fence : FENCE.matcher(text).results().toList()) {
-        if (fence.group(1).equals(language)) {
-          long line = text.substring(0, fence.start(2)).lines().count();
-          snippets.add(new Snippet(page.getFileName() + ":" + line, fence.group(2)));
-        }
-      }
-    }
-    assertFalse(snippets.isEmpty(), language);
-    return snippets;
   }
 
   private static String tokens(String java) {
