@@ -165,6 +165,28 @@
         <!-- The shade plugin joins the sources of what is in the jar. -->
         <embedded.sources>true</embedded.sources>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- This module has no sources. Its Javadoc has the types that an application starts a server with. -->
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <sourcepath>${project.basedir}/../../kernel/src/main/java;${project.basedir}/../../plugins/tcp/src/main/java;${project.basedir}/../../plugins/websocket/src/main/java</sourcepath>
+              <sourceFileIncludes>
+                <include>io/natrium/kernel/*.java</include>
+                <include>io/natrium/*/*Plugin.java</include>
+              </sourceFileIncludes>
+              <additionalDependencies>
+                <additionalDependency>
+                  <groupId>org.pf4j</groupId>
+                  <artifactId>pf4j</artifactId>
+                  <version>${pf4j.version}</version>
+                </additionalDependency>
+              </additionalDependencies>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>
