@@ -7,5 +7,13 @@ case $1 in
       systemctl disable --now natrium
     fi
     rm -rf /usr/lib/natrium/cache
+    # the copies that "natrium plugin install" has made
+    for jar in /usr/lib/natrium/optional-plugins/*.jar; do
+      id=${jar##*/natrium-plugin-}
+      id=${id%%-[0-9]*}
+      if grep -qs "io/natrium/$id/" "/usr/lib/natrium/plugins/$id.jar"; then
+        rm "/usr/lib/natrium/plugins/$id.jar"
+      fi
+    done
     ;;
 esac

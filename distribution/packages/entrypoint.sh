@@ -1,6 +1,22 @@
 #!/bin/sh
+# Runs the server as user 1000, or as the user that the container was given.
+set -eu
+
 # Flags go to the server. Anything else is a command, such as "natrium import-store /data".
 case ${1:--} in
-  -*) exec nats-server "$@" ;;
-  *) exec "$@" ;;
+  -*) set -- nats-server "$@" ;;
 esac
+[ "$(id -u)" = 0 ] || exec "$@"
+
+unprivileged='setpriv --reuid 1000 --regid 1000 --clear-groups --inh-caps -all --no-new-privs'
+if ! $unprivileged true; then
+  echo 'natrium: this container may not change its user: start it with --user 1000:1000, or with runAsUser' >&2
+  exit 1
+fi
+# A new volume of Kubernetes belongs to root, and so does what the image "nats" has written.
+for store in /data /tmp/nats; do
+  if [ -w $store ]; then
+    chown -R -P --from=0 1000:1000 $store || echo "natrium: user 1000 may be unable to write to $store" >&2
+  fi
+done
+exec $unprivileged "$@"

@@ -50,6 +50,17 @@ write_sbom() {
     | .dependencies[0].dependsOn += [$url]' "$built/$1/target/bom.json" >"$work/$2/sbom.cdx.json"
 }
 
+# Gives the runtime the JDK's own class archive; see docs/decisions/class-cache-in-packages.md.
+archive_jdk_classes() {
+  if "$runtime/bin/java" -version 2>/dev/null; then
+    # The headers are those of the start script. A fixed collector and heap give the same bytes.
+    "$runtime/bin/java" -Xshare:dump -XX:+IgnoreUnrecognizedVMOptions -XX:+UseCompactObjectHeaders \
+      -XX:+UseG1GC -Xms128m -Xmx128m
+  else
+    echo "${0##*/}: this machine cannot run the runtime for $architecture, so its first start stays slower" >&2
+  fi
+}
+
 # make_archive BUILD FOLDER [MODULE]. Sets architecture and processor.
 make_archive() {
   unpack "$1" "$2"
@@ -61,6 +72,7 @@ make_archive() {
     183) architecture=arm64 processor=aarch64 ;;
     *) fail 'the runtime is neither for x86-64 nor for arm64' ;;
   esac
+  archive_jdk_classes
   java=$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$runtime/release")
   write_sbom "$1" "$2" "pkg:generic/openjdk@$java" 'GPL-2.0-only WITH Classpath-exception-2.0'
   tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" \

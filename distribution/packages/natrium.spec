@@ -8,7 +8,7 @@ Release: 1
 Summary: A NATS server for the JVM
 License: Apache-2.0
 AutoReqProv: no
-Requires: coreutils, glibc, /usr/sbin/useradd
+Requires: coreutils, glibc, grep, /usr/sbin/useradd
 
 %description
 Natrium serves NATS and MQTT clients. This package holds its own Java runtime.

@@ -14,6 +14,7 @@ if [ "$0" != $inside ]; then
     --boot -- quiet systemd.run=$inside
 fi
 
+plugins=/usr/lib/natrium/plugins
 export HOME=/root NATS_TIMEOUT=30s
 trap 'echo "FAILED in line $LINENO: $BASH_COMMAND"; journalctl --no-pager -n 30 -u natrium' ERR
 set -E
@@ -51,7 +52,10 @@ try_package() {
   kill -KILL "${server#/proc/}"
   await has_value
 
+  natrium plugin install quotas --monitor http://127.0.0.1:8222
+  echo 'a former version' >>$plugins/quotas.jar
   $2
+  cmp $plugins/quotas.jar $plugins/../optional-plugins/*quotas*
   has_value
   has_changed_limit
 

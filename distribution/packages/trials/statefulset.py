@@ -61,7 +61,7 @@ class Pod:
         options = [f"--volume={self.folder / mount['name']}:{mount['mountPath']}" for mount in self.container['volumeMounts']]
         for variable in self.container['env']:
             options.append(f"--env={variable['name']}={variable.get('value', self.name).replace('$(POD_NAME)', self.name)}")
-        run('podman', 'run', '--detach', '--pull=never', '--read-only', '--read-only-tmpfs=false', '--cap-drop=all',
+        run('podman', 'run', '--detach', '--pull=never', '--read-only', '--read-only-tmpfs=false',
             '--name', self.id, '--network', NETWORK, '--network-alias', self.host, *options,
             self.container['image'], *self.container['args'])
         self.address = run('podman', 'inspect', '-f', '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}', self.id)
@@ -74,6 +74,8 @@ class Pod:
     def pass_probes(self):
         for probe in ('startupProbe', 'readinessProbe', 'livenessProbe'):
             wait_for(f'{probe} of {self.name}', lambda: self.get(**self.container[probe]['httpGet']))
+        if '\nUid:\t1000\t' not in run('podman', 'exec', self.id, 'cat', '/proc/1/status'):
+            raise SystemExit(f'FAILED: {self.name} does not run as user 1000')
 
     def reload(self):
         file = self.folder / 'config' / 'nats.conf'
