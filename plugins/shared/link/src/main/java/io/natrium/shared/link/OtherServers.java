@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -65,7 +66,7 @@ public final class OtherServers {
   public void alive(String server) {
     if (!server.equals(ownId) && lastHeard.put(server, System.nanoTime()) == null) {
       ask();
-      executor.execute(this::introduce);
+      run(this::introduce);
     }
   }
 
@@ -109,7 +110,7 @@ public final class OtherServers {
 
   /** Asks all servers for the connections of accounts with a limit. */
   private void ask() {
-    executor.execute(
+    run(
         () ->
             accounts.configured().stream()
                 .filter(
@@ -132,12 +133,21 @@ public final class OtherServers {
   /** Forgets a server that is gone. */
   public void forget(String server) {
     lastHeard.remove(server);
-    executor.execute(
+    run(
         () -> {
           Set<String> told = accountsByServer.remove(server);
           if (told != null) {
             told.forEach(account -> accounts.connectedElsewhere(account, server, 0, 0, false));
           }
         });
+  }
+
+  /** Links still close after the executor has ended. */
+  private void run(Runnable task) {
+    try {
+      executor.execute(task);
+    } catch (RejectedExecutionException stopped) {
+      LOG.debug("Other servers are no longer counted: the plugin stops");
+    }
   }
 }
