@@ -118,7 +118,7 @@ def relayed(size=1 << 30):
 
 def bounds(lab, kinds):
     """Microseconds for a message of 1 KiB, in the servers and in the operating system. The kinds take turns; use NR."""
-    for mode in ('off', 's2_fast'):
+    for mode in ('off', 's2_auto', 's2_fast'):
         both = speed.pinned(lambda: [pair(lab, kind * 2, f'compression: {mode}')[::-1] for kind in kinds])
         for servers in both:
             connected(servers)

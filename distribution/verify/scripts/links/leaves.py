@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Leaf nodes between Natrium (N) and nats-server (R). The first letter is the hub, the second its leaf node.
 
-With --kinds RR each scenario shows that it expects what nats-server does. Several of them need the nats command line,
-on the PATH or in NATS_CLI.
+With --kinds RR each scenario but `responder` shows that it expects what nats-server does. Several of them need the nats
+command line, on the PATH or in NATS_CLI.
 """
 import base64
 import collections
@@ -187,7 +187,10 @@ def restricted(lab, kinds):
 
 
 def responder(lab, kinds):
-    """A leaf node whose user has nothing but `allow_responses` streams the answers of an imported service."""
+    """A leaf node whose user has nothing but `allow_responses` streams the answers of an imported service.
+
+    Between two nats-servers 2.15.3 no answer arrives.
+    """
     hub, leaf = servers(lab, kinds)
     hub.start(USERS % (', {user: l, password: l, permissions: {allow_responses: true}}',
                        'exports: [{service: work, response_type: stream}]', 'imports: [{service: {account: A, subject: work}}]')
