@@ -220,6 +220,7 @@ class GuidePluginsTest {
       assertHas("sampled", client.message().text());
       client.send(withHeader("HPUB asked", "Nats-Trace-Dest: elsewhere"));
       assertHas("asked", client.message().text());
+      client.flush(); // the loop has told each observer by now
       assertEquals(1, neighbour.traces.get());
     }
   }
