@@ -241,6 +241,7 @@ def one_round(history):
             refused = history.refused
             wait_for(lambda: load.run(200) or history.refused > refused + 500, 'a full disk')
             shell('rm store/ballast')
+            wait_for(lambda: b'error' not in server.client.request('churn').payload, 'the server to notice the room')
             check(server.client, history)
         load.run(random.randrange(400))
         threading.Timer(random.uniform(0, 0.7), server.kill).start()
