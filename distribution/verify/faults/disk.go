@@ -45,7 +45,11 @@ func (s *server) fill() {
 	}
 }
 
-func (s *server) unfill() { check(os.Remove(s.path("store/filler"))) }
+// unfill forces the directory, or a later power loss would bring the filler back.
+func (s *server) unfill() {
+	check(os.Remove(s.path("store/filler")))
+	command("sync", s.store())
+}
 
 // tamper changes the outcome of system calls for a while, in the notation of strace's inject.
 func (s *server) tamper(calls, outcome string, length time.Duration) {

@@ -22,6 +22,9 @@ final class Throttle {
 
   private long appendedAt;
 
+  /** Whether the leader has stopped waiting for the next piece, and has taken its share ahead. */
+  private boolean hasBorrowed;
+
   Throttle(GroupHost host) {
     this.host = host;
   }
@@ -36,7 +39,8 @@ final class Throttle {
     }
     servedAt = host.now();
     served += bytes;
-    credit = (isOn ? Math.min(0, credit) : 0) + share();
+    credit = hasBorrowed ? credit : Math.min(0, credit) + share();
+    hasBorrowed = false;
     isOn |= servedAt - beganAt > 2 * host.timeout() && appended > served * 3 / 4;
   }
 
@@ -44,6 +48,7 @@ final class Throttle {
   void appended(long bytes) {
     if (servedAt != 0) {
       appended += bytes;
+      hasBorrowed |= credit <= 0;
       credit = (credit > 0 ? credit : share()) - bytes;
       appendedAt = host.now();
     }
