@@ -27,6 +27,7 @@ import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.subject.Subjects;
+import io.natrium.spi.wire.Quoted;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -144,6 +145,10 @@ final class AccountControl
     return change(
         spec.name(),
         () -> {
+          if (!Subjects.isValidLiteral(
+              spec.name())) { // it stands in subjects and in frames of links
+            throw new IllegalArgumentException(Quoted.of(spec.name()) + " is not an account name");
+          }
           boolean isNew = accounts.byName(spec.name()).isEmpty();
           List<Account> changed = accounts.put(spec); // itself and importers
           services.bind(changed);

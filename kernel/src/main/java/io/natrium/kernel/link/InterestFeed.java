@@ -4,12 +4,16 @@ import io.natrium.kernel.interest.LeafOrigin;
 import io.natrium.spi.link.InterestListener;
 import io.natrium.spi.link.LinkRole;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tells one link the interest that it has to know. Thread: any, with the lock of the account's
  * index; its own lock orders the calls of the listener for several accounts.
  */
 final class InterestFeed {
+
+  private static final Logger LOG = LoggerFactory.getLogger(InterestFeed.class);
 
   /** The sources of all interest that did not come over a leaf node connection. */
   static final int WITHOUT_ORIGIN = sources(LinkRole.LEAF, true);
@@ -23,6 +27,7 @@ final class InterestFeed {
 
   private final int sources;
   private final int probeSources;
+  private long failures;
 
   /** A feed for a route or a gateway. */
   InterestFeed(LinkRole to, Predicate<String> accounts, InterestListener listener) {
@@ -102,7 +107,12 @@ final class InterestFeed {
   }
 
   boolean follows(String account) {
-    return accounts.test(account);
+    try {
+      return accounts.test(account);
+    } catch (RuntimeException | Error failure) {
+      failed(failure);
+      return false;
+    }
   }
 
   private int sourcesOf(Interest interest) {
@@ -116,10 +126,25 @@ final class InterestFeed {
 
   private synchronized void tell(String account, Interest interest, String cluster, long members) {
     int weight = (int) Math.min(members, isWeighed(interest) ? LinkedAccount.MOST_WEIGHT : 1);
-    if (cluster == null) {
-      listener.changed(account, interest.subject(), interest.queue(), weight);
-    } else {
-      listener.changedAtLeaf(cluster, account, interest.subject(), interest.queue(), weight);
+    try {
+      if (cluster == null) {
+        listener.changed(account, interest.subject(), interest.queue(), weight);
+      } else {
+        listener.changedAtLeaf(cluster, account, interest.subject(), interest.queue(), weight);
+      }
+    } catch (RuntimeException | Error failure) {
+      failed(failure);
+    }
+  }
+
+  /**
+   * The subscriber whose thread made the call is not at fault, and other links still need the
+   * change.
+   */
+  private synchronized void failed(Throwable failure) {
+    if (Long.bitCount(++failures) == 1) {
+      LOG.error(
+          "The link of {} missed a change of interest", listener.getClass().getName(), failure);
     }
   }
 }

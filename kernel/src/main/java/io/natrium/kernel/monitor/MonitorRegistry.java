@@ -56,7 +56,8 @@ public final class MonitorRegistry implements Monitoring {
 
   private static <T> Registration add(Map<String, T> to, String name, T value, String what) {
     if (to.putIfAbsent(name, value) != null) {
-      throw new IllegalStateException(what + " " + name + " is already registered");
+      throw new IllegalStateException(
+          what + " " + name + " is already registered; choose another name");
     }
     return () -> to.remove(name, value);
   }
@@ -129,7 +130,7 @@ public final class MonitorRegistry implements Monitoring {
       if (!out.toString().isEmpty()) {
         all.put(field, out.text());
       }
-    } catch (RuntimeException fault) {
+    } catch (RuntimeException | Error fault) {
       LOG.error("The field {} could not be written", field, fault);
     }
   }
@@ -151,7 +152,7 @@ public final class MonitorRegistry implements Monitoring {
         (part, check) -> {
           try {
             check.problem(request).ifPresent(problem -> problems.put(part, problem));
-          } catch (RuntimeException fault) {
+          } catch (RuntimeException | Error fault) {
             LOG.error("The health of {} could not be checked", part, fault);
             problems.put(part, new HealthCheck.Problem("the check failed: " + fault));
           }

@@ -80,7 +80,7 @@ final class SinkCalls {
       } else {
         sink.onMessage(shown);
       }
-    } catch (RuntimeException failure) {
+    } catch (RuntimeException | Error failure) {
       LOG.error("The sink of subscription \"{}\" failed", target.entry().subject(), failure);
     }
   }
@@ -105,7 +105,7 @@ final class SinkCalls {
         if (!sink.onBatchEnd() && sink instanceof Backlog backlog) {
           behind = backlog;
         }
-      } catch (RuntimeException failure) {
+      } catch (RuntimeException | Error failure) {
         LOG.error("A sink failed at the end of a batch", failure);
       }
     }

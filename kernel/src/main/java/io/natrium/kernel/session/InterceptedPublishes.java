@@ -8,6 +8,7 @@ import io.natrium.spi.session.PublishResult;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The publishes of one client that wait for the limiter or interceptors, one batch at most. Owned
@@ -37,7 +38,8 @@ final class InterceptedPublishes {
    * Has a message judged after a delay and after all that are held. The message is not borrowed.
    */
   PublishResult judge(Message message, SubjectRule[] rules, MessageTrace trace, Duration delay) {
-    Held held = new Held(message, rules, trace, System.nanoTime() + delay.toNanos());
+    Held held =
+        new Held(message, rules, trace, System.nanoTime() + TimeUnit.NANOSECONDS.convert(delay));
     if (!waiting.isEmpty()) {
       hold(held);
       return PublishResult.HELD;

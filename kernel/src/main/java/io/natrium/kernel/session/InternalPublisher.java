@@ -55,7 +55,7 @@ final class InternalPublisher implements MessagePublisher, Publisher {
 
   @Override
   public PublishResult publish(Message message) {
-    return publish(null, message);
+    return message.hasSendableSubjects() ? publish(null, message) : PublishResult.OVER_LIMIT;
   }
 
   @Override

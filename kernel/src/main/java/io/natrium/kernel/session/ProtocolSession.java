@@ -179,6 +179,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
       return PublishResult.DENIED;
     }
     if (size > session.maxPayload()
+        || !message.hasSendableSubjects()
         || !Subjects.isValidLiteral(
             message.buffer(), message.subjectOffset(), message.subjectLength())) {
       return PublishResult.OVER_LIMIT;

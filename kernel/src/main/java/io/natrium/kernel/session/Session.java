@@ -283,7 +283,9 @@ public final class Session implements SubscriptionOwner, Publisher {
 
   /** Runs a task on the connection's loop after a delay. */
   public Registration schedule(Duration delay, Runnable task) {
-    return channel.loop().schedule(task, Math.max(0, delay.toNanos()), TimeUnit.NANOSECONDS);
+    // Loops compare times by their difference, which must not overflow.
+    long nanos = Math.min(TimeUnit.NANOSECONDS.convert(delay), Long.MAX_VALUE / 2);
+    return channel.loop().schedule(task, Math.max(0, nanos), TimeUnit.NANOSECONDS);
   }
 
   // ---- messages

@@ -144,7 +144,8 @@ public final class SystemServices implements AutoCloseable {
       out.name("data").value((String) null);
       throw refused;
     }
-    out.name("data").raw(data.text());
+    String whole = data.text(); // throws before the answer has a field without a value
+    out.name("data").raw(whole);
     return true;
   }
 

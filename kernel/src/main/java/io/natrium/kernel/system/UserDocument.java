@@ -8,6 +8,7 @@ import io.natrium.spi.json.JsonOut;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Tells users who they are ({@code $SYS.REQ.USER.INFO}). Thread: any but a loop. */
 final class UserDocument {
@@ -24,7 +25,7 @@ final class UserDocument {
     grant.permissions().ifPresent(permissions -> permissions(out, permissions));
     if (grant.expires().isPresent()) {
       Duration left = Duration.between(Instant.now(), grant.expires().get());
-      out.name("expires").value(Math.max(0, left.toNanos()));
+      out.name("expires").value(Math.max(0, TimeUnit.NANOSECONDS.convert(left)));
     }
     out.endObject();
   }

@@ -42,7 +42,8 @@ public interface Accounts {
    * that change are authenticated again.
    *
    * @return completes when the account can be used; fails with an IllegalArgumentException if the
-   *     name is one of the configuration file's, or a mapping is invalid
+   *     name is one of the configuration file's or is no literal subject, or if a mapping is
+   *     invalid
    */
   CompletionStage<Void> apply(AccountSpec spec);
 

@@ -20,8 +20,13 @@ public sealed interface Interception {
   /** Another message goes on in its place, through the interceptors that follow. */
   record Replace(Message message) implements Interception {
 
+    /** Throws an IllegalArgumentException unless {@link Message#hasSendableSubjects}. */
     public Replace {
       Objects.requireNonNull(message, "message");
+      if (!message.hasSendableSubjects()) {
+        throw new IllegalArgumentException(
+            "the subject is empty, or it or the reply subject has white space");
+      }
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 @DoNotImplement
 public interface InternalClient extends AutoCloseable {
 
-  /** Publishes and flushes. */
+  /** Publishes and flushes. A malformed subject gives {@link PublishResult#OVER_LIMIT}. */
   PublishResult publish(Message message);
 
   /** Publishes a body without headers or reply, and flushes. */

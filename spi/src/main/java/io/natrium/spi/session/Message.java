@@ -163,6 +163,26 @@ public final class Message {
     return Arrays.copyOfRange(buffer, payloadOffset, payloadOffset + payloadLength);
   }
 
+  /**
+   * Whether a control line can carry the message: it has a subject, and neither that nor the reply
+   * subject has a blank, a tab or a line feed.
+   */
+  public boolean hasSendableSubjects() {
+    return subjectLength > 0
+        && isOneWord(subjectOffset, subjectLength)
+        && isOneWord(replyOffset, replyLength);
+  }
+
+  private boolean isOneWord(int offset, int length) {
+    for (int at = offset; at < offset + length; at++) {
+      byte next = buffer[at];
+      if (next <= ' ' && (next == ' ' || next == '\t' || next == '\n')) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** A message of its own with the same content. */
   public Message copy() {
     byte[] all = new byte[subjectLength + replyLength + headerLength + payloadLength];

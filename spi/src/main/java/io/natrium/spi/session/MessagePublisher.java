@@ -19,7 +19,8 @@ public interface MessagePublisher extends AutoCloseable {
 
   /**
    * Publishes a message to the subscribers of one subject who are shown another, as a stream does
-   * that delivers {@code orders.1} to the inbox of a consumer.
+   * that delivers {@code orders.1} to the inbox of a consumer. The caller vouches for {@link
+   * Message#hasSendableSubjects}.
    *
    * @param to the subject whose subscribers get it
    * @param message its subject is the one that they are shown

@@ -113,6 +113,15 @@ class ProtocolSessionTest {
   }
 
   @Test
+  void shouldKeepThePublisherWhenASinkThrowsALinkageError() throws Exception {
+    try (Peer peer = new Peer()) {
+      assertEquals("in", peer.ask("in a a"));
+      assertEquals("subscribed", peer.ask("sub new.error"));
+      assertEquals("DELIVERED", peer.ask("pub new.error"));
+    }
+  }
+
+  @Test
   void shouldMapWhatItPublishesAndJudgeItByThat() throws Exception {
     try (Peer peer = new Peer();
         InternalClient inside = server.server().client("A")) {

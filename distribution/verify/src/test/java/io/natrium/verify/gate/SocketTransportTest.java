@@ -1,5 +1,7 @@
 package io.natrium.verify.gate;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.natrium.junit.contract.TransportContract;
 import io.natrium.shared.transport.SocketTransport;
 import io.natrium.spi.transport.DialSpec;
@@ -9,12 +11,14 @@ import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.TransportProvider;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** The base class over TCP; the example {@code unix-socket} tests it over Unix domain sockets. */
 class SocketTransportTest extends TransportContract {
@@ -38,6 +42,22 @@ class SocketTransportTest extends TransportContract {
       };
 
   SocketTransportTest() throws IOException {}
+
+  @Test
+  void shouldGoOnAcceptingAfterALinkageError() throws IOException {
+    Listener listener =
+        transport.listen(
+            listenSpec(),
+            peer -> {
+              throw new NoClassDefFoundError("a library");
+            });
+    for (int i = 0; i < 2; i++) {
+      try (Socket peer = new Socket("127.0.0.1", dialSpec(listener).port())) {
+        peer.setSoTimeout(30_000);
+        assertEquals(-1, peer.getInputStream().read());
+      }
+    }
+  }
 
   @AfterEach
   void close() {

@@ -103,12 +103,18 @@ final class WordProtocol implements ServerPlugin {
 
     private String subscribe(String subject) {
       try {
-        session.subscribe(
-            subject.getBytes(US_ASCII), null, message -> answer("got " + message.subject()));
+        session.subscribe(subject.getBytes(US_ASCII), null, this::deliver);
         return "subscribed";
       } catch (SecurityException denied) {
         return "denied";
       }
+    }
+
+    private void deliver(Message message) {
+      if (message.subject().equals("new.error")) {
+        throw new NoClassDefFoundError("a library");
+      }
+      answer("got " + message.subject());
     }
 
     private void answer(String text) {

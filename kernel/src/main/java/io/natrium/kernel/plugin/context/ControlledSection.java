@@ -9,6 +9,7 @@ import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.plugin.ConfigHandle;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -106,7 +107,8 @@ final class ControlledSection<T> implements ConfigSection<T> {
           ? ReloadPlan.unchanged()
           : ReloadPlan.reject(name + ": its plugin is busy");
     }
-    ReloadPlan plan = call("planning", () -> section.plan(from, to));
+    ReloadPlan plan =
+        call("planning", () -> Objects.requireNonNull(section.plan(from, to), "no plan"));
     if (plan instanceof ReloadPlan.Apply apply) {
       return new ReloadPlan.Apply(() -> run("committing", apply.commit()), apply.reauthenticate());
     }

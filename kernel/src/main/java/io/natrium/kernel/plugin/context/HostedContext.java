@@ -168,16 +168,25 @@ public record HostedContext(
 
     @Override
     public Registration offer(Offer offer, Function<String, Optional<MessageSink>> sinks) {
+      var guarded = guard("its offer of " + offer.subject(), sinks, Optional.empty());
       return ledger.enter(
           Kind.SUBSCRIPTION,
           offer.subject(),
-          () -> target.offer(offer, name -> sinks.apply(name).map(sessions::guard)));
+          () -> target.offer(offer, name -> guarded.apply(name).map(sessions::guard)));
+    }
+
+    /** A plugin that fails to answer for an account must not keep others from learning of it. */
+    private <R> Function<String, R> guard(String what, Function<String, R> answers, R otherwise) {
+      StartScope scope = sessions.scope();
+      var code = new PluginCode<>(scope, scope.patient(what), answers);
+      return account -> code.ask(asked -> asked.apply(account), otherwise);
     }
 
     @Override
     public Registration lendSystemService(String subject, Predicate<String> accounts) {
+      var guarded = guard("its offer of " + subject, accounts::test, false);
       return ledger.enter(
-          Kind.SUBSCRIPTION, subject, () -> target.lendSystemService(subject, accounts));
+          Kind.SUBSCRIPTION, subject, () -> target.lendSystemService(subject, guarded::apply));
     }
 
     @Override

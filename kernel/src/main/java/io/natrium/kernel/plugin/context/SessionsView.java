@@ -177,14 +177,12 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
 
     @Override
     public boolean awaitRoom(Runnable resume) {
-      MessageSink sink = target();
-      return sink != null && sink.awaitRoom(resume);
+      return ask((sink, then, none) -> sink.awaitRoom(then), resume, null, false);
     }
 
     @Override
     public String stream() {
-      MessageSink sink = target();
-      return sink == null ? "" : sink.stream();
+      return ask(MessageSink::stream, "");
     }
   }
 }

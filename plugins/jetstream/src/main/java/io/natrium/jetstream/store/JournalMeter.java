@@ -68,6 +68,11 @@ public final class JournalMeter implements HealthCheck {
     return failure;
   }
 
+  /** The store treats a mistake in the journal of a plugin like a failure of the disk. */
+  private static IOException checked(Throwable failure) {
+    return failure instanceof IOException known ? known : new IOException(failure);
+  }
+
   @Name("natrium.JournalForce")
   @Label("Journal Force")
   @Category("Natrium")
@@ -99,10 +104,10 @@ public final class JournalMeter implements HealthCheck {
         batches.increment();
         bytes.add(size);
         return position;
-      } catch (IOException unwritten) {
+      } catch (IOException | RuntimeException | LinkageError unwritten) {
         errors.increment();
         onUnwritten.run();
-        throw unwritten;
+        throw checked(unwritten);
       }
     }
 
@@ -115,14 +120,14 @@ public final class JournalMeter implements HealthCheck {
         } else {
           journal.force();
         }
-      } catch (IOException uncertain) {
+      } catch (IOException | RuntimeException | LinkageError uncertain) {
         errors.increment();
         failure =
             Optional.of(
                 new Problem("the disk of " + directory + " failed: " + uncertain.getMessage())
                     .remedy(
                         "repair the disk and restart; until then streams in files take nothing"));
-        throw uncertain;
+        throw checked(uncertain);
       }
       long took = System.nanoTime() - began;
       forces.increment();

@@ -148,8 +148,9 @@ final class SelectorLoop implements IoLoop, AutoCloseable {
       key.attach(channel);
       channel.open();
       return Optional.of(channel);
-    } catch (IOException | RuntimeException failure) {
-      LOG.log(Level.DEBUG, "a client could not be opened", failure);
+    } catch (IOException | RuntimeException | Error failure) {
+      Level level = failure instanceof IOException ? Level.DEBUG : Level.ERROR;
+      LOG.log(level, "a client could not be opened", failure);
       closeQuietly(socket);
       return Optional.empty();
     }
@@ -216,7 +217,7 @@ final class SelectorLoop implements IoLoop, AutoCloseable {
   private static void guard(Runnable task) {
     try {
       task.run();
-    } catch (RuntimeException failure) {
+    } catch (RuntimeException | Error failure) {
       LOG.log(Level.ERROR, "a task of the loop failed", failure);
     }
   }

@@ -54,7 +54,7 @@ final class SocketStream implements StreamChannel {
     try {
       handler.onOpen(this);
       outbound = handler.outbound();
-    } catch (RuntimeException failure) {
+    } catch (RuntimeException | Error failure) {
       end(CloseCause.LOCAL);
       throw failure;
     }
@@ -105,7 +105,7 @@ final class SocketStream implements StreamChannel {
     } else if (length > 0) {
       try {
         handler.onBytes(buffer, 0, length);
-      } catch (RuntimeException failure) {
+      } catch (RuntimeException | Error failure) {
         end(CloseCause.LOCAL);
         throw failure;
       }
