@@ -1,2 +1,2 @@
-/** A Spring Boot application that publishes orders to NATS. */
+/** A Spring Boot application that keeps orders in a key/value bucket. */
 package com.example.orders;
