@@ -48,6 +48,7 @@ def storm(hub, greetings):
                 key.fileobj.sendall(key.data.pop())
             if size > 20:  # no ping
                 arrivals.append(time.monotonic())
+    waiting.close()  # it would keep the sockets open for the next hub
     return sockets, arrivals[-1] - start
 
 
