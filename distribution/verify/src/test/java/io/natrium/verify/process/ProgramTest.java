@@ -290,14 +290,15 @@ class ProgramTest {
 
   /** What the child process does that makes the class archive, without making one. */
   @Test
-  void trainsWithClientsAConfigurationAndAStream() throws Exception {
+  void trainsWithClientsAConfigurationLinksAndAStream() throws Exception {
     ServerUnderTest training =
         new ServerUnderTest(folder, "-Dnatrium.train=true", List.of("-a", LOCAL, "-p", "-1"));
     started.add(training);
     assertEquals(0, training.awaitEnd(), () -> "" + training.log());
     List<String> log = training.log();
+    // plain, configured, two of a cluster, with a stream, a hub and its leaf node
     assertEquals(
-        3, log.stream().filter(line -> line.contains("Server is ready")).count(), "" + log);
+        7, log.stream().filter(line -> line.contains("Server is ready")).count(), "" + log);
     assertTrue(log.stream().noneMatch(line -> line.contains("will be incomplete")), "" + log);
   }
 
