@@ -155,7 +155,7 @@ public final class PluginThreads implements PluginExecutors {
     } finally {
       Thread.currentThread().setContextClassLoader(null); // a library may keep the ended thread
       synchronized (live) {
-        if (!joining) { // whoever joins waits for the very end of the thread
+        if (ended && !joining) { // until then, end() must still wait for its very last step
           live.remove(Thread.currentThread());
         }
       }
