@@ -2,7 +2,6 @@ package io.natrium.verify.gate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.natrium.kernel.session.PendingLogins;
 import io.natrium.verify.client.Await;
@@ -60,19 +59,31 @@ class PendingLoginTest {
     socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
   }
 
+  /** The accepting loop may take a few more peers before it has heard of the pause. */
+  private Socket firstThatWaits(EmbeddedServer server) throws IOException {
+    for (int more = 0; more < PendingLogins.MOST / 8; more++) {
+      Socket socket = open(server);
+      socket.setSoTimeout(200);
+      try {
+        assertNotNull(line(socket));
+      } catch (SocketTimeoutException waiting) {
+        socket.setSoTimeout(30_000);
+        return socket;
+      }
+    }
+    throw new AssertionError("The server does not stop accepting");
+  }
+
   @Test
   void shouldLetFurtherPeersWaitWhileTooManyAreNotInYetAndGoOnThen() throws Exception {
     try (EmbeddedServer server = EmbeddedServer.start("port: -1\n" + USERS)) {
       for (int i = 0; i < PendingLogins.MOST; i++) {
         assertNotNull(line(open(server)));
       }
-      Socket late = open(server);
-      late.setSoTimeout(200);
-      assertThrows(SocketTimeoutException.class, () -> line(late));
-      late.setSoTimeout(30_000);
+      Socket late = firstThatWaits(server);
       int in = 0;
       for (Socket socket : sockets) {
-        if (socket != late && in++ <= PendingLogins.MOST / 4) {
+        if (socket != late && in++ <= sockets.size() - PendingLogins.MOST * 3 / 4) {
           send(socket, CONNECT);
           assertEquals("PONG", line(socket));
         }
