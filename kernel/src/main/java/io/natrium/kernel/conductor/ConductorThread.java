@@ -2,8 +2,8 @@ package io.natrium.kernel.conductor;
 
 import io.natrium.spi.Registration;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -23,8 +23,8 @@ final class ConductorThread {
 
   private final ScheduledExecutorService executor =
       Executors.newSingleThreadScheduledExecutor(this::make);
-  private final Set<Future<?>> delayed = new HashSet<>();
-  private boolean cancelled; // both guarded by the set
+  private final List<Future<?>> delayed = new ArrayList<>();
+  private boolean cancelled; // both guarded by the list
   private final Thread worker;
   private Runnable body;
 
