@@ -14,4 +14,4 @@ record HostEnvironment(
     CallDeadlines deadlines,
     LoaderWatch loaders,
     LoopWatch loops,
-    Turn turn) {}
+    PluginTurn turn) {}

@@ -56,7 +56,7 @@ public final class PluginHost implements AutoCloseable {
   private static final int MOST_OPERATIONS = 16;
 
   private final List<PluginSource> sources;
-  private final Turn turn = new Turn();
+  private final PluginTurn turn = new PluginTurn();
   private int reloads; // of the configuration; with the turn only
   private final ServiceRegistry services = new ServiceRegistry();
   private final ThreadSpawner spawner = new ThreadSpawner();

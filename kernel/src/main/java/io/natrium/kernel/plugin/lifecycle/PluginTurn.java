@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  *
  * <p>Thread: any; {@link #isTaken}, {@link #reserve} and {@link #await} with the turn only.
  */
-final class Turn {
+final class PluginTurn {
 
   private final ReentrantLock lock = new ReentrantLock(true);
   private final Condition change = lock.newCondition();
