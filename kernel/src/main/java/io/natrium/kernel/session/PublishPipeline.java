@@ -27,6 +27,7 @@ public final class PublishPipeline {
 
   private static final Logger LOG = LoggerFactory.getLogger(PublishPipeline.class);
   private static final String VIOLATION = "Permissions Violation for Publish to ";
+  private static final String TOO_LARGE = ": an interceptor made it exceed max_payload";
 
   /** Tells the client, in its protocol, the results of publishes. Thread: the loop. */
   public interface Peer {
@@ -202,6 +203,11 @@ public final class PublishPipeline {
       deny(VIOLATION + Quoted.of(published.subject()), traced);
       return PublishResult.DENIED;
     }
+    if (size(judged) > Math.max(size(published), session.limits().maxPayload())) {
+      // another server would close its link at such a message
+      deny(VIOLATION + Quoted.of(published.subject()) + TOO_LARGE, traced);
+      return PublishResult.DENIED;
+    }
     if (judged == InterceptorRule.DROPPED) {
       if (traced != null) {
         traces.end(traced);
@@ -243,7 +249,11 @@ public final class PublishPipeline {
 
   private void count(Message message, int times) {
     messages += times;
-    bytes += (long) times * (message.headerLength() + message.payloadLength());
+    bytes += (long) times * size(message);
+  }
+
+  private static int size(Message message) {
+    return message.headerLength() + message.payloadLength();
   }
 
   /** Frees the last message, which may be large. */

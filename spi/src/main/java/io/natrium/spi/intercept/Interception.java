@@ -17,7 +17,10 @@ public sealed interface Interception {
    */
   record Drop() implements Interception {}
 
-  /** Another message goes on in its place, through the interceptors that follow. */
+  /**
+   * Another message goes on in its place, through the interceptors that follow. The server rejects
+   * the publish if the last replacement exceeds {@code max_payload}.
+   */
   record Replace(Message message) implements Interception {
 
     /** Throws an IllegalArgumentException unless {@link Message#hasSendableSubjects}. */

@@ -165,6 +165,18 @@ class ProtocolSessionTest {
     }
   }
 
+  @Test
+  void shouldRejectAReplacementThatExceedsMaxPayload() throws Exception {
+    try (Peer peer = new Peer()) {
+      assertEquals("in", peer.ask("in a a"));
+      assertEquals("HELD", peer.ask("pub new.judged"));
+      judge.verdict.complete(
+          new Interception.Replace(Message.of("new.large", null, null, new byte[(1 << 20) + 1])));
+      assertEquals("DENIED", peer.next());
+      assertEquals("NO_INTEREST", peer.ask("pub new.x"));
+    }
+  }
+
   private static BlockingQueue<String> traces(InternalClient inside) {
     BlockingQueue<String> got = new LinkedBlockingQueue<>();
     inside.subscribe(
