@@ -156,13 +156,18 @@ class Client:
         self.send(f'{before}{line} {len(block + data)}\r\n{block}{data}\r\n')
 
     def request(self, subject, data='', seconds=5):
+        """The data of the answer. None without an answer or a responder."""
+        answer = self.exchange(subject, data, '', seconds)
+        return answer.data if answer and not answer.headers.startswith('NATS/1.0 503') else None
+
+    def exchange(self, subject, data, header, seconds):
         """Subscribes and asks in one write, so the interest has no head start. None without an answer."""
         sid, answers, answered = str(next(numbers)), [], threading.Event()
         self.handlers[sid] = lambda answer: (answers.append(answer), answered.set())
-        self.publish(subject, data, f'_INBOX.{sid}', before=f'SUB _INBOX.{sid} {sid}\r\n')
+        self.publish(subject, data, f'_INBOX.{sid}', header, before=f'SUB _INBOX.{sid} {sid}\r\n')
         answered.wait(seconds)
         self.send(f'UNSUB {sid}\r\n')
-        return answers[0].data if answers and not answers[0].headers.startswith('NATS/1.0 503') else None
+        return answers[0] if answers else None
 
     def api(self, path, **body):
         """A request to JetStream."""

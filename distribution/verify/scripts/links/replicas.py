@@ -18,12 +18,12 @@ def is_healthy(server):
         return False
 
 
-def cluster(lab, kinds, more=ACCOUNTS):
+def cluster(lab, kinds, more=ACCOUNTS, jetstream=''):
     servers = [lab.server(kind, f's{n}') for n, kind in enumerate(kinds)]
     routes = [f'nats://127.0.0.1:{server.route}' for server in servers]
     for server in servers:
         server.start(f'cluster {{ name: C, listen: 127.0.0.1:{server.route}, routes: {routes} }}\n'
-                     f'jetstream {{ store_dir: STORE }}\n{more}')
+                     f'jetstream {{ store_dir: STORE, {jetstream} }}\n{more}')
     until(lambda: all(map(is_healthy, servers)), 'a healthy cluster', 90)
     return servers
 

@@ -237,7 +237,12 @@ def one_round(history):
         check(server.client, history)
         load = Load(server.client, history)
         if OPTIONS.fault == 'full':
-            shell('! cat /dev/zero > store/ballast 2> /dev/null')
+            ballast = threading.Timer(random.random(), shell, ['! cat /dev/zero > store/ballast 2> /dev/null'])
+            ballast.start()
+            while ballast.is_alive():  # the disk becomes full while the server writes large batches
+                load.churn()
+                load.run(1)
+            shell('! cat /dev/zero >> store/ballast 2> /dev/null')  # takes what the server has freed meanwhile
             refused = history.refused
             wait_for(lambda: load.run(200) or history.refused > refused + 500, 'a full disk')
             shell('rm store/ballast')
