@@ -89,6 +89,19 @@ class DomainsTest {
   }
 
   @Test
+  void shouldKeepReplicationApartWhereAnAccountSharesItsJetStream() throws IOException {
+    EmbeddedServer hub = servers.start("default_js_domain { \"$G\": \"\" }", LISTEN);
+    RawClient subscriber = servers.client(hub);
+    subscriber.subscribe("*.*.probe", "1");
+    subscriber.flush();
+    RawClient leaf = servers.rawLeaf(hub, "'jetstream':true");
+    leaf.send("LMSG $JSC.NATRIUM.probe 0\r\n\r\nLMSG $KV.bucket.probe 0\r\n\r\n");
+    leaf.flush();
+    assertEquals(
+        List.of("$KV.bucket.probe"), subscriber.flush().stream().map(Frame::subject).toList());
+  }
+
+  @Test
   void shouldSendRequestsWithoutADomainToTheDefaultOne() throws IOException {
     EmbeddedServer hub = start("hub", LISTEN);
     RawClient client =

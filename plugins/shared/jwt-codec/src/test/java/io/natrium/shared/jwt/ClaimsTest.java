@@ -11,6 +11,9 @@ import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.auth.ResponseRule;
 import io.natrium.spi.auth.SubjectRules;
 import io.natrium.spi.auth.UserLimits;
+import io.natrium.spi.config.ConfigFields;
+import io.natrium.spi.config.ConfigMap;
+import io.natrium.spi.config.Problems;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import java.math.BigInteger;
@@ -252,6 +255,21 @@ class ClaimsTest {
     assertEquals("thing", read.kind());
     assertEquals(List.of("a", "\ud83d\ude00", "\ud83d", "\u0001"), read.nats().texts("list"));
     assertTrue(SignedToken.looksLike(token.getBytes(UTF_8)));
+  }
+
+  @Test
+  void shouldPassClusterTrafficOnToJetStream() throws BadTokenException {
+    JsonOut nats = new JsonOut().beginObject();
+    nats.name("type").value("account").name("version").value(2);
+    nats.name("limits").beginObject().name("disk_storage").value(-1).endObject();
+    nats.name("cluster_traffic").value("owner").endObject();
+    String token =
+        SignedToken.write(
+            new ClaimsData("", 0, ISSUER, "", 0, ISSUER, 0), nats, message -> new byte[64]);
+    AccountClaims account = AccountClaims.read(token, (key, message, signature) -> true);
+    ConfigMap block = (ConfigMap) account.jetStream().orElseThrow();
+    assertEquals(
+        Optional.of("owner"), ConfigFields.of(block, new Problems()).text("cluster_traffic"));
   }
 
   @Test
