@@ -151,8 +151,7 @@ class PluginAccountsTest {
 
   @Test
   void shouldTellAServiceWhoAsks() throws Exception {
-    String url = server.server().ports().nats().get(0);
-    Options options = new Options.Builder().server(url).connectionName("asker").build();
+    Options options = server.clientOptions().connectionName("asker").build();
     try (Connection client = Nats.connect(options)) {
       Headers forged = new Headers().add("Nats-Request-Info", "{}");
       io.nats.client.Message answer =

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -54,6 +55,11 @@ class ClientAdvisoriesTest {
             builder -> builder);
   }
 
+  @BeforeEach
+  void awaitEndOfEarlierClients() {
+    Await.noClients(server.server());
+  }
+
   @AfterAll
   static void stop() {
     server.close();
@@ -75,7 +81,7 @@ class ClientAdvisoriesTest {
   @DisplayName("adv 2026-16: a first verb of servers is not let in as the default user")
   void advisory202616() throws IOException {
     for (String verb : new String[] {"RS+ A x", "LS+ x", "A+ A", "RMSG A x 1", "LMSG x 1"}) {
-      Await.until("nobody is left", () -> server.server().connections() == 0);
+      Await.noClients(server.server());
       try (RawClient peer = server.open()) {
         peer.send(verb + "\r\nSUB > 1\r\nRS- A x\r\n");
         assertTrue(

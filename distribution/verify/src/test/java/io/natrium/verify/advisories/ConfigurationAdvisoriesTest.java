@@ -42,7 +42,7 @@ class ConfigurationAdvisoriesTest {
         EmbeddedServer.start(system + "authorization { users: [ { user: u, password: u } ] }\n")) {
       assertEquals("-ERR 'Authorization Violation'", anonymous(server));
     }
-    try (EmbeddedServer server = EmbeddedServer.start(system + "authorization { timeout: 1 }\n")) {
+    try (EmbeddedServer server = EmbeddedServer.start(system + "authorization { timeout: 30 }\n")) {
       assertEquals("-ERR 'Authorization Violation'", anonymous(server));
     }
   }

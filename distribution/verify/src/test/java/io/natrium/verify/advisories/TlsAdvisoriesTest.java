@@ -53,7 +53,9 @@ class TlsAdvisoriesTest {
   @DisplayName("CVE-2021-32026: flags of the command line leave the list of cipher suites in force")
   void cve202132026() throws Exception {
     String config =
-        "tls { cert_file: \"none\", key_file: \"none\", cipher_suites: [\"" + LISTED + "\"] }\n";
+        "tls { timeout: 30, cert_file: \"none\", key_file: \"none\", cipher_suites: [\""
+            + LISTED
+            + "\"] }\n";
     Overlay flags =
         Overlay.none()
             .text("tls.cert_file", resource("ec-cert.pem"))

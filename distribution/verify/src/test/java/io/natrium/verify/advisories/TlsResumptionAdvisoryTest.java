@@ -56,7 +56,7 @@ class TlsResumptionAdvisoryTest {
   }
 
   private String tls(Authority trusted, String name) throws IOException {
-    return "tls {\n"
+    return "tls { timeout: 30\n"
         + Authority.write(folder, "server", shownByServer)
         + "ca_file: \""
         + trusted.write(folder, name)
@@ -181,7 +181,9 @@ class TlsResumptionAdvisoryTest {
   @Test
   @DisplayName("2026-01: the client of these tests does offer its sessions")
   void offersItsSessions() throws Exception {
-    start("tls {\n" + Authority.write(folder, "server", shownByServer) + "}\n", tls(two, "two"));
+    start(
+        "tls { timeout: 30\n" + Authority.write(folder, "server", shownByServer) + "}\n",
+        tls(two, "two"));
     SSLContext client = one.client(null);
     byte[][] ids = new byte[2][];
     for (int i = 0; i < ids.length; i++) {

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
+import io.natrium.verify.client.Await;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Accounts of the configuration file, on the wire. */
@@ -58,6 +60,11 @@ class AccountsTest {
             }
             no_auth_user: b
             """);
+  }
+
+  @BeforeEach
+  void awaitEndOfEarlierClients() {
+    Await.noClients(server);
   }
 
   @AfterAll

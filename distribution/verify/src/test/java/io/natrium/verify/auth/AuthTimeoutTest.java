@@ -111,15 +111,20 @@ class AuthTimeoutTest {
 
   @Test
   void shouldBeASecondMoreThanTheHandshakeMayTakeWithTls() throws Exception {
+    start(tls("timeout: 27") + "authorization { " + USERS + " }");
+    assertEquals("28", told());
+    // The first handshake of a JVM may take longer than the default allows.
+    try (Socket client = connect()) {
+      line(client.getInputStream());
+      encrypt(client);
+    }
+    server.close();
     start(tls("") + "authorization { " + USERS + " }");
     assertEquals("3", told());
     try (Socket client = connect()) {
       line(client.getInputStream());
       assertEquals(LATE, line(encrypt(client).getInputStream()));
     }
-    server.close();
-    start(tls("timeout: 7") + "authorization { " + USERS + " }");
-    assertEquals("8", told());
   }
 
   private SSLSocket encrypt(Socket clear) throws Exception {
@@ -158,7 +163,7 @@ class AuthTimeoutTest {
 
   @Test
   void shouldNotHurryThoseWhoAreIn() throws Exception {
-    start("authorization { timeout: 1, " + USERS + " }");
+    start("authorization { timeout: 2, " + USERS + " }");
     try (RawClient in = RawClient.open(server, "a", "b");
         RawClient late = RawClient.open(server)) {
       assertEquals("", in.settle());

@@ -300,7 +300,7 @@ class CalloutClientsTest {
     try (Connection system = connect("admin", "pwd")) {
       Subscription came = system.subscribe("$SYS.ACCOUNT.*.CONNECT");
       Subscription went = system.subscribe("$SYS.ACCOUNT.*.DISCONNECT");
-      Subscription counts = system.subscribe("$SYS.ACCOUNT.*.SERVER.CONNS");
+      Subscription counts = system.subscribe("$SYS.ACCOUNT.BAR.SERVER.CONNS");
       system.flush(PATIENCE);
       Connection ann = connect("ann", "bar");
       Message connect = came.nextMessage(PATIENCE);

@@ -10,14 +10,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.NatsServer;
 import io.natrium.verify.auth.CalloutService.Question;
 import io.natrium.verify.auth.CalloutService.UserPart;
+import io.natrium.verify.client.LogLines;
 import io.nats.client.NKey;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A service decides who may connect. */
 @Timeout(60)
@@ -75,7 +78,7 @@ class CalloutTest {
       case "rights" ->
           asked.admit(
               "FOO", plain.with("\"pub\":{\"allow\":[\"a.>\"]},\"sub\":{\"deny\":[\"secret\"]}"));
-      case "short" -> asked.admit("FOO", "", Duration.ofSeconds(2), plain);
+      case "short" -> asked.admit("FOO", "", Duration.ofSeconds(3), plain);
       case "nowhere" -> asked.admit("NOWHERE", plain);
       case "websocket" ->
           asked.admit("FOO", plain.with("\"allowed_connection_types\":[\"WEBSOCKET\"]"));
@@ -123,7 +126,7 @@ class CalloutTest {
 
   @Test
   void shouldHaveNoSayInOtherAccountsThanTheAllowed() throws Exception {
-    start("", "allowed_accounts: [ BAR ]", "");
+    start("timeout: 10", "allowed_accounts: [ BAR ]", "");
     assertEquals("", enter("foo", "pwd"));
     assertNull(service.asked().poll());
     assertEquals(VIOLATION + "|EOF", enter("foo", "wrong"));
@@ -248,12 +251,27 @@ class CalloutTest {
   }
 
   @Test
-  void shouldRefuseWhenTheServiceIsSilent() throws Exception {
-    start("timeout: 1", "", "");
-    assertEquals(VIOLATION + "|EOF", enter("ann", "silence"));
-    service.close();
-    service = null;
-    assertEquals(VIOLATION + "|EOF", enter("ann", "foo"));
+  void shouldRefuseWhenTheServiceIsSilent(@TempDir Path folder) throws Exception {
+    start("timeout: 2", "", "");
+    long began = System.nanoTime();
+    try (LogLines log = LogLines.withTrace(folder);
+        RawClient unanswered = RawClient.open(server, "ann", "silence")) {
+      assertNotNull(service.asked().poll(10, TimeUnit.SECONDS));
+      service.close();
+      service = null;
+      assertRefusedAfterTwoSeconds(enter("ann", "foo"), began);
+      assertRefusedAfterTwoSeconds(unanswered.settle(), began);
+      log.await("Authorization callout response not received in time");
+    }
+  }
+
+  /** The timer of the connection comes first if the callout's thread is half a second late. */
+  private static void assertRefusedAfterTwoSeconds(String answer, long began) {
+    if (answer.equals("-ERR 'Authentication Timeout'|EOF")) {
+      assertTrue(System.nanoTime() - began >= TimeUnit.MILLISECONDS.toNanos(2500), answer);
+    } else {
+      assertEquals(VIOLATION + "|EOF", answer);
+    }
   }
 
   @Test

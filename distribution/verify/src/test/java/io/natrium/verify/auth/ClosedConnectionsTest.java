@@ -56,7 +56,7 @@ class ClosedConnectionsTest {
       client.send(lines);
       assertEquals("", client.settle());
     }
-    Await.until("it is gone", () -> server.connections() == 0);
+    Await.noClients(server);
   }
 
   private void shows(String options, String text) {

@@ -34,6 +34,7 @@ class OperatorClusterTest {
             """
             listen: "127.0.0.1:-1"
             operator: "%s"
+            authorization { timeout: 30 }
             resolver: %s
             resolver_preload { %s }
             cluster { name: C, pool_size: -1, %s }
@@ -56,8 +57,13 @@ class OperatorClusterTest {
   private static RawClient connect(NatsServer server, TokenKey account) throws IOException {
     TokenKey user = TokenKey.user();
     RawClient client = user.connect(server, account.userToken(user, ""));
-    assertEquals("", client.settle());
+    assertEquals("", verdict(client));
     return client;
+  }
+
+  /** What comes before the first PONG, without the INFO that tells of a new route. */
+  private static String verdict(RawClient client) throws IOException {
+    return client.settle().replaceAll("INFO [^|]*\\|?", "");
   }
 
   private static String listen(int port) {
@@ -107,7 +113,7 @@ class OperatorClusterTest {
       String answer = "-ERR";
       while (answer.startsWith("-ERR")) {
         try (RawClient client = user.connect(two, EARLY.userToken(user, ""))) {
-          answer = client.settle();
+          answer = verdict(client);
         }
       }
       assertEquals("", answer);

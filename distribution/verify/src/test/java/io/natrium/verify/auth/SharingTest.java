@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
+import io.natrium.verify.client.Await;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Chains of imports, imports of an own export, and mappings on the way. */
@@ -70,6 +72,11 @@ class SharingTest {
             }
             system_account: SYS
             """);
+  }
+
+  @BeforeEach
+  void awaitEndOfEarlierClients() {
+    Await.noClients(server);
   }
 
   @AfterAll

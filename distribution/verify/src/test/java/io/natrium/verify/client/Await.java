@@ -1,5 +1,6 @@
 package io.natrium.verify.client;
 
+import io.natrium.kernel.NatsServer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -10,6 +11,11 @@ public final class Await {
   private static final long LIMIT_SECONDS = 30;
 
   private Await() {}
+
+  /** Waits until a server has ended all clients. A subscription outlives its socket by a moment. */
+  public static void noClients(NatsServer server) {
+    until("all clients are gone", () -> server.connections() == 0);
+  }
 
   /**
    * Returns as soon as the condition holds.

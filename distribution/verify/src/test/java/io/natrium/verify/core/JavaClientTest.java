@@ -194,7 +194,8 @@ class JavaClientTest {
       }
       publisher.flush(LIMIT);
       assertTrue(subscriber.drain(LIMIT).get(30, TimeUnit.SECONDS));
-      assertEquals(messages, received.get());
+      // The drain does not wait for the handler of the last message.
+      Await.until("all are handled", () -> received.get() == messages);
       assertEquals(Connection.Status.CLOSED, subscriber.getStatus());
     }
   }

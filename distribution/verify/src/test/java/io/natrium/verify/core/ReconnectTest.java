@@ -3,20 +3,18 @@ package io.natrium.verify.core;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.junit.ReservedPorts;
+import io.natrium.verify.auth.Refusal;
 import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
-import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener.Events;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,12 +23,13 @@ import org.junit.jupiter.api.Test;
 class ReconnectTest {
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final String VIOLATION = "Authorization Violation";
 
   private final List<Events> events = new CopyOnWriteArrayList<>();
 
   private Options.Builder options(EmbeddedServer server) {
-    return Options.builder()
-        .server(server.url())
+    return server
+        .clientOptions()
         .maxReconnects(-1)
         .reconnectWait(Duration.ofMillis(20))
         .reconnectJitter(Duration.ofMillis(5))
@@ -77,36 +76,26 @@ class ReconnectTest {
   @Test
   void shouldLetInWhoShowsTheRightPassword() throws Exception {
     try (EmbeddedServer server =
-        EmbeddedServer.start("authorization { user: alice, password: secret }\n")) {
-      Options right =
-          Options.builder().server(server.url()).userInfo("alice", "secret").noReconnect().build();
+        EmbeddedServer.start("authorization { user: alice, password: secret, timeout: 30 }\n")) {
+      Options right = server.clientOptions().userInfo("alice", "secret").noReconnect().build();
       try (Connection client = Nats.connect(right)) {
         client.flush(LIMIT);
       }
-      Options wrong =
-          Options.builder().server(server.url()).userInfo("alice", "guess").noReconnect().build();
-      assertThrows(AuthenticationException.class, () -> Nats.connect(wrong));
-      Options none = Options.builder().server(server.url()).noReconnect().build();
-      assertThrows(AuthenticationException.class, () -> Nats.connect(none));
+      assertEquals(VIOLATION, Refusal.of(server.clientOptions().userInfo("alice", "guess")));
+      assertEquals(VIOLATION, Refusal.of(server.clientOptions()));
     }
   }
 
   @Test
   void shouldLetInWhoShowsTheToken() throws Exception {
-    try (EmbeddedServer server = EmbeddedServer.start("authorization { token: s3cr3t }\n")) {
-      Options right =
-          Options.builder()
-              .server(server.url())
-              .token("s3cr3t".toCharArray())
-              .noReconnect()
-              .build();
+    try (EmbeddedServer server =
+        EmbeddedServer.start("authorization { token: s3cr3t, timeout: 30 }\n")) {
+      Options right = server.clientOptions().token("s3cr3t".toCharArray()).noReconnect().build();
       try (Connection client = Nats.connect(right)) {
         client.flush(LIMIT);
         assertTrue(client.getServerInfo().isAuthRequired());
       }
-      Options wrong =
-          Options.builder().server(server.url()).token("x".toCharArray()).noReconnect().build();
-      assertThrows(IOException.class, () -> Nats.connect(wrong));
+      assertEquals(VIOLATION, Refusal.of(server.clientOptions().token("x".toCharArray())));
     }
   }
 }

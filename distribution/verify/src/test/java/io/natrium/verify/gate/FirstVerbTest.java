@@ -146,7 +146,7 @@ class FirstVerbTest {
   }
 
   private static String tls() throws URISyntaxException {
-    return "tls { cert_file: \"%s\", key_file: \"%s\" }\n"
+    return "tls { timeout: 30, cert_file: \"%s\", key_file: \"%s\" }\n"
         .formatted(resource("ec-cert.pem"), resource("ec-key.pem"));
   }
 

@@ -3,6 +3,7 @@ package io.natrium.verify.golden;
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -27,6 +28,11 @@ final class EmbeddedServerUnderTest implements ServerUnderTest {
     }
     URI url = URI.create(server.ports().nats().get(0));
     return new InetSocketAddress(url.getHost(), url.getPort());
+  }
+
+  @Override
+  public void awaitNoClients() {
+    Await.noClients(server);
   }
 
   @Override

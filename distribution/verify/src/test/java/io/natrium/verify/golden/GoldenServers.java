@@ -22,6 +22,7 @@ final class GoldenServers implements AutoCloseable {
     this.factory = factory;
   }
 
+  /** The address of a server that has nothing left of earlier scenarios. */
   InetSocketAddress address(String config, boolean fresh) throws IOException {
     if (fresh) {
       stop(running.remove(config));
@@ -38,6 +39,7 @@ final class GoldenServers implements AutoCloseable {
       }
       running.put(config, found);
     }
+    found.server.awaitNoClients();
     return found.address;
   }
 

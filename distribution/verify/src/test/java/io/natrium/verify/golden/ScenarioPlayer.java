@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,15 +21,13 @@ final class ScenarioPlayer implements AutoCloseable {
 
   private final String file;
   private final Scenario scenario;
-  private final GoldenServers servers;
+  private final InetSocketAddress address;
   private final Map<String, WireConnection> connections = new HashMap<>();
-  private boolean fresh;
 
-  ScenarioPlayer(String file, Scenario scenario, GoldenServers servers) {
+  ScenarioPlayer(String file, Scenario scenario, GoldenServers servers) throws IOException {
     this.file = file;
     this.scenario = scenario;
-    this.servers = servers;
-    this.fresh = scenario.has("fresh");
+    this.address = servers.address(scenario.config(), scenario.has("fresh"));
   }
 
   void play() throws IOException {
@@ -46,8 +45,7 @@ final class ScenarioPlayer implements AutoCloseable {
   }
 
   private void open(Step.Open step) throws IOException {
-    WireConnection connection = new WireConnection(servers.address(scenario.config(), fresh));
-    fresh = false;
+    WireConnection connection = new WireConnection(address);
     connections.put(step.connection(), connection);
     if (step.raw()) {
       return;
@@ -103,7 +101,12 @@ final class ScenarioPlayer implements AutoCloseable {
 
   private boolean isLeftOut(Step.Read step, byte[] frame) {
     return (Arrays.equals(frame, PING) && !scenario.has("keep-ping"))
-        || (!step.messages() && WireConnection.isMessage(frame));
+        || (!step.messages() && (WireConnection.isMessage(frame) || isCutVerb(frame)));
+  }
+
+  /** The stream of a slow consumer may end at any byte. */
+  private static boolean isCutVerb(byte[] frame) {
+    return "MSG".startsWith(new String(frame, StandardCharsets.ISO_8859_1));
   }
 
   private byte[] masked(byte[] frame) {

@@ -15,6 +15,9 @@ interface ServerUnderTest extends AutoCloseable {
    */
   InetSocketAddress start(String config) throws IOException;
 
+  /** Waits until the server has ended all clients, if the test can see that. */
+  default void awaitNoClients() {}
+
   /** Ends the server at once; no connection of it remains. */
   @Override
   void close() throws IOException;

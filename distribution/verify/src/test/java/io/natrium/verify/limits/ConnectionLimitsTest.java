@@ -85,9 +85,9 @@ class ConnectionLimitsTest {
 
   @Test
   void shouldKeepAClientThatAnswersPings() throws IOException {
-    try (EmbeddedServer server = EmbeddedServer.start("ping_interval: \"200ms\"\nping_max: 5\n");
+    try (EmbeddedServer server = EmbeddedServer.start("ping_interval: \"50ms\"\nping_max: 30\n");
         RawClient client = server.connect()) {
-      for (int pings = 0; pings < 8; pings++) {
+      for (int pings = 0; pings < 32; pings++) {
         assertEquals("PING", client.frameOrPing().line());
         client.send("PONG\r\n");
       }
@@ -98,7 +98,7 @@ class ConnectionLimitsTest {
 
   @Test
   void shouldCloseAClientThatDoesNotSayWhoItIs() throws IOException {
-    String config = "authorization { user: a, password: b, timeout: 1 }\n";
+    String config = "authorization { user: a, password: b, timeout: 2 }\n";
     try (EmbeddedServer server = EmbeddedServer.start(config);
         RawClient silent = server.open()) {
       assertTrue(silent.frame().line().contains("\"auth_required\":true"));

@@ -21,7 +21,7 @@ class FloodTest {
   @Test
   void shouldCarryTwoClientsThatReadOnlyAfterWriting() throws Exception {
     int messages = 4096; // 16 MiB each way
-    try (EmbeddedServer server = EmbeddedServer.start("");
+    try (EmbeddedServer server = EmbeddedServer.start("write_deadline: \"2m\"\n");
         RawClient left = server.connectNarrow();
         RawClient right = server.connectNarrow()) {
       left.subscribe("to.left", "1");
@@ -90,7 +90,8 @@ class FloodTest {
   @Test
   void shouldNotPauseAClientForItsOwnMessages() throws IOException {
     int messages = 3500; // 14 MiB, over three quarters of what may be pending
-    try (EmbeddedServer server = EmbeddedServer.start("max_pending: 16MB\n");
+    try (EmbeddedServer server =
+            EmbeddedServer.start("max_pending: 16MB, write_deadline: \"2m\"\n");
         RawClient client = server.connectNarrow()) {
       client.subscribe("self", "1");
       client.flush();

@@ -8,10 +8,12 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.verify.client.RawClient;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,13 +59,21 @@ class LargeConfigurationTest {
         .build();
   }
 
+  /** Nanoseconds of processor time, which other load on the machine does not add to. */
   private long read(int accounts) throws IOException {
     Path file = Files.writeString(folder.resolve(accounts + ".conf"), config(accounts, ""));
-    long begin = System.nanoTime();
+    Set<Thread> earlier = Thread.getAllStackTraces().keySet();
     try (NatsServer server = server(file)) {
       server.configure();
+      Thread conductor =
+          Thread.getAllStackTraces().keySet().stream()
+              .filter(
+                  thread ->
+                      thread.getName().equals("natrium-conductor") && !earlier.contains(thread))
+              .findAny()
+              .orElseThrow();
+      return ManagementFactory.getThreadMXBean().getThreadCpuTime(conductor.getId());
     }
-    return System.nanoTime() - begin;
   }
 
   private static void login(NatsServer server, String user, String password) throws IOException {
@@ -79,7 +89,7 @@ class LargeConfigurationTest {
     read(100);
     read(100);
     long small = Math.max(read(100), read(100));
-    long large = Math.min(read(2_000), read(2_000)); // a pause of the machine only adds time
+    long large = Math.min(read(2_000), read(2_000));
     System.err.printf(
         "100 accounts with 1,000 users: %d ms, 2,000 with 20,000: %d ms%n",
         small / 1_000_000, large / 1_000_000);

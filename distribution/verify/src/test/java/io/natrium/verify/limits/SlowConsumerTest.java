@@ -10,19 +10,20 @@ import io.natrium.verify.client.Frame;
 import io.natrium.verify.client.LogLines;
 import io.natrium.verify.client.Pace;
 import io.natrium.verify.client.RawClient;
-import io.natrium.verify.client.Task;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SlowConsumerTest {
 
   private static final String BLOCK = "x".repeat(16 * 1024);
-  private static final int FLOOD = 1536;
+  private static final int FLOOD = 2048;
 
   @TempDir private Path folder;
 
@@ -87,7 +88,7 @@ class SlowConsumerTest {
 
   @Test
   void shouldKeepAReceiverThatTakesAPartWhereWritesAreRetried() throws IOException {
-    String config = "write_deadline: \"1s\"\nwrite_timeout: retry\n";
+    String config = "write_deadline: \"1500ms\"\nwrite_timeout: retry\n";
     try (LogLines log = new LogLines(folder);
         EmbeddedServer server = EmbeddedServer.start(config);
         RawClient slow = server.connectNarrow();
@@ -103,17 +104,19 @@ class SlowConsumerTest {
         assertEquals(BLOCK.length(), slow.message().body().length);
       }
       assertEquals(List.of(), slow.flush());
-      assertTrue(log.contain("Slow Consumer Detected: WriteDeadline of 1s exceeded with "));
+      assertTrue(log.contain("Slow Consumer Detected: WriteDeadline of 1.5s exceeded with "));
       assertEquals(2, server.statistics().connections());
     }
   }
 
+  /** Builds the backlog from one message, because the deadline runs while the test publishes. */
   private static void flood(RawClient slow, RawClient publisher) throws IOException {
-    slow.subscribe("flood", "1");
+    slow.send(
+        IntStream.range(0, FLOOD)
+            .mapToObj(sid -> "SUB flood " + sid + "\r\n")
+            .collect(Collectors.joining()));
     slow.flush();
-    for (int i = 0; i < FLOOD; i++) {
-      publisher.publish("flood", BLOCK);
-    }
+    publisher.publish("flood", BLOCK);
     assertEquals(List.of(), publisher.flush());
   }
 
@@ -126,23 +129,27 @@ class SlowConsumerTest {
   @Test
   void shouldPauseAPublisherUntilItsReceiverCatchesUpAndLoseNothing() throws Exception {
     int messages = 2560; // 40 MiB, more than the receiver may have pending
-    try (EmbeddedServer server = EmbeddedServer.start("max_pending: 32MB\n");
+    try (EmbeddedServer server =
+            EmbeddedServer.start("max_pending: 32MB, write_deadline: \"2m\"\n");
         RawClient receiver = server.connectNarrow();
         RawClient publisher = server.connect()) {
       receiver.subscribe("flood", "1");
       receiver.flush();
-      Task<Void> writer =
-          Task.start(
-              () -> {
-                for (int i = 0; i < messages; i++) {
-                  publisher.publish("flood", BLOCK);
-                }
-              });
-      Await.until("the publisher is paused", () -> server.statistics().stalls() > 0);
+      int published = 0;
+      while (server.statistics().stalls() == 0) {
+        assertTrue(published < messages, "the publisher is never paused");
+        publisher.publish("flood", BLOCK);
+        if (++published % 64 == 0) {
+          publisher.flush();
+        }
+      }
+      // A pause lasts 5 ms at most, so it cannot save a receiver that the machine delays.
       for (int i = 0; i < messages; i++) {
         assertEquals(BLOCK.length(), receiver.message().body().length);
+        if (published++ < messages) {
+          publisher.publish("flood", BLOCK);
+        }
       }
-      writer.join();
       assertEquals(List.of(), publisher.flush());
       assertEquals(0, server.statistics().slowConsumers());
     }

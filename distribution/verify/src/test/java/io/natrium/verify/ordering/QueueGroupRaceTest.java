@@ -67,9 +67,9 @@ class QueueGroupRaceTest {
   private static void publish(EmbeddedServer server, Marks own, StressTime time)
       throws IOException {
     try (RawClient client = server.connect()) {
-      while (time.goesOn()) {
+      do {
         own.publish(client);
-      }
+      } while (time.goesOn());
     }
   }
 

@@ -132,26 +132,23 @@ class VisibilityTest {
 
   @Test
   void shouldCountWhatCameBeforeTheMaximumWasSet() throws Exception {
+    String batch = "PUB late.limit 1\r\nx\r\n".repeat(200);
     try (EmbeddedServer server = EmbeddedServer.start("");
-        RawClient subscriber = server.connect()) {
-      AtomicBoolean end = new AtomicBoolean();
-      Task<Void> flood = Task.start(() -> floodUntil(server, end, "late.limit"));
+        RawClient subscriber = server.connect();
+        RawClient publisher = server.connect()) {
       for (int round = 0; round < 100; round++) {
         String sid = "l" + round;
         subscriber.subscribe("late.*", sid);
-        subscriber.message();
-        subscriber.send("UNSUB " + sid + " 500\r\n");
-        int more = subscriber.flush().size();
-        assertTrue(more < 500 + 20 * 64, "bounded");
-        int received = 1 + more;
-        while (received < 500) {
-          subscriber.message();
-          received++;
-        }
         assertEquals(List.of(), subscriber.flush());
+        publisher.send(batch);
+        subscriber.message();
+        publisher.send(batch); // races with the UNSUB, and stays below the maximum
+        subscriber.send("UNSUB " + sid + " 500\r\n");
+        int received = 1 + subscriber.flush().size();
+        publisher.send(batch);
+        publisher.flush();
+        assertEquals(500, received + subscriber.flush().size());
       }
-      end.set(true);
-      flood.join();
     }
   }
 

@@ -21,6 +21,9 @@ final class SoakWorker {
 
   private static final int SUBJECTS = 12;
 
+  /** On a busy machine the time may be over before all clients are connected. */
+  private static final int LEAST_STEPS = 100;
+
   /** A client with what it subscribed to and what it has to receive by subscription. */
   private static final class Member {
     private final RawClient client;
@@ -52,7 +55,7 @@ final class SoakWorker {
     while (members.size() < size) {
       members.add(join());
     }
-    while (System.nanoTime() < endNanos) {
+    for (int steps = 0; steps < LEAST_STEPS || System.nanoTime() < endNanos; steps++) {
       step();
     }
     for (Member member : members) {

@@ -263,7 +263,8 @@ public final class Authority {
   }
 
   private static KeyStore store() throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
+    // PKCS12 would run PBKDF2 in each handshake.
+    KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
     return store;
   }

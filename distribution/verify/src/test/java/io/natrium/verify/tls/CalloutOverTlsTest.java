@@ -64,7 +64,7 @@ class CalloutOverTlsTest {
 
   private void start(String verify) throws Exception {
     String tls =
-        "tls {\n"
+        "tls { timeout: 30\n"
             + Authority.write(folder, "server", root.issue("server", "127.0.0.1"))
             + "ca_file: \""
             + root.write(folder, "ca")

@@ -48,7 +48,7 @@ class CertificatesTest {
   }
 
   private String tls(Authority.Issued shown, String more) throws IOException {
-    return "tls {\n" + Authority.write(folder, "server", shown) + more + "\n}\n";
+    return "tls { timeout: 30\n" + Authority.write(folder, "server", shown) + more + "\n}\n";
   }
 
   private String shown() throws IOException {
@@ -193,6 +193,8 @@ class CertificatesTest {
   void shouldNotLetAnEndedCertificateBackByAFormerSession() throws Exception {
     String verifying = "verify: true\nca_file: \"" + folder.resolve("ca.pem") + '"';
     server = TlsServer.start(folder, tls(first, verifying));
+    // The first handshake of a JVM may take longer than the certificate lasts.
+    assertTrue(admits(authority.client(authority.issue("lasting"))));
     SSLContext ending = authority.client(authority.issueFor(Duration.ofSeconds(3), "ending"));
     assertTrue(admits(ending));
     while (admits(ending)) {
@@ -216,7 +218,7 @@ class CertificatesTest {
     server =
         TlsServer.start(
             folder,
-            "tls { certs: [\n{"
+            "tls { timeout: 30, certs: [\n{"
                 + Authority.write(folder, "a", a)
                 + "},\n{"
                 + Authority.write(folder, "b", b)

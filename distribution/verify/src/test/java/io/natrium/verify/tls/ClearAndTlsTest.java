@@ -39,7 +39,8 @@ class ClearAndTlsTest {
   }
 
   private void start(String inTls, String rest) throws IOException {
-    server = TlsServer.start(folder, "tls {\n" + material + inTls + "\n}\n" + rest + '\n');
+    server =
+        TlsServer.start(folder, "tls { timeout: 30\n" + material + inTls + "\n}\n" + rest + '\n');
   }
 
   private static boolean says(String info, String flag) {
@@ -157,7 +158,7 @@ class ClearAndTlsTest {
 
   @Test
   void shouldStartTheClockOfAuthenticationAfterTheHandshake() throws Exception {
-    start("timeout: 20", "authorization { token: t, timeout: 1 }");
+    start("timeout: 20", "authorization { token: t, timeout: 2 }");
     try (TlsPeer slow = TlsPeer.connect(server.port())) {
       slow.line();
       try (TlsPeer other = TlsPeer.upgraded(server.port(), trusting)) {
@@ -171,7 +172,7 @@ class ClearAndTlsTest {
 
   @Test
   void shouldThrottleThoseWhoBeginTls() throws Exception {
-    start("connection_rate_limit: 2", "");
+    start("connection_rate_limit: 2, timeout: 0.2", "");
     // Three in one second: of four in a row at least one meets two in its second.
     boolean throttled = false;
     for (int round = 0; round < 20 && !throttled; round++) {

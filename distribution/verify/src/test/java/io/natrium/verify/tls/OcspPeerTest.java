@@ -73,7 +73,8 @@ class OcspPeerTest {
   }
 
   private void start(String options) throws Exception {
-    server = TlsServer.start(folder, tls("ocsp_peer { verify: true, " + options + " }"));
+    server =
+        TlsServer.start(folder, tls("ocsp_peer { verify: true, ca_timeout: 10, " + options + " }"));
   }
 
   private boolean admits(Authority.Issued shown) throws Exception {

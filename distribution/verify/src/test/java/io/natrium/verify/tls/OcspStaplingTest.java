@@ -258,7 +258,7 @@ class OcspStaplingTest {
 
   @Test
   void shouldShowNoCertificateWithoutAStatusUntilThereIsOne() throws Exception {
-    responder.answersOf(Duration.ZERO, Duration.ofSeconds(2));
+    responder.answersOf(Duration.ZERO, Duration.ofSeconds(3));
     start("ocsp { mode: always }", own);
     responder.fail(true);
     await(this::isRefused, "the status is over");

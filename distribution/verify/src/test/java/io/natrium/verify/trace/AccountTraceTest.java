@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
@@ -38,6 +39,7 @@ class AccountTraceTest {
         EmbeddedServer.start(
             """
             port: -1
+            authorization { timeout: 30 }
             accounts {
               SYS { users: [ { user: sys, password: sys } ] }
               A {
@@ -84,6 +86,7 @@ class AccountTraceTest {
 
   @BeforeEach
   void open() throws IOException, InterruptedException {
+    Await.noClients(server.server());
     bench = new TraceBench(server, "a", "traces");
   }
 

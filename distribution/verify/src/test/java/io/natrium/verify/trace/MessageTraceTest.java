@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.MessageSink;
+import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.Frame;
 import io.natrium.verify.client.RawClient;
@@ -42,6 +43,7 @@ class MessageTraceTest {
         EmbeddedServer.start(
             """
             port: -1
+            authorization { timeout: 30 }
             server_name: s
             max_payload: 1000
             accounts {
@@ -68,6 +70,7 @@ class MessageTraceTest {
 
   @BeforeEach
   void open() throws IOException, InterruptedException {
+    Await.noClients(server.server());
     bench = new TraceBench(server, "a", "traces");
   }
 

@@ -8,7 +8,6 @@ import io.natrium.verify.client.EmbeddedServer;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Nats;
-import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsMessage;
@@ -44,12 +43,7 @@ final class TraceBench implements AutoCloseable {
   Connection connect(String user, String name) throws IOException, InterruptedException {
     Connection connection =
         Nats.connect(
-            Options.builder()
-                .server(server.url())
-                .userInfo(user, user)
-                .connectionName(name)
-                .noReconnect()
-                .build());
+            server.clientOptions().userInfo(user, user).connectionName(name).noReconnect().build());
     connections.add(connection);
     return connection;
   }

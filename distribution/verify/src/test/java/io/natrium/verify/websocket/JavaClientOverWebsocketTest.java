@@ -109,6 +109,7 @@ class JavaClientOverWebsocketTest {
       Options options =
           Options.builder()
               .server(url)
+              .connectionTimeout(PATIENCE)
               .maxReconnects(-1)
               .reconnectWait(Duration.ofMillis(20))
               .connectionListener(

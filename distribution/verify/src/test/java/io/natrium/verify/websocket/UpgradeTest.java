@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -134,7 +135,9 @@ class UpgradeTest {
         RawWebsocket slow = RawWebsocket.connect(hasty.port())) {
       slow.write("GET / HTTP/1.1\r\nHost: ".getBytes(US_ASCII));
       assertThrows(EOFException.class, silent::receive);
-      assertThrows(EOFException.class, slow::receive);
+      // The close is a reset if the timer fires before the server has read the bytes.
+      IOException end = assertThrows(IOException.class, slow::receive);
+      assertTrue(end instanceof EOFException || end instanceof SocketException, end::toString);
     }
   }
 
