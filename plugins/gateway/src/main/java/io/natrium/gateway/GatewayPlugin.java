@@ -109,9 +109,11 @@ public final class GatewayPlugin implements ServerPlugin {
 
   @Override
   public CompletionStage<Void> drain(DrainReason reason, Duration grace) {
-    return running == null
-        ? CompletableFuture.completedFuture(null)
-        : running.listener().stopAccepting();
+    if (running == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    running.supercluster().leave();
+    return running.listener().stopAccepting();
   }
 
   @Override

@@ -41,6 +41,7 @@ public final class Supercluster {
   private final Set<InboundGateway> inbound = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private volatile GatewayOptions options;
+  private volatile boolean isLeaving;
   private volatile Optional<ServerProfile> profile = Optional.empty();
   private volatile Optional<PasswordCheck> hashes = Optional.empty();
 
@@ -67,6 +68,14 @@ public final class Supercluster {
     whenReady(() -> thread.run(this::followOptions));
     context.whenAvailable(
         ServerReady.class, found -> found.ifPresent(sign -> ready.complete(null)));
+  }
+
+  /**
+   * Tells other clusters no further changes of the members. A server that stops loses all its
+   * routes, and they need the addresses then. Thread: any.
+   */
+  public void leave() {
+    isLeaving = true;
   }
 
   /** Lets go of the routes. Thread: the plugin's control thread. */
@@ -177,7 +186,7 @@ public final class Supercluster {
             return;
           }
           inbound.add(connection);
-          connection.describe(own.info());
+          describeTo(Set.of(connection));
           discover(connection.cluster(), urls);
           remotes().stream()
               .filter(RemoteCluster::isWorthNaming)
@@ -207,8 +216,7 @@ public final class Supercluster {
   void membersChanged() {
     thread.run(
         () -> {
-          GatewayInfo info = own.info();
-          inbound.forEach(connection -> connection.describe(info));
+          describeTo(inbound);
           remotes().stream().filter(remote -> remote.connection().isPresent()).forEach(own::tellOf);
         });
   }
@@ -230,6 +238,13 @@ public final class Supercluster {
   }
 
   // ---- on the dial thread
+
+  private void describeTo(Set<InboundGateway> connections) {
+    GatewayInfo info = own.info(); // before the check, so it has the members from before the stop
+    if (!isLeaving) {
+      connections.forEach(connection -> connection.describe(info));
+    }
+  }
 
   private void discover(String cluster, List<LinkUrl> urls) {
     if (cluster.isEmpty() || !options.admits(cluster)) {
