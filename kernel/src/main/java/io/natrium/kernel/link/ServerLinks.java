@@ -30,6 +30,7 @@ public final class ServerLinks {
   private final Advertisements advertisements;
   private final Map<LinkSession, Runnable> open =
       new ConcurrentHashMap<>(); // with what its end runs
+  private volatile boolean isClosed;
 
   /**
    * Makes the links of a server.
@@ -64,6 +65,9 @@ public final class ServerLinks {
       LinkSpec spec, StreamChannel channel, long id, OutboundBuffer outbound, Runnable onEnd) {
     LinkSession link = new LinkSession(environment, this, spec, channel, id, outbound);
     open.put(link, onEnd);
+    if (isClosed) { // accepted or dialed just before the shutdown, which would wait for it
+      channel.loop().execute(link::close);
+    }
     return link;
   }
 
@@ -95,6 +99,7 @@ public final class ServerLinks {
 
   /** Closes all links once what is pending was sent. */
   public void close() {
+    isClosed = true;
     open.keySet().forEach(LinkSession::close);
   }
 
