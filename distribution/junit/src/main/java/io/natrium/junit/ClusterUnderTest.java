@@ -143,7 +143,7 @@ public final class ClusterUnderTest implements AutoCloseable {
 
   /**
    * Waits until each server that runs is healthy. With JetStream, the meta group and all streams
-   * then have leaders, and the replicas have caught up.
+   * then have leaders, and the replicas have caught up. Each server has then heard the others.
    */
   public void awaitHealthy() {
     for (ServerUnderTest server : servers) {
@@ -151,16 +151,35 @@ public final class ClusterUnderTest implements AutoCloseable {
           () -> !server.isRunning() || health(server).text("status").equals("ok"),
           () -> server.server().identity().name() + " says " + health(server).members());
     }
+    // Health needs contact with the leaders only, but a request may need any server.
+    for (ServerUnderTest server : servers) {
+      await(
+          () -> !server.isRunning() || unheard(server).isEmpty(),
+          () -> server.server().identity().name() + " has not heard " + unheard(server));
+    }
+  }
+
+  /** The names of the servers that run, and that are offline for one of them. */
+  private List<String> unheard(ServerUnderTest server) {
+    List<String> running =
+        servers.stream()
+            .filter(ServerUnderTest::isRunning)
+            .map(each -> each.server().identity().name())
+            .toList();
+    return document(server, "JSZ").object("meta_cluster").objects("replicas").stream()
+        .filter(peer -> peer.flag("offline"))
+        .map(peer -> peer.text("name"))
+        .filter(running::contains)
+        .toList();
   }
 
   private JsonObject health(ServerUnderTest server) {
+    return document(server, "HEALTHZ");
+  }
+
+  private JsonObject document(ServerUnderTest server, String name) {
     JsonOut out = new JsonOut();
-    contexts
-        .get(server)
-        .monitoring()
-        .byName("HEALTHZ")
-        .orElseThrow()
-        .answer(MonitorRequest.EMPTY, out);
+    contexts.get(server).monitoring().byName(name).orElseThrow().answer(MonitorRequest.EMPTY, out);
     return JsonObject.read(out.text());
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.session.InternalClient;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -47,8 +48,10 @@ class ClusterUnderTestTest {
       Subscription orders = three.subscribe("orders");
       assertArrayEquals("a".getBytes(UTF_8), pass(one, orders, "a"));
       cluster.isolate(2);
-      while (cluster.server(0).server().client().hasInterest("orders")) {
-        Thread.onSpinWait();
+      try (InternalClient inside = cluster.server(0).server().client()) {
+        while (inside.hasInterest("orders")) {
+          Thread.yield();
+        }
       }
       cluster.heal();
       assertTrue(pass(one, orders, "b").length > 0);

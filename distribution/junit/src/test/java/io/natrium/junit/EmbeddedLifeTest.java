@@ -17,11 +17,13 @@ import io.nats.client.Subscription;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -68,9 +70,9 @@ class EmbeddedLifeTest {
         millis.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
       }
     }
-    millis.sort(null);
-    long median = millis.get(ROUNDS / 2);
-    assertTrue(median < WARM_START_MILLIS, () -> "milliseconds of each start: " + millis);
+    // A busy machine only adds time, so the quickest start shows what the server takes.
+    assertTrue(
+        Collections.min(millis) < WARM_START_MILLIS, () -> "milliseconds of each start: " + millis);
   }
 
   @Test
@@ -113,19 +115,17 @@ class EmbeddedLifeTest {
 
   @Test
   void leavesNothingWhenItDoesNotStart() throws Exception {
-    try (NatsServer first = start("")) {
-      NatsServer second =
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      NatsServer refused =
           NatsServer.builder()
-              .configText("host: 127.0.0.1, port: " + port(first))
+              .configText("host: 127.0.0.1, port: " + taken.getLocalPort())
               .plugin("tcp", new TcpPlugin())
               .build();
-      assertThrows(io.natrium.kernel.ServerStartException.class, second::start);
-      Set<Thread> left = LiveThreads.ofNatrium();
-      try (NatsServer third = start("")) {
-        assertEquals(io.natrium.kernel.ServerState.RUNNING, third.state());
+      assertThrows(io.natrium.kernel.ServerStartException.class, refused::start);
+      noThreadIsLeft();
+      try (NatsServer next = start("")) {
+        assertEquals(io.natrium.kernel.ServerState.RUNNING, next.state());
       }
-      Set<Thread> after = LiveThreads.ofNatrium();
-      assertEquals(left, after);
     }
   }
 

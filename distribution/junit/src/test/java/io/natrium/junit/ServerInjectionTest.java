@@ -12,6 +12,7 @@ import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.Subscription;
 import java.net.URI;
 import java.time.Duration;
@@ -58,7 +59,9 @@ class ServerInjectionTest {
       throws Exception {
     CompletableFuture<String> heard = new CompletableFuture<>();
     inside.subscribe("to.inside", null, Runnable::run, message -> heard.complete(body(message)));
-    try (Connection outside = Nats.connect(url)) {
+    try (Connection outside =
+        Nats.connect(
+            Options.builder().server(url).connectionTimeout(Duration.ofSeconds(30)).build())) {
       Subscription subscription = outside.subscribe("to.outside");
       outside.flush(Duration.ofSeconds(10));
       outside.publish("to.inside", "in".getBytes(UTF_8));

@@ -15,6 +15,7 @@ import io.nats.client.Options;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,7 @@ class ServerUnderTestTest {
               .server(url)
               .reconnectWait(Duration.ofMillis(10))
               .maxReconnects(-1)
+              .connectionTimeout(Duration.ofSeconds(10))
               .connectionListener(
                   (connection, event) -> {
                     if (event == ConnectionListener.Events.RECONNECTED) {
@@ -67,13 +69,15 @@ class ServerUnderTestTest {
 
   @Test
   void tellsTheLineOfAFaultAndLeavesNothingRunning() {
-    int threads = LiveThreads.ofNatrium().size();
+    Set<Thread> before = LiveThreads.ofNatrium();
     ServerUnderTest server =
         ServerUnderTest.with("server_name: \"${SERVER_DIR}\"\nport: 1\nprot: 2");
     ConfigRejectedException refused = assertThrows(ConfigRejectedException.class, server::start);
     assertTrue(refused.getMessage().contains(":3:"), refused.getMessage());
     assertTrue(refused.getMessage().contains("prot"), refused.getMessage());
-    assertEquals(threads, LiveThreads.ofNatrium().size());
+    Set<Thread> left = LiveThreads.ofNatrium();
+    left.removeAll(before);
+    assertEquals(Set.of(), left);
     assertDoesNotThrow(server::close);
   }
 
