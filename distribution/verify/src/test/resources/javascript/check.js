@@ -31,9 +31,9 @@ async function check(nats, url, away) {
   }
 
   connection.subscribe("echo", { callback: (error, message) => message.respond(message.data) });
-  seen.push("answered " + (await connection.request("echo", "first")).string());
+  seen.push("answered " + (await connection.request("echo", "first", { timeout: 20000 })).string());
   try {
-    await connection.request("nobody", "there?");
+    await connection.request("nobody", "there?", { timeout: 20000 });
     seen.push("somebody answered");
   } catch (error) {
     seen.push("refused " + (error.cause || error).name);

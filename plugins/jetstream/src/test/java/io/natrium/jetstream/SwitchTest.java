@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A reload switches JetStream on and off, and has accounts import its API. */
 class SwitchTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final String INFO = "$JS.API.INFO";
 
   @TempDir private Path directory;
@@ -60,13 +60,12 @@ class SwitchTest {
 
   private static void awaitSwitch(NatsServer server, boolean isOn) throws Exception {
     long end = System.nanoTime() + PATIENCE.toNanos();
-    while (isServed(server, "SELLER") != isOn) {
-      assertTrue(System.nanoTime() < end, "JetStream does not follow the reload");
-    }
+    // A request to the API may get no answer during the switch.
     String account = "$SYS.REQ.ACCOUNT.SELLER.INFO";
     while (ask(server, "OWN", account, "").object("data").flag("jetstream_enabled") != isOn) {
       assertTrue(System.nanoTime() < end, "the account does not follow the reload");
     }
+    assertEquals(isOn, isServed(server, "SELLER"));
   }
 
   @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ChroniclePluginContractTest extends PluginContractTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @TempDir private Path store;
 

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.cluster.ClusterPlugin;
 import io.natrium.junit.ReservedPorts;
+import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.LogLines;
 import io.nats.client.Connection;
@@ -22,7 +23,6 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Scanner;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -134,11 +134,9 @@ class RouteTest {
       atOne.publish("work", new byte[8]);
     }
     atOne.flush(PATIENCE);
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (here.getPendingMessageCount() + there.getPendingMessageCount() < count
-        && System.nanoTime() < end) {
-      Thread.onSpinWait();
-    }
+    Await.until(
+        "all have come",
+        () -> here.getPendingMessageCount() + there.getPendingMessageCount() >= count);
     assertEquals(count, here.getPendingMessageCount() + there.getPendingMessageCount());
     assertTrue(here.getPendingMessageCount() > count / 4, "members here get their share");
     assertTrue(there.getPendingMessageCount() > count / 4, "members there get their share");
@@ -159,11 +157,7 @@ class RouteTest {
     serve(atTwo, "time", "q", "two");
     assertNotNull(ask(atOne, "time"));
     two.close();
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (one.subscriptions() > 1 && System.nanoTime() < end) {
-      Thread.onSpinWait();
-    }
-    assertTrue(one.subscriptions() <= 1, "only the requester's inbox is left");
+    Await.until("only the requester's inbox is left", () -> one.subscriptions() <= 1);
   }
 
   @Test
@@ -184,7 +178,7 @@ class RouteTest {
       subscriber.getOutputStream().write(("CONNECT {}\r\n" + subjects).getBytes(ISO_8859_1));
       subscriber.setSoTimeout((int) PATIENCE.toMillis());
       Scanner lines = new Scanner(subscriber.getInputStream(), ISO_8859_1);
-      assertNotNull(lines.findWithinHorizon("PONG", 0));
+      assertNotNull(lines.findWithinHorizon("PONG\r", 0));
       serve(atTwo, "ready", "q", "yes");
       assertNotNull(ask(atOne, "ready"));
       publisher.getOutputStream().write("PUB \u00ffa 2\r\nhi\r\n".getBytes(ISO_8859_1));

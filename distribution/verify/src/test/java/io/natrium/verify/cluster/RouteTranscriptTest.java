@@ -85,7 +85,7 @@ class RouteTranscriptTest {
   private static EmbeddedServer start(String cluster) {
     return EmbeddedServer.start(
         "port: -1\nno_system_account: true\n"
-            + "cluster { name: C, listen: \"127.0.0.1:-1\""
+            + "cluster { name: C, listen: \"127.0.0.1:-1\", authorization { timeout: 30 }"
             + cluster
             + " }\n",
         builder -> builder.plugin("cluster", new ClusterPlugin()));

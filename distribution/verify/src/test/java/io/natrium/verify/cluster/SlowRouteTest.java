@@ -5,10 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.cluster.ClusterPlugin;
+import io.natrium.spi.link.LinkPort;
+import io.natrium.spi.link.LinkRole;
+import io.natrium.spi.link.LinkSpec;
+import io.natrium.spi.link.WriteRule;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.spi.transport.Outbound;
 import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.LogLines;
-import io.natrium.verify.client.Pace;
 import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,13 +22,17 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A server at the other end of a route that does not take in time what is sent to it. */
 @Timeout(60)
@@ -38,7 +48,7 @@ class SlowRouteTest {
     return EmbeddedServer.start(
         "port: -1\nno_system_account: true\nwrite_deadline: \""
             + deadline
-            + "\"\ncluster { listen: \"127.0.0.1:-1\" }\n"
+            + "\"\ncluster { listen: \"127.0.0.1:-1\", authorization { timeout: 30 } }\n"
             + options,
         builder -> builder.plugin("cluster", new ClusterPlugin()));
   }
@@ -75,20 +85,33 @@ class SlowRouteTest {
     }
   }
 
-  @Test
-  void shouldKeepARouteThatTakesAPartUntilTheWriteDeadline() throws IOException {
+  /** A socket would not do: a reader that the machine delays takes nothing. */
+  @ParameterizedTest
+  @CsvSource({"'', false", "write_timeout: close, true"})
+  void shouldKeepARouteThatTakesAPartUntilTheWriteDeadline(String options, boolean closes)
+      throws IOException {
+    CompletableFuture<PluginContext> context = new CompletableFuture<>();
+    ServerPlugin plugin = context::complete;
     try (LogLines log = new LogLines(folder);
-        EmbeddedServer server = start("1s", "");
-        Socket route = flood(server)) {
-      long taken = 0;
-      Pace pace = new Pace();
-      while (!log.contain(LATE.formatted("1s"))) {
-        taken += read(route.getInputStream(), 1 << 17);
-        pace.awaitTimeOf(taken);
-      }
-      long all = (long) COUNT * BLOCK.length();
-      assertTrue(taken + read(route.getInputStream(), all - taken) >= all);
-      assertEquals(1, server.subscriptions());
+        EmbeddedServer server =
+            EmbeddedServer.start(
+                "port: -1\nwrite_deadline: '1s'\n" + options,
+                builder -> builder.plugin("routes", plugin))) {
+      ManualChannel channel = new ManualChannel();
+      LinkSpec spec =
+          new LinkSpec(LinkRole.ROUTE, (account, headers) -> new byte[0], WriteRule.SERVER);
+      LinkPort route = context.join().links().open(spec, channel);
+      route.wire().write(new byte[100], 0, 100);
+      route.outbound().gather(new ByteBuffer[Outbound.MAX_BUFFERS]);
+      route.outbound().written(1);
+
+      channel.runScheduled();
+      log.await(LATE.formatted("1s"));
+      assertEquals(closes, channel.isClosed());
+
+      channel.runScheduled();
+      assertTrue(channel.isClosed(), "it has taken nothing until the next deadline");
+      route.ended();
     }
   }
 

@@ -86,7 +86,7 @@ class JavaScriptClientTest {
   private static EmbeddedServer start(boolean compression) throws IOException {
     int port = ReservedPorts.next();
     String block =
-        "websocket { listen: \"127.0.0.1:%d\", no_tls: true, compression: %b }"
+        "websocket { listen: \"127.0.0.1:%d\", no_tls: true, handshake_timeout: '30s', compression: %b }"
             .formatted(port, compression);
     return EmbeddedServer.start(
         "port: -1\n" + block, more -> more.plugin("websocket", new WebsocketPlugin()));

@@ -11,6 +11,7 @@ import io.natrium.spi.session.Message;
 import io.natrium.verify.client.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
@@ -120,6 +121,12 @@ record ClusterApi(ClusterUnderTest cluster) implements AutoCloseable {
             group.get().objects("replicas").stream().map(each -> each.text("name")))
         .map(name -> Integer.parseInt(name.substring("test-".length())))
         .toList();
+  }
+
+  /** Waits for a change that the leader of the stream may not have heard of yet. */
+  void awaitServers(String stream, Integer... servers) {
+    Set<Integer> wanted = Set.of(servers);
+    Await.until(stream + " is on " + wanted, () -> Set.copyOf(settled(0, stream)).equals(wanted));
   }
 
   JsonObject document(int server, String name) {

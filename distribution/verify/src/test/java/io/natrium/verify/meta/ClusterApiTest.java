@@ -14,6 +14,8 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.verify.client.Await;
+import io.natrium.verify.client.Task;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 @NatsServerTest(
     cluster = 3,
-    config = "jetstream { " + ClusterApi.SHORT_TIMERS + " }",
+    config = "jetstream {}",
     plugins = @UsePlugin(id = "jetstream", type = JetStreamPlugin.class))
 class ClusterApiTest {
 
@@ -83,13 +85,17 @@ class ClusterApiTest {
   }
 
   @Test
-  void shouldGiveASubjectToOneOfSeveralStreamsThatAskAtOnce() {
-    List<Long> codes =
+  void shouldGiveASubjectToOneOfSeveralStreamsThatAskAtOnce() throws Exception {
+    List<Task<JsonObject>> requests =
         IntStream.range(0, 3)
-            .parallel()
-            .mapToObj(server -> code(api.create(server, "RACE" + server, "'subjects':['race']")))
-            .sorted()
+            .mapToObj(
+                server -> Task.of(() -> api.create(server, "RACE" + server, "'subjects':['race']")))
             .toList();
+    List<Long> codes = new ArrayList<>();
+    for (Task<JsonObject> request : requests) {
+      codes.add(code(request.join()));
+    }
+    codes.sort(null);
     assertEquals(List.of(0L, 10065L, 10065L), codes);
   }
 
@@ -114,7 +120,8 @@ class ClusterApiTest {
     long stored = api.publish(0, "SCALE");
     for (int replicas : List.of(3, 1, 2)) {
       ok(api.update(1, "SCALE", "'num_replicas':" + replicas));
-      assertEquals(replicas, api.settled(1, "SCALE").size());
+      Await.until(
+          "it has " + replicas + " replicas", () -> api.settled(1, "SCALE").size() == replicas);
       assertEquals(++stored, api.publish(2, "SCALE"));
       assertEquals(stored, api.ask(2, "CONSUMER.INFO.SCALE.C", "").number("num_pending"));
     }
@@ -145,8 +152,8 @@ class ClusterApiTest {
 
   @Test
   void shouldSendDeadLettersToAStreamOnAnotherServer(InternalClient client) {
+    ok(api.create(0, "DEAD", "'num_replicas':1")); // first, so the server of JOBS knows it
     ok(api.create(0, "JOBS", "'num_replicas':1"));
-    ok(api.create(0, "DEAD", "'num_replicas':1"));
     if (api.settled(0, "JOBS").equals(api.settled(0, "DEAD"))) {
       ok(api.system(0, "ACCOUNT.STREAM.MOVE.$G.DEAD", "{}"));
       api.settled(0, "DEAD");

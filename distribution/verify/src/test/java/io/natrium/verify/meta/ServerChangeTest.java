@@ -21,7 +21,6 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
@@ -78,7 +77,7 @@ class ServerChangeTest {
       ok(api.create(0, "THREE", "'num_replicas':3"));
       api.publish(0, "THREE");
       ok(api.system(0, "SERVER.EVACUATE", "{'peer':'test-2'}"));
-      assertEquals(Set.of(0, 1, 3), Set.copyOf(api.settled(0, "THREE")));
+      api.awaitServers("THREE", 0, 1, 3);
       Await.until("the server is empty", () -> api.document(2, "JSZ").number("streams") == 0);
 
       api.cluster().server(2).stop();
@@ -86,14 +85,12 @@ class ServerChangeTest {
       assertEquals(
           3,
           ok(api.ask(0, "STREAM.CANCEL_MOVE.THREE", "")).object("config").number("num_replicas"));
-      assertEquals(Set.of(0, 1, 3), Set.copyOf(api.settled(0, "THREE")));
+      api.awaitServers("THREE", 0, 1, 3);
       api.cluster().server(2).start();
       api.cluster().awaitHealthy();
 
       ok(api.system(0, "SERVER.REMOVE", "{'peer':'test-3'}"));
-      Await.until(
-          "the replica is replaced",
-          () -> Set.copyOf(api.settled(0, "THREE")).equals(Set.of(0, 1, 2)));
+      api.awaitServers("THREE", 0, 1, 2);
       Await.until(
           "the meta group is smaller",
           () -> api.document(0, "JSZ").object("meta_cluster").number("cluster_size") == 3);
@@ -176,6 +173,7 @@ class ServerChangeTest {
       Await.until(
           "all are one group",
           () -> api.document(3, "JSZ").object("meta_cluster").number("cluster_size") == 4);
+      api.cluster().awaitHealthy();
       assertEquals(1, ok(api.info(3, "KEPT")).object("state").number("messages"));
     }
   }
@@ -197,7 +195,10 @@ class ServerChangeTest {
       ok(ask.apply("$JS.API.STREAM.CREATE.X", "{'name':'X'}"));
       ok(ask.apply("$JS.API.STREAM.CREATE.Y", "{'name':'Y','max_msgs':1}"));
       ok(ask.apply("X", "x".repeat(9_000)));
-      assertTrue(ask.apply("$JS.API.INFO", "").number("storage") > 9_000);
+      // The sum leaves out a server that takes over a second to answer.
+      Await.until(
+          "the account shows the usage",
+          () -> ask.apply("$JS.API.INFO", "").number("storage") > 9_000);
       Await.until(
           "the other server knows the usage",
           () -> code(ask.apply("Y", "y".repeat(2_000))) == 10002);
@@ -223,7 +224,7 @@ class ServerChangeTest {
         ServerUnderTest server =
             ServerUnderTest.with(
                 "server_name: a\njetstream { store_dir: '${SERVER_DIR}' }\n"
-                    + "cluster { name: C, listen: '127.0.0.1:-1', routes: ['nats://127.0.0.1:"
+                    + "cluster { name: C, listen: '127.0.0.1:-1', authorization { timeout: 30 }, routes: ['nats://127.0.0.1:"
                     + other.getLocalPort()
                     + "'] }")) {
       server

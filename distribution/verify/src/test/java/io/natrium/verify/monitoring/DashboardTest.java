@@ -37,7 +37,7 @@ class DashboardTest {
           "port: -1\nhttp: \"127.0.0.1:-1\"\n"
               + "monitoring { user: ops, password: "
               + "\"$2a$04$oEQKlFZAyUTkGVAjbADY3e01exfkmdb8zv6.3tBvGxQCtcU09fSAa\", token: guest }\n"
-              + "authorization { user: app, password: pw }\n",
+              + "authorization { user: app, password: pw, timeout: 30 }\n",
           builder -> builder.plugin("monitoring", new MonitoringPlugin()));
 
   private final URI url = URI.create(SERVER.server().ports().of("monitoring").get(0) + "/");
@@ -103,7 +103,7 @@ class DashboardTest {
     @Override
     public CompletionStage<?> onBinary(WebSocket socket, ByteBuffer data, boolean last) {
       text.append(StandardCharsets.UTF_8.decode(data));
-      if (text.indexOf("PONG") >= 0 || text.indexOf("-ERR") >= 0) {
+      if (text.indexOf("PONG\r") >= 0 || text.indexOf("-ERR") >= 0) {
         pong.complete(text.toString());
       }
       socket.request(1);

@@ -1,6 +1,7 @@
 package io.natrium.verify.monitoring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,12 +12,15 @@ import io.natrium.kernel.config.Overlay;
 import io.natrium.monitoring.MonitoringPlugin;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.verify.client.Await;
 import io.natrium.verify.client.EmbeddedServer;
 import io.natrium.verify.client.RawClient;
+import io.natrium.verify.client.Task;
 import io.natrium.verify.websocket.Certificates;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -93,13 +97,17 @@ class HttpConnectionTest {
   /** The first line; the server may close while the rest of the request is on its way. */
   private static String answerTo(EmbeddedServer server, String request) throws IOException {
     try (Socket socket = open(server)) {
-      socket.getOutputStream().write(request.getBytes(UTF_8));
+      try {
+        socket.getOutputStream().write(request.getBytes(UTF_8));
+      } catch (SocketException expected) {
+        // The answer has come before the reset.
+      }
       return new String(socket.getInputStream().readNBytes(20), UTF_8);
     }
   }
 
   @Test
-  void shouldCloseTheLongestIdleConnectionForANewOne() throws IOException {
+  void shouldCloseTheLongestIdleConnectionForANewOne() throws Exception {
     List<Socket> idle = new ArrayList<>();
     try (EmbeddedServer server = start(HTTP)) {
       idle.add(open(server));
@@ -108,7 +116,15 @@ class HttpConnectionTest {
       for (int i = 0; i < 300; i++) {
         idle.add(open(server));
       }
-      assertTrue(new String(idle.get(0).getInputStream().readAllBytes(), UTF_8).endsWith("}"));
+      // The first one is idle only once its loop has noted the end of the answer.
+      Task<byte[]> rest = Task.of(idle.get(0).getInputStream()::readAllBytes);
+      Await.until(
+          "the first one is closed",
+          () -> {
+            idle.add(assertDoesNotThrow(() -> open(server)));
+            return rest.isDone();
+          });
+      assertTrue(new String(rest.join(), UTF_8).endsWith("}"));
       assertTrue(exchange(server, "GET /healthz HTTP/1.0\r\n\r\n").startsWith("HTTP/1.1 200"));
       try (RawClient client = server.connect()) {
         assertEquals(1, server.statistics().totalConnections());
@@ -148,7 +164,7 @@ class HttpConnectionTest {
   void shouldEncryptWithTheCertificatesOfTheServer(@TempDir Path folder) throws Exception {
     Certificates.install("ec", folder);
     String tls =
-        "tls { cert_file: \"%s\", key_file: \"%s\", verify: false }\n"
+        "tls { cert_file: \"%s\", key_file: \"%s\", verify: false, timeout: 30 }\n"
             .formatted(folder.resolve("cert.pem"), folder.resolve("key.pem"));
     Path file = Files.writeString(folder.resolve("a.conf"), "port: -1\nhttps_port: -1\n" + tls);
     try (EmbeddedServer server = start(Files.readString(file))) {

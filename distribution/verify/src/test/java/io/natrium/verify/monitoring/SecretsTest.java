@@ -42,6 +42,7 @@ class SecretsTest {
         APP: { jetstream: enabled, users: [{user: app, password: "keep-me-hidden-5"}] }
       }
       system_account: SYS
+      authorization { timeout: 30 }
       """;
 
   private static final List<String> PAGES =

@@ -12,12 +12,10 @@ import io.natrium.verify.client.RawClient;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Nats;
-import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,6 +30,7 @@ class SystemRequestsTest {
       """
       port: -1
       system_account: SYS
+      authorization { timeout: 30 }
       accounts {
         SYS { users: [{user: sys, password: pw}], exports: [{service: "$SYS.DEBUG.SUBSCRIBERS"}] }
         APP {
@@ -62,12 +61,7 @@ class SystemRequestsTest {
   }
 
   private static Connection connect(EmbeddedServer to, String user) throws Exception {
-    return Nats.connect(
-        Options.builder()
-            .server(to.server().ports().nats().get(0))
-            .connectionTimeout(Duration.ofSeconds(10))
-            .userInfo(user, "pw")
-            .build());
+    return Nats.connect(to.clientOptions().userInfo(user, "pw").build());
   }
 
   private static String text(Connection client, String subject, String body) throws Exception {

@@ -83,7 +83,7 @@ class AccessTest {
             store,
             "no_auth_user: ann",
             """
-            authorization { users: [
+            authorization { timeout: 30, users: [
               { user: ann, password: ann }
               { user: bob, password: bob, permissions: {
                   publish: ["public.>"], subscribe: { allow: [">"], deny: ["secret.>"] } } }

@@ -54,7 +54,8 @@ class ClientCertificatesTest {
 
   @Test
   void shouldMapAtTheWebSocketListenerAlone() throws Exception {
-    String websocket = "websocket { listen: '127.0.0.1:-1', " + mapping("") + " }";
+    String websocket =
+        "websocket { listen: '127.0.0.1:-1', handshake_timeout: '30s', " + mapping("") + " }";
     try (MqttServer server = MqttServer.start(store, "", USERS + websocket);
         MqttPeer witness = server.connect(4).as("other", "p").open("")) {
       witness.subscribe("w", 0);

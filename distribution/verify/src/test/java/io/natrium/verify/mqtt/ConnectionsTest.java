@@ -179,10 +179,11 @@ class ConnectionsTest {
     }
     MqttPeer begun = server.connect(5).keep(1000).open("begun");
     begun.subscribe("begun", 2);
-    begun.publish("begun", "x", 2, false, HexFormat.of().parseHex("0200000001"));
+    // This one must not expire on its way through the store.
+    begun.publish("begun", "x", 2, false, HexFormat.of().parseHex("0200000003"));
     begun.look();
     begun.cut();
-    try (MqttPeer brief = server.connect(5).keep(1).open("brief")) {
+    try (MqttPeer brief = server.connect(5).keep(3).open("brief")) {
       brief.publish("ttl/a", "x", 1, true, HexFormat.of().parseHex("0200000001"));
       brief.publish("ttl/b", "x", 1, true, HexFormat.of().parseHex("020000007f"));
     }

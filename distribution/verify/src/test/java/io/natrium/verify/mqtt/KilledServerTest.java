@@ -24,7 +24,7 @@ class KilledServerTest {
     assumeTrue(ServerUnderTest.isPackaged(), "this build has not made the distribution");
     Files.writeString(
         store.resolve("server.conf"),
-        "listen: \"127.0.0.1:-1\", jetstream { store_dir: store }, mqtt { listen: \"127.0.0.1:-1\" }");
+        "listen: \"127.0.0.1:-1\", jetstream { store_dir: store }, mqtt { listen: \"127.0.0.1:-1\", js_api_timeout: \"30s\" }");
     byte[] unreleased = new MqttPeer.Body().text("a").number(9, 2).raw((byte) 'u').done();
     byte[] received;
     int sent;

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 class MqttPluginContractTest extends PluginContractTest {
-  private static final String LISTEN = "listen: \"127.0.0.1:-1\"";
+  private static final String LISTEN = "listen: \"127.0.0.1:-1\", js_api_timeout: \"30s\"";
 
   @Override
   protected Path jar() throws IOException {

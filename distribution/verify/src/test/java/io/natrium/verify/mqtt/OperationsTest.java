@@ -149,7 +149,10 @@ class OperationsTest {
   @Test
   void shouldSpeakOverWebSocket(@TempDir Path store) throws Exception {
     try (MqttServer server =
-            MqttServer.start(store, "", "websocket { listen: \"127.0.0.1:-1\", no_tls: true }");
+            MqttServer.start(
+                store,
+                "",
+                "websocket { listen: \"127.0.0.1:-1\", no_tls: true, handshake_timeout: '30s' }");
         MqttPeer witness = server.connect(4).open("")) {
       witness.subscribe("w", 0);
       HttpClient http = HttpClient.newHttpClient();

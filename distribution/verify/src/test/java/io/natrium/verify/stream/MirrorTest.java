@@ -2,7 +2,6 @@ package io.natrium.verify.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.verify.client.EmbeddedServer;
@@ -35,6 +34,7 @@ class MirrorTest {
   private static final String ACCOUNTS =
       """
       port: -1
+      authorization { timeout: 30 }
       accounts {
         A {
           jetstream: enabled, users: [ { user: a, password: a } ]
@@ -145,8 +145,14 @@ class MirrorTest {
       a.jetStream().publish("o.2", "new".getBytes(UTF_8));
       JetStreamManagement copies = b.jetStreamManagement();
       await(copies, "S", has(202, 202));
-      StreamInfo mirror = await(copies, "M", info -> info.getMirrorInfo().getError() != null);
-      assertTrue(mirror.getMirrorInfo().getError().getDescription().contains("created anew"));
+      // Until its next attempt, the mirror still says that the origin is missing.
+      StreamInfo mirror =
+          await(
+              copies,
+              "M",
+              info ->
+                  info.getMirrorInfo().getError() != null
+                      && info.getMirrorInfo().getError().getDescription().contains("created anew"));
       assertEquals(299, mirror.getStreamState().getMsgCount());
     }
   }

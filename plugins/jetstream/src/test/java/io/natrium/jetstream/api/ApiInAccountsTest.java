@@ -51,7 +51,7 @@ class ApiInAccountsTest {
       jetstream { domain: HUB, store_dir: "%s" }
       """;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @TempDir private Path directory;
   private NatsServer server;

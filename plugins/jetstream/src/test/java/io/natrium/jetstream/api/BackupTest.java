@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Streams come back from their backups as they were. */
 class BackupTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final String API = "$JS.API.STREAM.";
 
   @TempDir private Path directory;

@@ -12,8 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,10 +59,9 @@ class DamageTest {
 
   @BeforeAll
   static void fill() throws Exception {
-    ScheduledExecutorService workers = Executors.newScheduledThreadPool(2);
     OwnerThread owner = new OwnerThread();
     Random random = new Random(3);
-    ModelStreams streams = open(original, owner, workers);
+    ModelStreams streams = open(original, owner);
     streams.create(1, 100_000);
     streams.create(2, 100_000);
     streams.log.commit();
@@ -88,7 +85,6 @@ class DamageTest {
     }
     streams.log.close();
     owner.run();
-    workers.shutdownNow();
     state = streams.state();
     counts = count(streams);
   }
@@ -104,12 +100,15 @@ class DamageTest {
     return counts;
   }
 
-  private static ModelStreams open(
-      Path directory, OwnerThread owner, ScheduledExecutorService workers) throws IOException {
+  private static ModelStreams open(Path directory, OwnerThread owner) throws IOException {
     ModelStreams streams = new ModelStreams();
     streams.log =
         new JournalLog(
-            directory, new FileJournals(), new JournalLog.Settings(SEGMENT, 0), owner, workers);
+            directory,
+            new FileJournals(),
+            new JournalLog.Settings(SEGMENT, 0),
+            owner,
+            new DirectWorkers());
     streams.log.recover(streams);
     return streams;
   }
@@ -163,7 +162,6 @@ class DamageTest {
   @ParameterizedTest
   @EnumSource(Damage.class)
   void losesNoMoreThanIsDamagedAndSaysSo(Damage damage) throws Exception {
-    ScheduledExecutorService workers = Executors.newScheduledThreadPool(2);
     OwnerThread owner = new OwnerThread();
     int rounds = Integer.getInteger("natrium.crash.rounds", 10);
     int harmed = 0;
@@ -175,7 +173,7 @@ class DamageTest {
         continue;
       }
       String what = "round " + round + ", " + file;
-      ModelStreams streams = open(copy, owner, workers);
+      ModelStreams streams = open(copy, owner);
       int unreadable = streams.unreadable();
       if (!streams.state().equals(state)) {
         assertTrue(streams.losses > 0, () -> "not reported: " + what);
@@ -191,13 +189,12 @@ class DamageTest {
       streams.log.close();
       owner.run();
       // what was found once is found again, without another complaint about the same
-      ModelStreams again = open(copy, owner, workers);
+      ModelStreams again = open(copy, owner);
       assertEquals(streams.state(), again.state(), what);
       again.log.close();
       owner.run();
     }
     assertTrue(harmed > 0, "nothing was hit");
-    workers.shutdownNow();
   }
 
   @ParameterizedTest
@@ -211,10 +208,8 @@ class DamageTest {
       batch++;
     }
     Files.write(last, Arrays.copyOf(bytes, batch + bytesOfHeader));
-    ScheduledExecutorService workers = Executors.newScheduledThreadPool(2);
-    ModelStreams streams = open(copy, new OwnerThread(), workers);
+    ModelStreams streams = open(copy, new OwnerThread());
     streams.log.close();
-    workers.shutdownNow();
     assertTrue(streams.losses > 0);
   }
 

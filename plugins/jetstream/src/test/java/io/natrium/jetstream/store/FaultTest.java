@@ -20,7 +20,7 @@ class FaultTest {
 
   private static final int SEGMENT = 64 << 10;
 
-  private final ScheduledExecutorService workers = Executors.newScheduledThreadPool(2);
+  private final ScheduledExecutorService workers = Executors.newSingleThreadScheduledExecutor();
   private final OwnerThread owner = new OwnerThread();
   private final SimulatedDisk disk = new SimulatedDisk();
   private ModelStreams streams;
@@ -91,6 +91,7 @@ class FaultTest {
     owner.runUntil(() -> reserve.toFile().length() == disk.reserved);
     disk.room = 3 * SEGMENT;
     publish(100_000);
+    workers.submit(() -> {}).get(); // housekeeping sees the real disk, and would refill the reserve
     streams.purge(1, streams.streams.get(1L).last);
     commit();
     assertNull(streams.rejected);

@@ -50,7 +50,13 @@ class RewriteTest {
       streams.log.close();
     }
     JournalLog.Settings settings = new JournalLog.Settings(16 << 10, 0, scrubMillis, encryption);
-    JournalLog log = new JournalLog(store, new FileJournals(), settings, owner, workers);
+    JournalLog log =
+        new JournalLog(
+            store,
+            new FileJournals(),
+            settings,
+            owner,
+            scrubMillis > 0 ? workers : new DirectWorkers());
     streams = new ModelStreams();
     streams.log = log;
     log.recover(streams);

@@ -240,7 +240,13 @@ class StreamRecoveryTest {
   private String describe(Shard shard) {
     CompletableFuture<String> described = new CompletableFuture<>();
     CompletableFuture<Void> taken = new CompletableFuture<>();
-    shard.execute(() -> shard.execute(() -> taken.complete(null))); // what came before is taken
+    // A message may wait in the inbox at a moment when no stream is busy.
+    Runnable done = () -> taken.complete(null);
+    shard.execute(
+        () ->
+            streams.values().stream()
+                .findAny()
+                .ifPresentOrElse(any -> shard.follow(any, done), done));
     taken.join();
     shard.execute(() -> whenIdle(shard, () -> described.complete(describe())));
     return described.join();

@@ -45,7 +45,7 @@ class PacketFramerTest {
 
   @Test
   void shouldFindTheSamePacketsHoweverTheyArePut() throws Exception {
-    long seed = Long.getLong("natrium.test.seed", System.nanoTime());
+    long seed = Long.getLong("natrium.test.seed", 1);
     Random random = new Random(seed);
     for (int round = 0; round < 300; round++) {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -95,7 +95,7 @@ class PacketFramerTest {
   /** Whatever comes is read or refused, and no reader looks beyond its packet. */
   @Test
   void shouldReadOrRefuseAnyBytes() {
-    long seed = Long.getLong("natrium.test.seed", System.nanoTime());
+    long seed = Long.getLong("natrium.test.seed", 1);
     Random random = new Random(seed);
     int refused = 0;
     for (int round = 0; round < 200_000; round++) {

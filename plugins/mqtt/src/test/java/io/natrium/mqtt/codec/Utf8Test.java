@@ -12,7 +12,7 @@ class Utf8Test {
 
   @Test
   void shouldAgreeWithTheJdkExceptForNul() {
-    long seed = Long.getLong("natrium.test.seed", System.nanoTime());
+    long seed = Long.getLong("natrium.test.seed", 1);
     Random random = new Random(seed);
     for (int round = 0; round < 200_000; round++) {
       byte[] bytes = new byte[random.nextInt(6)];

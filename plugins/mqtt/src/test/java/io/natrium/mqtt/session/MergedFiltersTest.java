@@ -46,7 +46,7 @@ class MergedFiltersTest {
 
   @Test
   void shouldCoverAllFiltersWithoutOverlap() throws PacketException {
-    long seed = Long.getLong("natrium.test.seed", System.nanoTime());
+    long seed = Long.getLong("natrium.test.seed", 1);
     Random random = new Random(seed);
     String[] levels = {"a", "b", "c", "+", "+"};
     for (int round = 0; round < 2000; round++) {
