@@ -454,20 +454,19 @@ final class ClientConnection implements StreamHandler {
     } else {
       if (first) {
         session.label(options.label());
-        session.announcements().onInfoChanged(this::tellInfo);
       }
       acknowledge();
     }
     proceed();
   }
 
-  private void tellInfo() {
+  private void tellInfo(boolean first) {
     if (options.protocol >= 1) {
       InfoDocument now = infoDocument();
       if (session.announcements().isLeaving()) {
         now = new InfoDocument(now.server().asLameDuck());
       }
-      session.send(now.write(facts(false)));
+      session.send(now.write(facts(first)));
     }
   }
 
@@ -493,9 +492,9 @@ final class ClientConnection implements StreamHandler {
     session.send(PONG);
     if (connectReceived && !firstPongSent) {
       firstPongSent = true;
-      if (options.protocol >= 1) {
-        session.send(infoDocument().write(facts(true)));
-      }
+      // Clients fail to connect if an INFO comes in place of this PONG.
+      session.announcements().onInfoChanged(() -> tellInfo(false));
+      tellInfo(true);
     }
   }
 

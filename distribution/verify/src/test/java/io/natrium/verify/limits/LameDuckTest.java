@@ -65,14 +65,36 @@ class LameDuckTest {
         RawClient client = server.open()) {
       client.handshake("{\"protocol\":1}");
       server.server().lameDuck();
-      Frame told = client.frame();
-      while (!isLameDuck(told)) {
-        told = client.frame();
-      }
+      awaitLameDuck(client);
       client.subscribe("still", "1");
       client.publish("still", "served");
       assertEquals("served", client.message().text());
       assertThrows(IOException.class, server::connect);
+    }
+  }
+
+  @Test
+  void shouldTellAClientThatIsStillConnectingAfterItsFirstPong() throws Exception {
+    try (EmbeddedServer server =
+            EmbeddedServer.start("", b -> b.options(options(Duration.ofSeconds(60))));
+        RawClient connecting = server.open();
+        RawClient connected = server.open()) {
+      connecting.frame();
+      connecting.send("CONNECT {\"protocol\":1,\"verbose\":true}\r\n");
+      assertEquals("+OK", connecting.frame().line());
+      connected.handshake("{\"protocol\":1}");
+      server.server().lameDuck();
+      awaitLameDuck(connected);
+      connecting.send("PING\r\n");
+      assertEquals("PONG", connecting.frame().line());
+      assertTrue(isLameDuck(connecting.frame()));
+    }
+  }
+
+  private static void awaitLameDuck(RawClient client) throws IOException {
+    Frame told = client.frame();
+    while (!isLameDuck(told)) {
+      told = client.frame();
     }
   }
 
