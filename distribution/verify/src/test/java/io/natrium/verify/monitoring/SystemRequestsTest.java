@@ -16,6 +16,7 @@ import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -137,8 +138,11 @@ class SystemRequestsTest {
           here.publish("news", new byte[100]);
         } while (news.nextMessage(10) == null);
         do {
-          try (RawClient another = two.open()) { // a server tells of its clients when they change
-            another.handshake("{\"user\":\"app\",\"pass\":\"pw\",\"verbose\":false}");
+          // Both servers answer, and each tells the other of its clients when they change.
+          for (EmbeddedServer each : List.of(one, two)) {
+            try (RawClient another = each.open()) {
+              another.handshake("{\"user\":\"app\",\"pass\":\"pw\",\"verbose\":false}");
+            }
           }
         } while (!text(here, "$SYS.DEBUG.SUBSCRIBERS", "news").equals("2"));
       }
