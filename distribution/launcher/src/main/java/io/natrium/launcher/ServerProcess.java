@@ -56,6 +56,10 @@ final class ServerProcess implements SignalActions {
           public void started() {
             portsDirectory = server.options().files().portsFileDir();
             writePorts(server);
+            synchronized (ServerProcess.this) {
+              // A signal may follow the line that says the server is ready before start returns.
+              ServerProcess.this.server = server;
+            }
           }
 
           @Override
@@ -72,7 +76,6 @@ final class ServerProcess implements SignalActions {
     boolean reload;
     boolean duck;
     synchronized (this) {
-      this.server = server;
       ready = true;
       reload = reloadAtReady;
       duck = lameDuckAtReady;
@@ -135,7 +138,7 @@ final class ServerProcess implements SignalActions {
     trapped("user defined signal 1");
     ServerLog target;
     synchronized (this) {
-      target = ready ? log : null;
+      target = server == null ? null : log;
     }
     if (target != null) {
       target.reopen();
