@@ -55,7 +55,7 @@ public final class InlineCalls {
 
   /** A call begins. */
   public void enter(long began) {
-    int slot = slot();
+    int slot = slot(Thread.currentThread());
     since.setOpaque(slot, began);
     callers.setRelease(slot, Thread.currentThread());
     if (!watch.isAlert() && !isOwn(slot)) {
@@ -74,15 +74,21 @@ public final class InlineCalls {
 
   /** The call that began then is over. */
   public void leave(long began) {
-    callers.setOpaque(slot(), null);
+    callers.setOpaque(slot(Thread.currentThread()), null);
     long took = meter.called(began);
     if (took > LoopWatch.LIMIT_NANOS && !own.test(Thread.currentThread())) {
       watch.returned(this, began, took);
     }
   }
 
-  private static int slot() {
-    return System.identityHashCode(Thread.currentThread()) & (SLOTS - 1);
+  /** Whether the call that a thread began then is still under way. */
+  boolean isUnderWay(Thread caller, long began) {
+    int slot = slot(caller);
+    return callers.get(slot) == caller && since.get(slot) == began;
+  }
+
+  private static int slot(Thread caller) {
+    return System.identityHashCode(caller) & (SLOTS - 1);
   }
 
   boolean isWatched() {
@@ -106,7 +112,7 @@ public final class InlineCalls {
   interface Finding {
 
     /** Told of a thread that is still inside. */
-    void held(InlineCalls calls, Thread thread, long nanos, boolean first);
+    void held(InlineCalls calls, Thread thread, long began, boolean first);
   }
 
   /**
@@ -123,7 +129,7 @@ public final class InlineCalls {
       if (thread != null && held > LoopWatch.LIMIT_NANOS && !own.test(thread)) {
         boolean first = warned[i] != began;
         warned[i] = began;
-        finding.held(this, thread, held, first);
+        finding.held(this, thread, began, first);
       }
     }
     return any;

@@ -165,7 +165,7 @@ public final class LoopWatch implements AutoCloseable {
     return again;
   }
 
-  private void held(InlineCalls calls, Thread thread, long nanos, boolean first) {
+  private void held(InlineCalls calls, Thread thread, long began, boolean first) {
     if (first) {
       firstSeen.put(thread, processorTime(thread));
       LOG.warn(
@@ -177,7 +177,9 @@ public final class LoopWatch implements AutoCloseable {
     }
     boolean computes =
         processorTime(thread) - firstSeen.getOrDefault(thread, 0L) > BUSY_LIMIT_NANOS;
-    if ((waits(thread) || computes || nanos > STARVED_LIMIT_NANOS) && !calls.isRevoked()) {
+    boolean holds = waits(thread) || computes || System.nanoTime() - began > STARVED_LIMIT_NANOS;
+    // The thread may have returned since the look, and may wait for its next task now.
+    if (holds && calls.isUnderWay(thread, began) && !calls.isRevoked()) {
       calls.meter().heldLoop();
       calls.revoke();
       String reason =
@@ -197,13 +199,16 @@ public final class LoopWatch implements AutoCloseable {
     return threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.getId()) : 0;
   }
 
-  /** Whether a thread sleeps, or waits for anything but a lock. */
+  /** Whether a thread sleeps, or waits for anything but a lock or a new thread. */
   private static boolean waits(Thread thread) {
     Object blocker = LockSupport.getBlocker(thread);
     Thread.State state = thread.getState();
     boolean isAtLock =
         blocker != null && blocker.getClass().getEnclosingClass() == ReentrantLock.class;
-    return !isAtLock && (state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING);
+    return !isAtLock
+        && !(blocker instanceof ThreadSpawner.Request)
+        && blocker == LockSupport.getBlocker(thread)
+        && (state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING);
   }
 
   private void drainReturns() {

@@ -1,10 +1,12 @@
 package io.natrium.kernel.plugin.execution;
 
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -57,9 +59,19 @@ public final class ThreadSpawner implements AutoCloseable {
   }
 
   public Thread make(String name, ClassLoader context, Runnable body) {
-    return spawner == null
-        ? create(name, context, body)
-        : await(spawner.submit(() -> create(name, context, body)));
+    if (spawner == null) {
+      return create(name, context, body);
+    }
+    Request request = new Request(() -> create(name, context, body));
+    spawner.execute(request);
+    return await(request);
+  }
+
+  /** The blocker of a caller of {@link #make}. {@link LoopWatch} blames no plugin for that wait. */
+  static final class Request extends FutureTask<Thread> {
+    Request(Callable<Thread> maker) {
+      super(maker);
+    }
   }
 
   /** Makes a timer whose thread exists while there is something to do. */

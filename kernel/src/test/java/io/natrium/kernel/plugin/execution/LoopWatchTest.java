@@ -1,11 +1,14 @@
 package io.natrium.kernel.plugin.execution;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -117,12 +120,57 @@ class LoopWatchTest {
   }
 
   @Test
+  void shouldNotBlameAPluginThatWaitsForANewThread() throws InterruptedException {
+    ThreadSpawner.Request request = new ThreadSpawner.Request(() -> null);
+    InlineCalls spawning = calls("spawning", thread -> false);
+    Thread loop = inside(spawning, () -> assertDoesNotThrow(() -> request.get()));
+    while (LockSupport.getBlocker(loop) != request) {
+      Thread.onSpinWait();
+    }
+    inside(calls("slow", thread -> false), this::awaitRelease);
+
+    assertNotNull(blamed.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    assertFalse(spawning.isRevoked());
+    request.run();
+  }
+
+  @Test
+  void shouldNotBlameAPluginForAWaitAfterItsCall() throws InterruptedException {
+    Thread test = Thread.currentThread();
+    long began = System.nanoTime() - 2 * LoopWatch.LIMIT_NANOS;
+    CompletableFuture<Void> seen = new CompletableFuture<>();
+    CompletableFuture<Void> returned = new CompletableFuture<>();
+    // The watch asks whose thread it is after it has seen the call, and before it judges.
+    InlineCalls late =
+        calls(
+            "late",
+            thread -> {
+              if (Thread.currentThread() != test) {
+                seen.complete(null);
+                returned.join();
+                while (test.getState() == Thread.State.RUNNABLE) {
+                  Thread.onSpinWait();
+                }
+              }
+              return false;
+            });
+    late.enter(began);
+    seen.join();
+    late.leave(began);
+    inside(calls("slow", thread -> false), this::awaitRelease);
+    returned.complete(null);
+
+    assertNotNull(blamed.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+    assertFalse(late.isRevoked());
+  }
+
+  @Test
   void shouldSayNothingOfShortCallsAndForgotten() throws InterruptedException {
     InlineCalls brief = calls("brief", thread -> false);
     inside(brief, () -> {}).join();
     InlineCalls gone = calls("gone", thread -> false);
-    inside(gone, this::awaitRelease);
     watch.forget(gone);
+    inside(gone, this::awaitRelease);
     InlineCalls slow = calls("slow", thread -> false);
     inside(slow, this::awaitRelease);
     String why = blamed.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
