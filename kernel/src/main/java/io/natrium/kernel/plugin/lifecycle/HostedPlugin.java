@@ -151,7 +151,7 @@ final class HostedPlugin {
         && declaration.authenticatesBy(configured);
   }
 
-  PluginHandle handle() {
+  synchronized PluginHandle handle() {
     return new PluginHandle(
         id,
         unit.manifest().version(),
@@ -169,8 +169,10 @@ final class HostedPlugin {
 
   /** Marks it as one that cannot go on. What it registered is closed by {@link #stop}. */
   void fail(String why) {
-    state = PluginState.FAILED;
-    reason = why;
+    synchronized (this) { // a handle shows both or neither
+      state = PluginState.FAILED;
+      reason = why;
+    }
     LOG.error("Plugin {} failed: {}", id, why);
   }
 
