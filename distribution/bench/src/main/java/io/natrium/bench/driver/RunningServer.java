@@ -99,10 +99,15 @@ public final class RunningServer implements AutoCloseable {
     return new ProcessBuilder(words).redirectInput(new File("/dev/null"));
   }
 
-  /** A port of the loopback interface that nobody uses now. */
+  /**
+   * A free port of the loopback interface. A connection in TIME_WAIT keeps the system from giving
+   * it to a socket that does not name it.
+   */
   public static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
+    try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Socket client = new Socket(listener.getInetAddress(), listener.getLocalPort())) {
+      listener.accept().close();
+      return client.getPort();
     }
   }
 

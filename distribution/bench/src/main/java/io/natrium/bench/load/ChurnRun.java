@@ -43,7 +43,7 @@ final class ChurnRun {
   void run() throws IOException {
     try (Selector selector = Selector.open()) {
       long now = System.nanoTime();
-      while (meter.goesOn(now) && findings.errors() < MOST_FAILURES) {
+      while (meter.goesOnUntilDelivery(now) && findings.errors() < MOST_FAILURES) {
         beginDue(selector, now);
         selector.select(key -> serve(key), scenario.rate() > 0 ? 5 : 100);
         now = System.nanoTime();

@@ -32,6 +32,10 @@ final class FlowRun {
   private final int fan;
   private final long window;
   private final long patience;
+
+  /** The patience while the server has not read all messages, which are late and not lost. */
+  private final long publishPatience;
+
   private final long idleMillis;
 
   FlowRun(Scenario.Flow flow, Reactor reactor, Meter meter, Map<String, Object> extra, Load load) {
@@ -41,6 +45,7 @@ final class FlowRun {
     this.meter = meter;
     this.extra = extra;
     this.patience = (long) (load.patience() * 1e9);
+    this.publishPatience = Math.max(patience, Meter.STALL_NANOS);
     this.idleMillis = load.gentle() && flow.rate() > 0 ? 1 : 0;
     this.fan = flow.fan();
     this.group = new GroupCheck(findings, flow.publishers());
@@ -106,7 +111,7 @@ final class FlowRun {
   void run() throws IOException {
     double step = flow.rate() > 0 ? 1e9 / flow.rate() : 0;
     long now = System.nanoTime();
-    while (meter.goesOn(now) && findings.errors() == 0) {
+    do {
       boolean more = true;
       if (step > 0) {
         publishDue(now, step);
@@ -116,7 +121,7 @@ final class FlowRun {
       disturber.act(now);
       reactor.poll(more ? idleMillis : 100);
       now = System.nanoTime();
-    }
+    } while (goesOn(now) && findings.errors() == 0);
     meter.stop();
     if (step > 0) {
       publishRest(step);
@@ -125,13 +130,17 @@ final class FlowRun {
     disturber.end(extra);
   }
 
+  private boolean goesOn(long now) {
+    return flow.rate() == 0 && fan > 0 ? meter.goesOnUntilDelivery(now) : meter.goesOn(now);
+  }
+
   /**
    * Publishes what was due before the end and could not be sent: left out, the slowest messages
    * would be missing in the times.
    */
   private void publishRest(double step) throws IOException {
     long due = (long) ((meter.end() - meter.start()) / step);
-    long limit = System.nanoTime() + patience;
+    long limit = System.nanoTime() + publishPatience;
     while (meter.published < due && findings.errors() == 0 && System.nanoTime() - limit < 0) {
       publishDue(meter.end(), step);
       reactor.poll(1);
@@ -190,7 +199,7 @@ final class FlowRun {
       if (meter.delivered != before) {
         before = meter.delivered;
         since = System.nanoTime();
-      } else if (System.nanoTime() - since > patience) {
+      } else if (System.nanoTime() - since > (answered ? patience : publishPatience)) {
         extra.put("drain", "gave up");
         break;
       }

@@ -10,6 +10,8 @@ import java.util.Map;
  * its checks, not of its figures.
  */
 final class Meter {
+  /** How long a run waits for a server or a machine that stands still. */
+  static final long STALL_NANOS = 10_000_000_000L;
 
   private record Snapshot(
       long time, long published, long delivered, long bytes, double server, double own) {}
@@ -53,11 +55,20 @@ final class Meter {
 
   /** Takes notice of the time; whether the run goes on. */
   boolean goesOn(long now) {
+    return goesOn(now, 0);
+  }
+
+  /** The same, but a measurement that has no delivery at its end waits for the first one. */
+  boolean goesOnUntilDelivery(long now) {
+    return goesOn(now, first == null || delivered == first.delivered ? STALL_NANOS : 0);
+  }
+
+  private boolean goesOn(long now, long overtime) {
     if (first == null && now - start >= warmNanos) {
       first = snapshot(now);
       times.clear();
     }
-    if (now - start < warmNanos + nanos) {
+    if (now - start < warmNanos + nanos + overtime) {
       return true;
     }
     stop();

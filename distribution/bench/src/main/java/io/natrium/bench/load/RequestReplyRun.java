@@ -100,8 +100,11 @@ final class RequestReplyRun {
     while (meter.delivered < requests && System.nanoTime() - end < 0 && findings.errors() == 0) {
       reactor.poll(20);
     }
-    reactor.roundTrip(
-        requesters.stream().map(r -> r.connection).filter(c -> !c.isClosed()).toList());
+    // A reply that came twice hides one that is under way. The PINGs follow it on its four legs.
+    List<Connection> asking = requesters.stream().map(requester -> requester.connection).toList();
+    for (List<Connection> leg : List.of(asking, responders, responders, asking)) {
+      reactor.roundTrip(leg.stream().filter(connection -> !connection.isClosed()).toList());
+    }
     replies.finish(requesters.stream().mapToLong(requester -> requester.sequence).toArray());
   }
 

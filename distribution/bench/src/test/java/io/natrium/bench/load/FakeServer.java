@@ -57,7 +57,7 @@ public final class FakeServer implements AutoCloseable {
   /** As a process: port, and whether every thousandth message is lost. */
   public static void main(String[] words) throws IOException, InterruptedException {
     boolean loses = Boolean.parseBoolean(words[1]);
-    Fault fault = (n, frame) -> loses && n % 1000 == 999 ? List.of() : List.of(frame);
+    Fault fault = (n, frame) -> loses && n % 1000 == 1 ? List.of() : List.of(frame);
     try (FakeServer server = new FakeServer(fault, Integer.parseInt(words[0]))) {
       System.err.println("Server is ready on " + server.url());
       new CountDownLatch(1).await();
@@ -139,7 +139,11 @@ public final class FakeServer implements AutoCloseable {
     frame.write(payload);
     frame.write("\r\n".getBytes(US_ASCII));
     for (byte[] each : fault.apply(deliveries++, frame.toByteArray())) {
-      to.peer.write(each);
+      try {
+        to.peer.write(each);
+      } catch (IOException subscriberLeft) {
+        return; // the publisher stays connected
+      }
     }
   }
 

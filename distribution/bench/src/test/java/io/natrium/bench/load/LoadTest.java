@@ -34,11 +34,10 @@ class LoadTest {
 
   private static Map<String, Object> run(Scenario scenario, FakeServer.Fault fault)
       throws IOException {
-    // A flow sends at once. The other scenarios need time for their first round trips.
-    double seconds = scenario instanceof Flow ? 0.08 : 0.5;
-    double patience = fault == FakeServer.NONE ? 30 : 0.3;
+    // A run ends with round trips, after which one server has nothing left to deliver.
+    double patience = 0;
     try (FakeServer server = new FakeServer(fault)) {
-      return new Load(NatsUrl.parse(server.url()), new ServerProcess(0), 0.02, seconds, patience)
+      return new Load(NatsUrl.parse(server.url()), new ServerProcess(0), 0.02, 0.08, patience)
           .run(scenario);
     }
   }
@@ -211,14 +210,14 @@ class LoadTest {
     FakeServer.Fault fault =
         (n, frame) -> {
           // MSG foo.0 or MSG foo.1: the first of one pair goes to the other one as well.
-          boolean ofFirstPair = frame[8] == '0';
-          if (kept.size() == (ofFirstPair ? 0 : 1)) {
+          if (kept.isEmpty() || (kept.size() == 1 && kept.get(0)[8] != frame[8])) {
             kept.add(frame);
-            return ofFirstPair ? List.of(frame) : List.of(kept.get(0), frame);
+            return List.copyOf(kept);
           }
           return List.of(frame);
         };
-    Flow pairs = STEADY.publishers(2).subscribers(2).audience(Audience.PAIRS, 0);
+    // Batches of one make the publishers take turns, however much is due at once.
+    Flow pairs = STEADY.batch(1).publishers(2).subscribers(2).audience(Audience.PAIRS, 0);
     Map<String, Object> results = run(pairs, fault);
     assertOnly("misrouted", 1, results);
   }
@@ -234,14 +233,14 @@ class LoadTest {
   @Test
   void noticesAReplyThatComesTwice() throws IOException {
     // Deliveries are request, reply, request, reply: an odd one is a reply.
-    FakeServer.Fault fault = (n, frame) -> n == 5 ? List.of(frame, frame) : List.of(frame);
+    FakeServer.Fault fault = (n, frame) -> n == 1 ? List.of(frame, frame) : List.of(frame);
     Map<String, Object> results = run(new RequestReply(1, 1, 128, 0, true, Carrier.PLAIN), fault);
     assertOnly("duplicated", 1, results);
   }
 
   @Test
   void noticesAReplyThatDoesNotCome() throws IOException {
-    FakeServer.Fault fault = (n, frame) -> n == 5 ? List.of() : List.of(frame);
+    FakeServer.Fault fault = (n, frame) -> n == 1 ? List.of() : List.of(frame);
     Map<String, Object> results = run(new RequestReply(1, 1, 128, 0, true, Carrier.PLAIN), fault);
     assertOnly("lost", 1, results);
   }
