@@ -135,6 +135,7 @@ class TcpPluginTest {
     after.removeAll(before);
     after.removeIf(thread -> !thread.isAlive());
     after.removeIf(thread -> thread.getThreadGroup() == null);
+    after.removeIf(thread -> thread.getName().startsWith("HttpClient-")); // of an earlier test
     assertEquals(Set.of(), after);
   }
 

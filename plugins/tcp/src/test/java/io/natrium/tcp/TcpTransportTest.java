@@ -191,12 +191,13 @@ class TcpTransportTest {
     List<Socket> sockets = new ArrayList<>();
     try {
       for (int i = 0; i < 2_000; i++) {
-        sockets.add(TransportFixture.connect(listener));
-      }
-      for (Socket socket : sockets) {
+        // The acceptor passes by a loop that is late, so each connection waits for the last one.
+        TransportFixture.await(
+            () -> tcp.transport.loops().all().stream().allMatch(loop -> loop.silence() == 0),
+            "the loops answer");
+        Socket socket = TransportFixture.connect(listener);
+        sockets.add(socket);
         socket.getOutputStream().write('x');
-      }
-      for (Socket socket : sockets) {
         assertEquals('x', socket.getInputStream().read());
       }
       int first = 0;
@@ -276,20 +277,25 @@ class TcpTransportTest {
 
   @Test
   void shouldSendWhatIsPendingBeforeAClose() throws Exception {
-    Listener listener =
-        tcp.listen(
-            () ->
-                new RecordingHandler() {
-                  @Override
-                  void bytes(byte[] buffer, int offset, int length) {
-                    send("-ERR 'enough'\r\n");
-                    channel.close(true);
-                    channel.close(true);
-                  }
-                });
+    RecordingHandler handler =
+        new RecordingHandler() {
+          @Override
+          void opened() {
+            channel.pauseReads();
+          }
+
+          @Override
+          void bytes(byte[] buffer, int offset, int length) {
+            send("-ERR 'enough'\r\n");
+            channel.close(true);
+            channel.close(true);
+          }
+        };
+    Listener listener = tcp.listen(() -> handler);
     try (Socket socket = TransportFixture.connect(listener)) {
       // More than is read before the close: must not turn into a reset that eats the error.
-      socket.getOutputStream().write(new byte[300_000]);
+      socket.getOutputStream().write(new byte[200_000]);
+      handler.onLoop(() -> handler.channel.resumeReads());
       String all = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
       assertEquals("-ERR 'enough'\r\n", all);
     }
@@ -338,11 +344,19 @@ class TcpTransportTest {
       for (int i = 0; i < 400; i++) {
         handler.send(much, 0, much.length);
       }
-      long start = System.nanoTime();
-      channel.close(true);
-      channel.close(false);
+      // However late the loop is, it runs this timer before the one that ends a flush.
+      CompletableFuture<Boolean> cutShort = new CompletableFuture<>();
+      handler.onLoop(
+          () -> {
+            channel
+                .loop()
+                .schedule(
+                    () -> cutShort.complete(handler.closed.isDone()), 10, TimeUnit.MILLISECONDS);
+            channel.close(true);
+            channel.close(false);
+          });
+      assertTrue(cutShort.get(10, TimeUnit.SECONDS));
       assertEquals(CloseCause.LOCAL, handler.cause());
-      assertTrue(System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(900));
       assertNotNull(socket);
     }
   }

@@ -272,22 +272,23 @@ class TlsTest {
       for (int i = 0; i < 200; i++) {
         socket.getOutputStream().write(new byte[100]);
       }
+      socket.shutdownOutput(); // a closed socket would answer a late session ticket with a reset
+      TransportFixture.await(() -> handler.reads.get() == 1, "the first read");
+      for (int i = 0; i < 50; i++) {
+        handler.onLoop(() -> {});
+      }
+      assertEquals(1, handler.reads.get());
+      assertEquals(0, handler.closes.get());
+      while (handler.closes.get() == 0) {
+        int reads = handler.reads.get();
+        handler.onLoop(() -> handler.channel.resumeReads());
+        TransportFixture.await(
+            () -> handler.reads.get() > reads || handler.closes.get() > 0, "it goes on");
+        assertTrue(handler.reads.get() <= reads + 1);
+      }
+      assertEquals(20_000, handler.received.get());
+      assertEquals(CloseCause.PEER, handler.cause());
     }
-    TransportFixture.await(() -> handler.reads.get() == 1, "the first read");
-    for (int i = 0; i < 50; i++) {
-      handler.onLoop(() -> {});
-    }
-    assertEquals(1, handler.reads.get());
-    assertEquals(0, handler.closes.get());
-    while (handler.closes.get() == 0) {
-      int reads = handler.reads.get();
-      handler.onLoop(() -> handler.channel.resumeReads());
-      TransportFixture.await(
-          () -> handler.reads.get() > reads || handler.closes.get() > 0, "it goes on");
-      assertTrue(handler.reads.get() <= reads + 1);
-    }
-    assertEquals(20_000, handler.received.get());
-    assertEquals(CloseCause.PEER, handler.cause());
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.natrium.spi.session.InternalClient;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.Subscription;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,10 +23,14 @@ class OrderDeskTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+  private static Connection connect(String url) throws IOException, InterruptedException {
+    return Nats.connect(Options.builder().server(url).connectionTimeout(PATIENCE).build());
+  }
+
   @Test
   void takesOrdersOfOtherPrograms() throws Exception {
     try (OrderDesk desk = new OrderDesk("port: -1, host: 127.0.0.1");
-        Connection customer = Nats.connect(desk.url())) {
+        Connection customer = connect(desk.url())) {
       Message receipt = customer.request("orders.new", "tea".getBytes(UTF_8), PATIENCE);
       assertEquals("order 1: tea", new String(receipt.getData(), UTF_8));
       assertEquals(1, desk.orders());
@@ -37,7 +42,7 @@ class OrderDeskTest {
     OrderDesk desk = new OrderDesk("port: -1, host: 127.0.0.1");
     String url = desk.url();
     desk.close();
-    assertThrows(IOException.class, () -> Nats.connect(url));
+    assertThrows(IOException.class, () -> connect(url));
   }
 
   /** What a test of code that needs a server, and brings none, looks like. */
@@ -47,7 +52,7 @@ class OrderDeskTest {
 
     @Test
     void meetEachOther(@ServerUrl String url, InternalClient inside) throws Exception {
-      try (Connection outside = Nats.connect(url)) {
+      try (Connection outside = connect(url)) {
         Subscription offers = outside.subscribe("offers");
         outside.flush(PATIENCE);
         inside.publish("offers", "half price".getBytes(UTF_8));
@@ -61,7 +66,7 @@ class OrderDeskTest {
       String url = server.url();
       server.restart();
       assertEquals(url, server.url());
-      Nats.connect(url).close();
+      connect(url).close();
     }
   }
 }

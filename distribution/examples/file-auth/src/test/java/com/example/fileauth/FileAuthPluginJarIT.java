@@ -38,11 +38,11 @@ class FileAuthPluginJarIT {
           .isEmpty()) {
         LockSupport.parkNanos(10_000_000); // the test has a time limit
       }
-      assertEquals(Login.ADMITTED, Login.answer(server, "anybody", "x"));
+      assertEquals(Login.ADMITTED, Login.answer(server, "alice", "blunder"));
       Files.writeString(config, "plugins { file-auth { file: \"" + users + "\", refresh: 3s } }");
       server.reload();
       assertEquals(Login.ADMITTED, Login.answer(server, "alice", "wonder"));
-      assertEquals(Login.REFUSED, Login.answer(server, "anybody", "x"));
+      assertEquals(Login.REFUSED, Login.answer(server, "alice", "blunder"));
       Files.delete(jar);
       while (server.pluginHost().plugin("file-auth").isPresent()) {
         LockSupport.parkNanos(10_000_000);
@@ -53,7 +53,7 @@ class FileAuthPluginJarIT {
       while (!Login.answer(server, "alice", "wonder").equals(Login.ADMITTED)) {
         LockSupport.parkNanos(10_000_000);
       }
-      assertEquals(Login.REFUSED, Login.answer(server, "anybody", "x"));
+      assertEquals(Login.REFUSED, Login.answer(server, "alice", "blunder"));
     }
   }
 }

@@ -27,7 +27,8 @@ class FileAuthPluginTest {
 
   private final ServerUnderTest server =
       ServerUnderTest.with(
-              "plugins { file-auth { file: \"${SERVER_DIR}/users\", refresh: \"10ms\" } }")
+              "authorization { timeout: 30 }\n"
+                  + "plugins { file-auth { file: \"${SERVER_DIR}/users\", refresh: \"10ms\" } }")
           .plugin("file-auth", FileAuthPlugin::new)
           .withoutListener();
   private Path users;

@@ -15,9 +15,9 @@ final class Login {
   static final String ADMITTED = "PONG";
   static final String REFUSED = "-ERR 'Authorization Violation'";
 
-  /** A line of the file, in which the password of alice is wonder. */
+  /** The line of alice, whose password is wonder. Few iterations keep a login within its time. */
   static final String ALICE =
-      "alice 100000:42uicksDFicpmZsYO5LYjw:tYNlDs89i0w/nBOn13imlKhkkxYz2u8g0KwB21HrZds\n";
+      "alice 1000:42uicksDFicpmZsYO5LYjw:pNR2JKG0TbEHmapUIhd2o2bTK5+yB4o7qklViDkCbzE\n";
 
   private Login() {}
 

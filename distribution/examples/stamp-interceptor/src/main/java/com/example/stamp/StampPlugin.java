@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class StampPlugin implements ServerPlugin {
 
-  private static final Duration DEADLINE = Duration.ofSeconds(1);
+  private static final Duration DEADLINE = Duration.ofSeconds(5);
   private static final int REJECT_ORDER = 10; // before the stamp, which would be wasted
   private static final int STAMP_ORDER = 20;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.natrium.kernel.NatsServer;
+import io.natrium.kernel.plugin.PluginState;
 import io.natrium.spi.session.InternalClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,16 +41,22 @@ class TimePluginJarIT {
         InternalClient client = server.client()) {
       assertEquals(Optional.empty(), ask(client, "time.now"));
       Path jar = Files.copy(JAR, plugins.resolve(JAR.getFileName()));
-      while (!ask(client, "time.now").equals(Optional.of(ZoneOffset.UTC))) {
+      while (server
+          .pluginHost()
+          .plugin("time-service")
+          .filter(plugin -> plugin.state() == PluginState.ACTIVE)
+          .isEmpty()) {
         LockSupport.parkNanos(10_000_000); // the test has a time limit
       }
+      assertEquals(Optional.of(ZoneOffset.UTC), ask(client, "time.now"));
       Files.writeString(config, "plugins { time-service { subject: clock, zone: \"-03:00\" } }");
       server.reload();
       assertEquals(Optional.of(ZoneOffset.ofHours(-3)), ask(client, "clock"));
       Files.delete(jar);
-      while (ask(client, "clock").isPresent()) {
+      while (server.pluginHost().plugin("time-service").isPresent()) {
         LockSupport.parkNanos(10_000_000);
       }
+      assertEquals(Optional.empty(), ask(client, "clock"));
       assertThrows(Exception.class, server::reload, "nobody reads the block any more");
     }
   }

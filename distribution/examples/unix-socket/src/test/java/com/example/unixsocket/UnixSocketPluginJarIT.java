@@ -51,6 +51,9 @@ class UnixSocketPluginJarIT {
           LockSupport.parkNanos(10_000_000);
         }
       }
+      while (server.pluginHost().plugin("unix-socket").isPresent()) {
+        LockSupport.parkNanos(10_000_000);
+      }
       assertFalse(Files.exists(path));
     }
   }

@@ -169,7 +169,8 @@ class UnixSocketPluginTest {
       assertTrue(read >= 0, "the server closed the connection after " + line);
       line.append((char) read);
     }
-    return line.toString().stripTrailing();
+    String text = line.toString().stripTrailing();
+    return text.equals("PING") ? line(answers) : text; // comes about two seconds after CONNECT
   }
 
   private static void send(SocketChannel client, String text) throws IOException {

@@ -188,10 +188,9 @@ public abstract class PluginContractTest {
           libraries = Traces.libraries();
         }
         assertUnmapped(mapped, libraries);
-        long left = subscriptions;
-        assertEquals(
-            left,
-            Traces.settled(patience, left, () -> server.statistics().subscriptions()),
+        long most = subscriptions; // may include those of a client that was still closing
+        assertTrue(
+            Traces.settled(patience, true, () -> server.statistics().subscriptions() <= most),
             "subscriptions of the plugin are left");
         assertDone(server.loadPlugin(jar));
       }

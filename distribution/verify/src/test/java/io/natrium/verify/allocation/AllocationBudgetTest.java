@@ -24,7 +24,7 @@ class AllocationBudgetTest {
 
   private static final int BATCH = 64;
   private static final int BATCHES = 800;
-  private static final int ROUNDS = 12;
+  private static final int ROUNDS = 60;
   private static final double PER_DELIVERY = 0.5;
   private static final double PER_READ_AND_FLUSH = 128;
   private static final double PER_NEW_SUBJECT = 512;
@@ -171,12 +171,14 @@ class AllocationBudgetTest {
       throws Exception {
     try (RawClient requester = near.connect();
         RawClient responder = far.connect();
-        InternalClient probe = near.server().client()) {
+        InternalClient probe = near.server().client();
+        InternalClient farProbe = far.server().client()) {
       requester.subscribe(inboxes + '*', "1");
       requester.flush();
       responder.subscribe("alloc.service", "1");
       responder.flush();
       Await.until("the service is known", () -> probe.hasInterest("alloc.service"));
+      Await.until("the inboxes are known", () -> farProbe.hasInterest(inboxes + 0));
       ServerAllocation allocation = new ServerAllocation();
       double least = Double.MAX_VALUE;
       for (int round = 0; round < ROUNDS && least > budget; round++) {

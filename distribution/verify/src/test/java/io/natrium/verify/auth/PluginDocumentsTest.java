@@ -7,16 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.Registration;
-import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.BadMonitorRequest;
-import io.natrium.spi.monitor.MonitorEndpoint;
-import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.verify.client.EmbeddedServer;
+import io.natrium.verify.plugins.ScriptedEndpoint;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -58,25 +56,19 @@ class PluginDocumentsTest {
       return context
           .monitoring()
           .register(
-              new MonitorEndpoint() {
-                @Override
-                public String name() {
-                  return name;
-                }
-
-                @Override
-                public void answer(MonitorRequest request, JsonOut out) {
-                  String asked = request.text("where");
-                  String where = asked.isEmpty() ? "here" : asked;
-                  if (where.equals("nowhere")) {
-                    throw new BadMonitorRequest("there is no such place");
-                  }
-                  if (where.equals("broken")) {
-                    throw new IllegalStateException("a bug");
-                  }
-                  out.beginObject().name("place").value(where).endObject();
-                }
-              });
+              new ScriptedEndpoint(
+                  name,
+                  (request, out) -> {
+                    String asked = request.text("where");
+                    String where = asked.isEmpty() ? "here" : asked;
+                    if (where.equals("nowhere")) {
+                      throw new BadMonitorRequest("there is no such place");
+                    }
+                    if (where.equals("broken")) {
+                      throw new IllegalStateException("a bug");
+                    }
+                    out.beginObject().name("place").value(where).endObject();
+                  }));
     }
 
     @Override

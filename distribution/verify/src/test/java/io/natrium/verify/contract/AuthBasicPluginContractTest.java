@@ -27,7 +27,7 @@ class AuthBasicPluginContractTest extends PluginContractTest {
 
   @Override
   protected String configuration() {
-    return "authorization { user: alice, password: pa55 }\n";
+    return "authorization { user: alice, password: pa55, timeout: 30 }\n";
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.inproc.InProcessConnection;
+import io.natrium.shared.jwt.AccountClaims;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.session.InternalClient;
 import java.io.BufferedReader;
@@ -22,6 +23,7 @@ class AuthCalloutPluginContractTest extends PluginContractTest {
   private static final String CONFIG =
       """
       authorization {
+        timeout: 30
         auth_callout {
           issuer: ABJHLOVMPA4CI6R5KLNGOB4GSLNIY7IOUPAJC4YFNDLQVIOBYQGUWVLA
           auth_users: [ nobody ]
@@ -33,7 +35,8 @@ class AuthCalloutPluginContractTest extends PluginContractTest {
   @Override
   protected Path jar() throws IOException {
     return PluginJar.of("auth-callout", AuthCalloutPlugin.class)
-        .libraries("bcprov-", "natrium-jwt-codec")
+        .libraries("bcprov-")
+        .libraryOf(AccountClaims.class)
         .write(folder(), "auth-callout.jar");
   }
 

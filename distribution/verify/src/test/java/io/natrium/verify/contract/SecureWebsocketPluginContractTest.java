@@ -9,7 +9,7 @@ class SecureWebsocketPluginContractTest extends WebsocketPluginContractTest {
 
   @Override
   protected String configuration() {
-    return "websocket { listen: \"127.0.0.1:-1\", tls { %s } }\n"
+    return "websocket { listen: \"127.0.0.1:-1\", handshake_timeout: 30, tls { %s, timeout: 30 } }\n"
         .formatted(TestCertificate.fields(folder()));
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.junit.ReservedPorts;
 import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
@@ -25,6 +26,9 @@ class TcpPluginContractTest extends PluginContractTest {
 
   private static final int PATIENCE_MILLIS = 10_000;
 
+  /** The server listens on the same port again after each reload of the plugin. */
+  private final int port = ReservedPorts.next();
+
   /**
    * What the libraries of a plugin call when they are unmapped is looked for on the class path,
    * where the tests have a second copy. That copy is loaded first, so that it is not taken for a
@@ -42,7 +46,7 @@ class TcpPluginContractTest extends PluginContractTest {
 
   @Override
   protected String configuration() {
-    return "host: 127.0.0.1\nport: -1\n";
+    return "host: 127.0.0.1\nport: " + port + "\n";
   }
 
   @Override
@@ -53,7 +57,7 @@ class TcpPluginContractTest extends PluginContractTest {
   /** The plugin has no options of its own; the kernel's for its listener are refused by it. */
   @Override
   protected List<String> refusedReloads() {
-    return List.of("host: 127.0.0.1\nport: -1\nserver_name: \"another\"\n");
+    return List.of(configuration() + "server_name: \"another\"\n");
   }
 
   /** A client that subscribes and publishes to itself. */

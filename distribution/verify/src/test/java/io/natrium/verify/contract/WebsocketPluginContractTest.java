@@ -15,7 +15,8 @@ import java.util.List;
 
 class WebsocketPluginContractTest extends PluginContractTest {
 
-  private static final String BLOCK = "listen: \"127.0.0.1:-1\", no_tls: true, compression: true";
+  private static final String BLOCK =
+      "listen: \"127.0.0.1:-1\", no_tls: true, compression: true, handshake_timeout: 30";
 
   @Override
   protected Path jar() throws IOException {

@@ -6,15 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.junit.ReservedPorts;
 import io.natrium.monitoring.MonitoringPlugin;
-import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.HealthCheck;
-import io.natrium.spi.monitor.MonitorEndpoint;
-import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.verify.client.EmbeddedServer;
+import io.natrium.verify.plugins.ScriptedEndpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -59,21 +57,15 @@ class PluginPageTest {
       context
           .monitoring()
           .register(
-              new MonitorEndpoint() {
-                @Override
-                public String name() {
-                  return "NUMBERZ";
-                }
-
-                @Override
-                public void answer(MonitorRequest request, JsonOut out) {
-                  out.beginArray();
-                  for (long i = 0; i < request.number("count"); i++) {
-                    out.value(i);
-                  }
-                  out.endArray();
-                }
-              });
+              new ScriptedEndpoint(
+                  "NUMBERZ",
+                  (request, out) -> {
+                    out.beginArray();
+                    for (long i = 0; i < request.number("count"); i++) {
+                      out.value(i);
+                    }
+                    out.endArray();
+                  }));
     }
 
     @Override

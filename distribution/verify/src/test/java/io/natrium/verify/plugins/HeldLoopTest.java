@@ -9,12 +9,12 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.ServerState;
 import io.natrium.kernel.plugin.PluginState;
 import io.natrium.spi.auth.AuthDecision;
-import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.intercept.Interception;
 import io.natrium.spi.intercept.InterceptorSpec;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.spi.session.InternalClient;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.tcp.netty.LoopOptions;
 import io.natrium.verify.client.Await;
@@ -24,10 +24,13 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -91,6 +94,21 @@ class HeldLoopTest {
     return client;
   }
 
+  /** One client on each loop. Two clients share a loop where the other loop is slow to start. */
+  private List<RawClient> connectToEach(NatsServer server, int loops) throws Exception {
+    Map<Thread, RawClient> byLoop = new HashMap<>();
+    BlockingQueue<Thread> callers = new LinkedBlockingQueue<>();
+    try (InternalClient inside = server.client()) {
+      inside.subscribe("loop", null, message -> callers.add(Thread.currentThread()));
+      while (byLoop.size() < loops) {
+        RawClient client = connect(server);
+        client.publish("loop", "");
+        byLoop.put(callers.take(), client);
+      }
+    }
+    return List.copyOf(byLoop.values());
+  }
+
   private void hold(RawClient client, int loops) throws IOException {
     client.publish("endless", "");
     Await.until("the loop is held", () -> endless.entered.get() == loops);
@@ -100,10 +118,7 @@ class HeldLoopTest {
   @ValueSource(ints = {1, 2})
   void shouldServeNewClientsAndEndWhileEveryLoopIsHeld(int loops) throws Exception {
     NatsServer server = start(loops);
-    List<RawClient> first = new ArrayList<>();
-    for (int i = 0; i < loops; i++) {
-      first.add(connect(server));
-    }
+    List<RawClient> first = connectToEach(server, loops);
     for (int i = 0; i < loops; i++) {
       hold(first.get(i), i + 1);
     }
@@ -121,20 +136,15 @@ class HeldLoopTest {
   void shouldLetOthersInWhenTheAuthenticatorThatHoldsALoopAsksForNothing() throws Exception {
     CountDownLatch entered = new CountDownLatch(1);
     Authenticator stuck =
-        new Authenticator() {
-          @Override
-          public boolean required() {
-            return false;
-          }
-
-          @Override
-          public CompletionStage<AuthDecision> decide(AuthRequest request) {
-            while (request.credentials().user().equals("stuck") && !endless.over) {
-              entered.countDown();
-            }
-            return CompletableFuture.completedStage(new AuthDecision.Abstain());
-          }
-        };
+        new ScriptedAuthenticator(
+            0,
+            false,
+            request -> {
+              while (request.credentials().user().equals("stuck") && !endless.over) {
+                entered.countDown();
+              }
+              return new AuthDecision.Abstain();
+            });
     try (NatsServer server =
         NatsServer.builder()
             .configText("listen: \"127.0.0.1:-1\"")

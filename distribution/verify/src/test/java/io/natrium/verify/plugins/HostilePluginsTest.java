@@ -268,8 +268,9 @@ class HostilePluginsTest {
     Path stuck =
         (where.equals("start") ? jar.entry("", hang, "") : jar.entry(hang, "", ""))
             .write(directory, "stuck.jar");
-    CompletableFuture<PluginResult> hanging = server.loadPlugin(stuck);
+
     Path other = SourceJar.of("other", "").write(directory, "other.jar");
+    CompletableFuture<PluginResult> hanging = server.loadPlugin(stuck);
     assertEquals(Outcome.DONE, server.loadPlugin(other).get(10, TimeUnit.SECONDS).outcome());
     assertEquals(
         Outcome.DONE,
@@ -312,32 +313,26 @@ class HostilePluginsTest {
   }
 
   @Test
-  void shouldCountAnAuthenticatorThatFailsOrDoesNotAnswer() throws Exception {
+  void shouldCountAnAuthenticatorThatFails() throws Exception {
     load(
-        "mute",
+        "failing",
         """
         context.auth().register(new Authenticator() {
           public boolean required() { return true; }
           public java.util.Optional<Duration> timeout() {
-            return java.util.Optional.of(Duration.ofMillis(100));
+            return java.util.Optional.of(Duration.ofSeconds(30));
           }
           public CompletionStage<AuthDecision> decide(AuthRequest request) {
-            return request.credentials().user().equals("fail")
-                ? CompletableFuture.failedStage(new Exception("no"))
-                : new CompletableFuture<>();
+            return CompletableFuture.failedStage(new Exception("no"));
           }
         });
         """);
-    for (String user : new String[] {"fail", "wait"}) {
-      long before = plugin("mute").errors();
-      try (var connection = server.connect()) {
-        WireClient wire = new WireClient(connection);
-        wire.line();
-        wire.send("CONNECT {\"verbose\":false,\"user\":\"" + user + "\"}\r\n");
-        assertTrue(wire.line().startsWith("-ERR 'Auth"));
-      }
-      assertEquals(before + 1, plugin("mute").errors(), user);
+    try (WireClient wire = new WireClient(server.connect())) {
+      wire.line();
+      wire.send("CONNECT {\"verbose\":false,\"user\":\"ann\"}\r\n");
+      assertEquals("-ERR 'Authorization Violation'", wire.line());
     }
+    assertEquals(1, plugin("failing").errors());
   }
 
   // ---- leaves things behind

@@ -102,7 +102,7 @@ class InterceptorSlotTest {
       while (!over.get()) {
         publisher.send("PUB a 5\r\n" + (10_000 + number) + "\r\n");
         assertNext("checked " + (10_000 + number));
-        number++;
+        number = (number + 1) % 10_000;
       }
       reloads.join();
     }

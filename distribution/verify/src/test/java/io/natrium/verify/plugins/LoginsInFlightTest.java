@@ -19,7 +19,7 @@ class LoginsInFlightTest {
   private static final Duration GRACE = Duration.ofSeconds(5);
   private static final int LOGINS = 20;
 
-  /** Decides on a thread of its own pool, after a while. */
+  /** Decides on a thread of its own pool, after a while or when the plugin stops. */
   private static final String AUTHENTICATOR =
       """
       var pool = context.executors().pool("check", %d);
@@ -33,7 +33,7 @@ class LoginsInFlightTest {
             try {
               Thread.sleep(%d);
             } catch (InterruptedException stopped) {
-              return new AuthDecision.Deny("stopped");
+              Thread.currentThread().interrupt();
             }
             return %s;
           }, pool);
@@ -46,8 +46,8 @@ class LoginsInFlightTest {
 
   @TempDir Path directory;
 
-  private NatsServer start(int threads, int millis) throws Exception {
-    write(threads, millis, ADMIT);
+  private NatsServer start(int threads, String verdict) throws Exception {
+    write(threads, 60_000, verdict);
     return NatsServer.builder()
         .configText("host: 127.0.0.1\nport: -1\n")
         .plugin("tcp", new TcpPlugin())
@@ -86,7 +86,7 @@ class LoginsInFlightTest {
 
   @Test
   void shouldBeDecidedOnByTheNewBuild() throws Exception {
-    try (NatsServer server = start(LOGINS, 3000)) {
+    try (NatsServer server = start(LOGINS, ADMIT)) {
       write(LOGINS, 0, DENY);
       assertEquals(
           Collections.nCopies(LOGINS, "-ERR 'Authorization Violation'"),
@@ -96,7 +96,7 @@ class LoginsInFlightTest {
 
   @Test
   void shouldNotBeRefusedBecauseOfTheReload() throws Exception {
-    try (NatsServer server = start(2, 60_000)) {
+    try (NatsServer server = start(2, DENY)) {
       write(LOGINS, 0, ADMIT);
       assertEquals(Collections.nCopies(LOGINS, "PONG"), reloadDuringLogins(server));
     }

@@ -7,15 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.auth.AuthDecision;
-import io.natrium.spi.auth.AuthRequest;
-import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.UserLimits;
 import io.natrium.spi.intercept.Interception;
-import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.link.LinkRole;
-import io.natrium.spi.monitor.MonitorEndpoint;
-import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -28,9 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -167,23 +160,7 @@ class PluginMistakesTest {
             Optional.of(Instant.MAX));
     context
         .auth()
-        .register(
-            new Authenticator() {
-              @Override
-              public int order() {
-                return 0;
-              }
-
-              @Override
-              public boolean required() {
-                return true;
-              }
-
-              @Override
-              public CompletionStage<AuthDecision> decide(AuthRequest request) {
-                return CompletableFuture.completedStage(new AuthDecision.Admit(grant));
-              }
-            });
+        .register(new ScriptedAuthenticator(0, true, request -> new AuthDecision.Admit(grant)));
     try (RawClient client = server.connect()) {
       client.send("SUB me 1\r\nPUB $SYS.REQ.USER.INFO me 0\r\n\r\n");
       assertTrue(client.message().text().contains("\"expires\":" + Long.MAX_VALUE));
@@ -196,18 +173,7 @@ class PluginMistakesTest {
     context.monitoring().health("clumsy", request -> missLibrary());
     context
         .monitoring()
-        .register(
-            new MonitorEndpoint() {
-              @Override
-              public String name() {
-                return "HALFZ";
-              }
-
-              @Override
-              public void answer(MonitorRequest request, JsonOut out) {
-                out.beginObject();
-              }
-            });
+        .register(new ScriptedEndpoint("HALFZ", (request, out) -> out.beginObject()));
     assertDocumentHas("VARZ", "max_payload");
     assertDocumentHas("HEALTHZ", "clumsy: the check failed");
     assertDocumentHas("HALFZ", "could not be written");

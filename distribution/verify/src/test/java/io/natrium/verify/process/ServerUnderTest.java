@@ -121,7 +121,7 @@ public final class ServerUnderTest implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly();
+    process.destroyForcibly().onExit().join(); // a test deletes its folder next
   }
 
   private void follow() {

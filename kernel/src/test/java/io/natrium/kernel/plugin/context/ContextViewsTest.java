@@ -11,6 +11,7 @@ import io.natrium.kernel.plugin.lifecycle.ScriptedPlugin;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
+import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.intercept.Interception;
 import io.natrium.spi.intercept.InterceptorSpec;
@@ -36,6 +37,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What a plugin registers, as the kernel gets it. */
 class ContextViewsTest {
@@ -160,27 +162,28 @@ class ContextViewsTest {
     assertEquals(List.of("taken by one", "closed by one"), kit.kernel.slots);
   }
 
+  private record Lenient(CompletionStage<AuthDecision> verdict) implements Authenticator {
+    @Override
+    public int order() {
+      return 7;
+    }
+
+    @Override
+    public boolean required() {
+      return false;
+    }
+
+    @Override
+    public CompletionStage<AuthDecision> decide(AuthRequest request) {
+      return verdict;
+    }
+  }
+
   @Test
   void shouldPassAuthenticatorsOnAndFailThemClosedAfterTheStop() {
     context
         .auth()
-        .register(
-            new Authenticator() {
-              @Override
-              public int order() {
-                return 7;
-              }
-
-              @Override
-              public boolean required() {
-                return false;
-              }
-
-              @Override
-              public CompletionStage<AuthDecision> decide(AuthRequest request) {
-                return CompletableFuture.completedStage(new AuthDecision.Abstain());
-              }
-            });
+        .register(new Lenient(CompletableFuture.completedStage(new AuthDecision.Abstain())));
     Authenticator kept = kit.kernel.authenticators.get(0);
     assertEquals(7, kept.order());
     assertEquals(false, kept.required());
@@ -189,6 +192,29 @@ class ContextViewsTest {
     assertTrue(kit.kernel.authenticators.isEmpty());
     assertTrue(kept.required(), "unknown counts as required");
     assertTrue(kept.decide(REQUEST).toCompletableFuture().isCompletedExceptionally());
+  }
+
+  @Test
+  @Timeout(30)
+  void shouldCountAnAuthenticatorThatDoesNotAnswer() {
+    context.auth().register(new Lenient(new CompletableFuture<>()));
+    AuthRequest hasty =
+        new AuthRequest(
+            "nats",
+            REQUEST.peer(),
+            Optional.empty(),
+            Credentials.NONE,
+            "",
+            false,
+            ClientDescription.UNKNOWN,
+            Duration.ofMillis(1));
+
+    kit.kernel.authenticators.get(0).decide(hasty);
+
+    while (kit.plugin("one").errors() == 0 && !Thread.interrupted()) {
+      Thread.onSpinWait();
+    }
+    assertEquals(1, kit.plugin("one").errors());
   }
 
   @Test

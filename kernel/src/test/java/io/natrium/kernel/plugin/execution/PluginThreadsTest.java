@@ -115,7 +115,8 @@ class PluginThreadsTest {
             })
         .start();
     running.await();
-    assertEquals(List.of(), threads.end(Duration.ofSeconds(2)));
+    threads.hurry();
+    assertEquals(List.of(), threads.end(WAIT));
   }
 
   @Test

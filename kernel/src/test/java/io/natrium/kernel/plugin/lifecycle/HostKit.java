@@ -16,12 +16,14 @@ import java.util.List;
 public final class HostKit implements AutoCloseable {
 
   public static final Duration GRACE = Duration.ofSeconds(5);
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   public final FakeKernel kernel = new FakeKernel();
   final FakeSections sections = new FakeSections();
   final ClassPathSource classPath = new ClassPathSource();
   private final List<PluginSource> sources = new ArrayList<>(List.of(classPath));
-  private CallDeadlines deadlines = CallDeadlines.STANDARD;
+  Duration stopDeadline = PATIENCE;
+  Duration threadsDeadline = CallDeadlines.STANDARD.threads();
   public PluginHost host;
 
   public HostKit add(String id, ServerPlugin plugin) {
@@ -34,14 +36,9 @@ public final class HostKit implements AutoCloseable {
     return this;
   }
 
-  /** Makes the deadlines this short, but for that of the declaration, which loads classes. */
-  HostKit impatient(Duration deadline) {
-    deadlines =
-        new CallDeadlines(CallDeadlines.STANDARD.declare(), deadline, deadline, deadline, deadline);
-    return this;
-  }
-
   HostKit discover() {
+    CallDeadlines deadlines =
+        new CallDeadlines(PATIENCE, PATIENCE, PATIENCE, stopDeadline, threadsDeadline);
     host = new PluginHost(sections, sources, deadlines);
     host.discover();
     return this;

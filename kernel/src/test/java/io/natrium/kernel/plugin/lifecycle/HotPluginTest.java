@@ -449,7 +449,8 @@ class HotPluginTest {
   void shouldFindAThreadThatAPluginStartedByItself() throws IOException {
     String own =
         "Thread own = new Thread(() -> { try { Thread.sleep(60_000); }"
-            + " catch (InterruptedException e) { } }, \"forgotten\"); own.setDaemon(true); own.start();";
+            + " catch (InterruptedException e) { } }, \"forgotten\"); own.setDaemon(true); own.start();"
+            + " while (own.getState() != Thread.State.TIMED_WAITING) Thread.yield();";
     PluginJar.of("careless", own).write(directory, "c.jar");
     kit.jars(directory).start();
     ClassLoader loader = loaderOf("careless").get();
@@ -460,8 +461,13 @@ class HotPluginTest {
 
   @Test
   void shouldUnloadAPluginThatHangs() throws IOException {
-    PluginJar.of("stuck", "new CountDownLatch(1).await();").write(directory, "s.jar");
-    kit.impatient(Duration.ofMillis(200)).jars(directory).start();
+    PluginJar.of("stuck")
+        .entry(
+            "declaration.startWithin(Duration.ofMillis(200));",
+            "new CountDownLatch(1).await();",
+            "")
+        .write(directory, "s.jar");
+    kit.jars(directory).start();
     assertEquals(PluginState.FAILED, kit.state("stuck"));
     WeakReference<ClassLoader> loader = loaderOf("stuck");
     assertNotNull(loader.get());

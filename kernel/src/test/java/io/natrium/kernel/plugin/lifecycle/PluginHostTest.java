@@ -49,6 +49,9 @@ class PluginHostTest {
 
   private static final Duration SHORT = Duration.ofMillis(200);
 
+  /** A deadline that one callback overruns, and within which a busy machine runs another. */
+  private static final Duration DEADLINE = Duration.ofMillis(1500);
+
   private final HostKit kit = new HostKit();
   private final List<String> calls = new CopyOnWriteArrayList<>();
 
@@ -215,25 +218,12 @@ class PluginHostTest {
   }
 
   @Test
-  void shouldGiveUpOnAStartThatHangs() throws InterruptedException {
-    CountDownLatch never = new CountDownLatch(1);
-    kit.impatient(SHORT);
-    add("stuck").starting(context -> never.await());
-    add("other");
-    kit.start();
-    assertEquals(PluginState.FAILED, kit.state("stuck"));
-    assertTrue(kit.plugin("stuck").reason().startsWith("start took more than 200 ms"));
-    assertEquals(PluginState.ACTIVE, kit.state("other"));
-    assertFalse(calls.contains("stuck stop"), "callbacks must not overlap");
-  }
-
-  @Test
-  void shouldRefuseRegistrationsOfAStartThatWasGivenUp() throws Exception {
+  void shouldGiveUpOnAStartThatHangsAndRefuseItsRegistrations() throws Exception {
     CountDownLatch release = new CountDownLatch(1);
     AtomicReference<Throwable> late = new AtomicReference<>();
     CountDownLatch done = new CountDownLatch(1);
-    kit.impatient(SHORT);
     add("late")
+        .declaring(it -> it.startWithin(DEADLINE))
         .starting(
             context -> {
               awaitUninterruptibly(release);
@@ -244,7 +234,14 @@ class PluginHostTest {
               }
               done.countDown();
             });
+    add("other");
     kit.start();
+
+    assertEquals(PluginState.FAILED, kit.state("late"));
+    assertTrue(kit.plugin("late").reason().startsWith("start took more than 1500 ms"));
+    assertEquals(PluginState.ACTIVE, kit.state("other"));
+    assertFalse(calls.contains("late stop"), "callbacks must not overlap");
+
     release.countDown();
     assertTrue(done.await(10, TimeUnit.SECONDS));
     assertEquals("plugin late is stopped", late.get().getMessage());
@@ -279,7 +276,7 @@ class PluginHostTest {
   @Test
   void shouldStopTheOthersWhenOneHangsInStop() {
     CountDownLatch never = new CountDownLatch(1);
-    kit.impatient(SHORT);
+    kit.stopDeadline = DEADLINE;
     add("first");
     add("stuck").stop = () -> awaitUninterruptibly(never);
     add("last");
@@ -321,7 +318,7 @@ class PluginHostTest {
   void shouldGoOnWhenTheGraceIsOver() {
     ScriptedPlugin slow = add("slow");
     slow.drained = new CompletableFuture<>();
-    kit.impatient(SHORT).start();
+    kit.start();
     kit.host.drainAll(DrainReason.SHUTDOWN, SHORT);
     kit.host.stopAll();
     assertEquals(PluginState.STOPPED, kit.state("slow"));
@@ -612,7 +609,7 @@ class PluginHostTest {
   void shouldNameTheThreadsThatDoNotEnd() throws Exception {
     CountDownLatch never = new CountDownLatch(1);
     AtomicReference<Thread> stray = new AtomicReference<>();
-    kit.impatient(SHORT);
+    kit.threadsDeadline = SHORT;
     add("leaky")
         .starting(
             context -> {

@@ -90,7 +90,7 @@ public final class PluginJar {
         import java.time.Duration;
         import java.util.concurrent.*;
         public class Entry implements ServerPlugin {
-          static java.util.List<Object> kept = new java.util.ArrayList<>();
+          static java.util.List<Object> kept = new CopyOnWriteArrayList<>();
           public void declare(Declaration declaration) { %s }
           public void start(PluginContext context) throws Exception { %s }
           public CompletionStage<Void> drain(DrainReason reason, Duration grace) {
