@@ -233,29 +233,33 @@ final class StreamEndpoints {
 
   private CompletionStage<Consumer<JsonOut>> info(ApiCall call) {
     Question question = call.readOptional(Question::read);
-    AccountStreams streams = call.served().streams();
-    CompletionStage<Details> details =
-        question.isSimple()
-            ? CompletableFuture.completedStage(Details.NONE)
-            : streams.read(call.stream(), question::details);
-    return streams
-        .info(call.stream())
-        .thenCombine(
-            details,
-            (info, known) ->
-                out -> {
-                  List<String> subjects = known.subjects().keySet().stream().sorted().toList();
-                  Page<String> page = Page.of(subjects, question.offset(), SUBJECTS);
-                  if (subjects.isEmpty()) {
-                    new Page<>(0, 0, 0, List.of()).write(out);
-                  } else {
-                    page.write(out);
-                  }
-                  Map<String, Long> shown = new LinkedHashMap<>();
-                  page.elements().forEach(name -> shown.put(name, known.subjects().get(name)));
-                  StreamInfoJson own = json.in(call.account().name());
-                  own.write(info, new Details(shown, known.deleted()), out);
-                  own.alternates(call, out);
-                });
+    return call.served()
+        .streams()
+        .info(
+            call.stream(),
+            (info, messages) ->
+                answer(
+                    call,
+                    question,
+                    info,
+                    question.isSimple() ? Details.NONE : question.details(messages)));
+  }
+
+  private Consumer<JsonOut> answer(
+      ApiCall call, Question question, StreamInfo info, Details known) {
+    return out -> {
+      List<String> subjects = known.subjects().keySet().stream().sorted().toList();
+      Page<String> page = Page.of(subjects, question.offset(), SUBJECTS);
+      if (subjects.isEmpty()) {
+        new Page<>(0, 0, 0, List.of()).write(out);
+      } else {
+        page.write(out);
+      }
+      Map<String, Long> shown = new LinkedHashMap<>();
+      page.elements().forEach(name -> shown.put(name, known.subjects().get(name)));
+      StreamInfoJson own = json.in(call.account().name());
+      own.write(info, new Details(shown, known.deleted()), out);
+      own.alternates(call, out);
+    };
   }
 }

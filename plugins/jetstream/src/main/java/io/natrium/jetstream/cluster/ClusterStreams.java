@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -138,8 +139,8 @@ record ClusterStreams(String account, Node node, Decisions decisions, StreamLead
   }
 
   @Override
-  public CompletionStage<StreamInfo> info(String name) {
-    return local().info(name);
+  public <T> CompletionStage<T> info(String name, BiFunction<StreamInfo, StoredMessages, T> body) {
+    return local().info(name, body);
   }
 
   @Override

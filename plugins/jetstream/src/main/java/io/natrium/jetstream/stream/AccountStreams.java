@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.store.Record;
 import io.natrium.spi.session.Message;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -81,7 +82,16 @@ public interface AccountStreams extends ConfiguredStreams {
   CompletionStage<Void> delete(String name);
 
   /** The state of a stream. */
-  CompletionStage<StreamInfo> info(String name);
+  default CompletionStage<StreamInfo> info(String name) {
+    return info(name, (info, messages) -> info);
+  }
+
+  /**
+   * Reads the state and the messages of a stream at one moment, on its thread.
+   *
+   * @param body must not block
+   */
+  <T> CompletionStage<T> info(String name, BiFunction<StreamInfo, StoredMessages, T> body);
 
   /** Removes messages and returns how many. */
   CompletionStage<Long> purge(String name, Purge purge);

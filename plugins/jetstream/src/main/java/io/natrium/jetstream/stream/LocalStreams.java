@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -122,12 +123,15 @@ final class LocalStreams implements AccountStreams {
     bytes.heap().require(weight(config));
     Shard shard = shards.of(config);
     CompletableFuture<Long> created = new CompletableFuture<>();
+    // Before the task, so that the thread of the shard reads the state.
+    CompletionStage<StreamInfo> info =
+        created.thenApply(number -> shard.info(shard.table().get(number), true));
     shard.execute(
         () ->
             shard
                 .table()
                 .create(StreamState.of(account, shard.now(), config), created, shard.now()));
-    return created.thenApply(number -> shard.info(shard.table().get(number), true));
+    return info;
   }
 
   /** Does something with a running stream on the thread of its shard. */
@@ -203,9 +207,12 @@ final class LocalStreams implements AccountStreams {
   }
 
   @Override
-  public CompletionStage<StreamInfo> info(String name) {
+  public <T> CompletionStage<T> info(String name, BiFunction<StreamInfo, StoredMessages, T> body) {
     return with(
-        name, place -> CompletableFuture.completedStage(place.shard().info(place.stream(), false)));
+        name,
+        place ->
+            CompletableFuture.completedStage(
+                body.apply(place.shard().info(place.stream(), false), place.stream().messages())));
   }
 
   @Override
