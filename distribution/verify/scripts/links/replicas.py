@@ -2,9 +2,10 @@
 """Replicated streams at their edges, on three servers of one kind. The fault table has crashes and partitions."""
 import json
 import pathlib
+import signal
 import time
 
-from lab import main, same, until
+from lab import background, main, same, until
 
 ACCOUNTS = '''accounts { A { jetstream: true, users: [{user: a, password: a}] }
                          $SYS { users: [{user: s, password: s}] } }'''
@@ -86,5 +87,24 @@ def batch_over_max_pending(lab, kinds):
     return results[1]
 
 
+def planned_stops(lab, kinds):
+    """Gives the longest wait of a publisher while the leader stops, which must not include an election by timeout."""
+    servers = cluster(lab, kinds)
+    create(servers[0].client(), 'S')
+    waits = []
+    for _ in range(5):
+        store(servers[0].client(), 'S')
+        number = int(servers[0].client().api('STREAM.INFO.S')['cluster']['leader'][1:])
+        leader, client, longest = servers[number], servers[number - 1].client(), 0
+        stopping = background(leader.stop, signal.SIGTERM)
+        while stopping.is_alive():
+            longest = max(longest, until(lambda: '"seq"' in (client.request('S', 'x', .2) or ''), 'an acknowledgement'))
+        waits.append(longest)
+        leader.start()
+        until(lambda: all(map(is_healthy, servers)), 'a healthy cluster', 90)
+    assert max(waits) < 2, waits
+    return waits
+
+
 if __name__ == '__main__':
-    main(__doc__, [erased_while_away, batch_over_max_pending], 'NNN')
+    main(__doc__, [erased_while_away, batch_over_max_pending, planned_stops], 'NNN')

@@ -187,6 +187,18 @@ public final class JetStreamPlugin implements ServerPlugin {
     return named.orElseGet(() -> temporary.root()).resolve("jetstream").resolve("natrium");
   }
 
+  /** A transfer of leadership needs the answers of the other servers (CORE-39). */
+  @Override
+  public synchronized void beforeDrain(DrainReason reason, Duration grace) {
+    if (running != null) {
+      running
+          .leave()
+          .toCompletableFuture()
+          .completeOnTimeout(null, grace.toMillis() / 2, TimeUnit.MILLISECONDS)
+          .join();
+    }
+  }
+
   @Override
   public synchronized CompletionStage<Void> drain(DrainReason reason, Duration grace) {
     if (reason == DrainReason.LAME_DUCK) {

@@ -46,6 +46,7 @@ final class RunningJetStream {
   private final Optional<JetStreamCluster> cluster;
   private final List<Registration> services = new ArrayList<>();
   private final JournalMeter meter = new JournalMeter();
+  private CompletionStage<Void> left;
   private CompletionStage<Void> closed;
 
   /**
@@ -133,11 +134,13 @@ final class RunningJetStream {
     return cluster.map(all -> all.streams(account)).orElseGet(() -> streams.streams(account));
   }
 
-  /** Makes other servers the leaders, before a planned stop. */
+  /** Makes other servers the leaders, before a planned stop. The stage does not fail. */
   CompletionStage<Void> leave() {
-    return cluster.isEmpty() || closed != null
-        ? CompletableFuture.completedStage(null)
-        : cluster.get().leave().handle((done, failure) -> null);
+    left =
+        cluster.isEmpty() || closed != null
+            ? CompletableFuture.completedStage(null)
+            : cluster.get().leave().handle((done, failure) -> null);
+    return left;
   }
 
   /** Writes streams in files with another kind of journal. Blocks. */
@@ -152,7 +155,7 @@ final class RunningJetStream {
    */
   CompletionStage<Void> close() {
     if (closed == null) {
-      closed = leave().thenCompose(left -> end());
+      closed = (left == null ? leave() : left).thenCompose(done -> end());
     }
     return closed;
   }

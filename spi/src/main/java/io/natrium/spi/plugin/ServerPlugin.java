@@ -32,6 +32,13 @@ public interface ServerPlugin {
   void start(PluginContext context) throws Exception;
 
   /**
+   * Hands work to others while messages still reach the plugin, before the {@link #drain} of a
+   * shutdown, a reload or an unload. May block; the time counts against the grace of that drain.
+   * Does nothing by default.
+   */
+  default void beforeDrain(DrainReason reason, Duration grace) {}
+
+  /**
    * Finishes what is under way. New work no longer reaches the plugin. The kernel goes on when the
    * stage completes or the grace is over, whichever is first. By default there is nothing to
    * finish.

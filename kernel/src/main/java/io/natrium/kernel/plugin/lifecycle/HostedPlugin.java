@@ -340,6 +340,7 @@ final class HostedPlugin {
             "drain",
             () -> {
               if (why != DrainReason.LAME_DUCK) {
+                entry.beforeDrain(why, grace);
                 scope.ledger().quiet();
               }
               if (leaves) {
