@@ -25,6 +25,7 @@ public interface ConsensusGroup {
 
   /**
    * Completes when all earlier proposals are applied and no other member can have a later state.
+   * Fails during a transfer of leadership, which each further entry would delay.
    */
   CompletionStage<Void> barrier();
 

@@ -39,6 +39,7 @@ public final class Group {
   private final GroupJournal journal;
   private final Election election;
   private final GroupHandle handle;
+  private final Succession succession = new Succession(this);
   private final ArrayDeque<Gated> gate = new ArrayDeque<>();
   private ReplicatedState state;
 
@@ -154,6 +155,10 @@ public final class Group {
 
   Election election() {
     return election;
+  }
+
+  Succession succession() {
+    return succession;
   }
 
   RaftEngine engine() {
@@ -341,6 +346,7 @@ public final class Group {
       send(next.peer(), next.message());
     }
     log.recent().trim(log.applied().index(), everywhere);
+    succession.run();
     handle.run();
   }
 
@@ -452,6 +458,7 @@ public final class Group {
   void end() {
     isEnding = true;
     restart();
+    succession.end();
   }
 
   /** The member is gone. */

@@ -30,7 +30,7 @@ final class GroupHandle implements ConsensusGroup {
   /** Completes when the engine runs; null if nobody waits. */
   private CompletableFuture<Void> running;
 
-  /** Completes when another member leads; null if nobody waits. */
+  /** Completes when another member serves; null if nobody waits. */
   private CompletableFuture<Void> transferred;
 
   private long transferEnd;
@@ -60,10 +60,14 @@ final class GroupHandle implements ConsensusGroup {
   @Override
   public CompletionStage<Void> barrier() {
     return asLeader(
-        leadership ->
-            group.hasLease() && leadership.proposals().isEmpty()
-                ? CompletableFuture.completedStage(null)
-                : replicate(leadership, Records.NONE).thenRun(() -> {}));
+        leadership -> {
+          if (leadership.isLeaving()) {
+            throw new NotLeaderException(name());
+          }
+          return group.hasLease() && leadership.proposals().isEmpty()
+              ? CompletableFuture.completedStage(null)
+              : replicate(leadership, Records.NONE).thenRun(() -> {});
+        });
   }
 
   private static CompletionStage<Object> replicate(Leadership leadership, byte[] body) {
@@ -145,7 +149,7 @@ final class GroupHandle implements ConsensusGroup {
       running = null;
       done.complete(null);
     }
-    if (transferred == null) {
+    if (transferred == null || group.succession().isPending() && host.now() <= transferEnd) {
       return;
     }
     if (!status.leader().isEmpty() && !status.leader().equals(host.self())) {

@@ -98,6 +98,11 @@ final class Leadership {
     return phase != Phase.ELECTED && phase != Phase.HANDED_OVER;
   }
 
+  /** Whether a transfer has begun, so that new requests belong to the successor. */
+  boolean isLeaving() {
+    return phase != Phase.ELECTED && phase != Phase.SERVING;
+  }
+
   /** When the leader has to step down unless followers answer or a transfer ends. */
   long deadline() {
     return Math.min(leaseEnd, transferEnd);
@@ -260,6 +265,7 @@ final class Leadership {
     if (phase == Phase.ELECTED && log.applied().reaches(first)) {
       phase = Phase.SERVING;
       group.state().lead();
+      feeds.values().forEach(feed -> feed.tell(first.index())); // the former leader may wait
     }
     if (phase == Phase.SERVING) {
       changes.run(feeds);
@@ -267,6 +273,7 @@ final class Leadership {
     } else if (phase == Phase.WITHDRAWN && drained.isDone()) {
       phase = Phase.FINISHED;
       group.state().finish();
+      group.succession().begin();
     }
     // What the state has decided after it met damage must not get into the log.
     if (isServing() && !log.isPartial()) {

@@ -46,6 +46,9 @@ public interface ReplicatedState {
   /** The second step of a transfer of leadership: adds its last records. */
   default void finish() {}
 
+  /** After {@link #finish}: the successor serves or is overdue, so clients may ask again. */
+  default void redirect() {}
+
   /** This member has stopped leading. Records in flight may still come to {@link #apply}. */
   default void follow() {}
 

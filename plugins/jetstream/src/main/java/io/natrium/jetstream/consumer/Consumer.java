@@ -410,6 +410,8 @@ final class Consumer {
     settlement.close();
     if (requests != null) {
       requests.end(status);
+    } else if (config.direct() && status.equals(Status.LEADERSHIP_CHANGE)) {
+      subscribers.dismiss(); // the next leader does not have this consumer
     }
   }
 

@@ -20,6 +20,9 @@ final class ConsumerSubscriptions {
   private final List<Subscription> subscriptions = new ArrayList<>();
   private boolean isAllowed = true;
 
+  /** The subscription to pull requests during a transfer of leadership, else null. */
+  private Subscription parking;
+
   ConsumerSubscriptions(Shard shard, AccountOutlet outlet, String stream, ConsumerTraffic traffic) {
     this.shard = shard;
     this.outlet = outlet;
@@ -30,7 +33,12 @@ final class ConsumerSubscriptions {
   /** Subscribes, unless it has. */
   void open() {
     if (isAllowed && subscriptions.isEmpty()) {
-      subscribe("$JS.API.CONSUMER.MSG.NEXT." + stream + ".*", traffic::request);
+      if (parking == null) {
+        subscribe("$JS.API.CONSUMER.MSG.NEXT." + stream + ".*", traffic::request);
+      } else {
+        subscriptions.add(parking);
+        parking = null;
+      }
       for (String from : List.of("", outlet.origin())) {
         subscribe("$JS.ACK." + from + stream + ".>", traffic::acknowledge);
         subscribe("$JS.FC." + from + stream + ".>", traffic::flowControl);
@@ -49,6 +57,26 @@ final class ConsumerSubscriptions {
     if (!isAllowed) {
       close();
     }
+  }
+
+  /**
+   * Lets pull requests wait until {@link #redirect}, also after {@link #close}. A client that pulls
+   * between two leaders would get "no responders", and pull again only after missed heartbeats.
+   */
+  void park() {
+    if (!subscriptions.isEmpty()) {
+      parking = subscriptions.remove(0); // the first one is that of the pull requests
+      traffic.park();
+    }
+  }
+
+  /** Ends {@link #park}, and has the clients pull again. */
+  void redirect() {
+    if (parking != null) {
+      outlet.outbox().client().unsubscribe(parking);
+      parking = null;
+    }
+    traffic.redirect();
   }
 
   void close() {

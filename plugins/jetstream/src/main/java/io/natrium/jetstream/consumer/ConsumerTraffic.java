@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * What clients send to the consumers of a stream: requests for messages, acknowledgements, answers
@@ -13,9 +15,15 @@ import java.util.Arrays;
  */
 final class ConsumerTraffic {
 
+  /** With so many parked pull requests, further ones get "no responders". */
+  private static final int MOST_PARKED = 4096;
+
   private final StreamConsumers consumers;
   private final Outlet outlet;
   private final ConsumerAddress address = new ConsumerAddress();
+
+  /** The reply subjects of pull requests during a transfer of leadership, else null. */
+  private List<byte[]> parked;
 
   ConsumerTraffic(StreamConsumers consumers, Outlet outlet) {
     this.consumers = consumers;
@@ -49,7 +57,9 @@ final class ConsumerTraffic {
   /** Takes a request for messages, borrowed for the call. */
   void request(Message message, long now) {
     ScheduledConsumer to = address.request(message) ? consumers.find(address.consumer()) : null;
-    if (to == null) {
+    if (parked != null && parked.size() < MOST_PARKED && message.replyLength() > 0) {
+      parked.add(reply(message));
+    } else if (to == null) {
       nobody(message);
     } else if (message.replyLength() > 0) {
       if (!Versions.suffice(HeaderBlock.of(message))) {
@@ -61,6 +71,23 @@ final class ConsumerTraffic {
       to.consumer().pull(reply(message), body, now);
       to.onMessage(now);
     }
+  }
+
+  /** Takes the waiting pull requests from the consumers, and keeps new ones with them. */
+  void park() {
+    parked = new ArrayList<>();
+    for (ScheduledConsumer each : consumers.all()) {
+      if (each.consumer().requests() != null) {
+        each.consumer().requests().drain(parked::add);
+      }
+    }
+  }
+
+  /** Ends the parked requests. */
+  void redirect() {
+    List<byte[]> replies = parked == null ? List.of() : parked;
+    parked = null;
+    replies.forEach(reply -> Status.send(outlet, reply, Status.LEADERSHIP_CHANGE));
   }
 
   /** Takes an answer to flow control, borrowed for the call. */

@@ -155,6 +155,7 @@ public final class HostedConsumers implements ShardConsumers {
     if (gone != null) {
       directory.streams().remove(gone.consumers().messages());
       gone.subscriptions().close();
+      gone.subscriptions().redirect();
       gone.consumers().close(deleted ? Status.CONSUMER_DELETED : Status.SERVER_SHUTDOWN);
     }
     replicas.remove(stream);

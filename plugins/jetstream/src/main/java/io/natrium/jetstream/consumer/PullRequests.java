@@ -160,8 +160,13 @@ final class PullRequests implements Receivers {
 
   /** Ends all requests. */
   void end(String status) {
+    drain(reply -> Status.send(outlet, reply, status));
+  }
+
+  /** Forgets all requests and passes their reply subjects on. */
+  void drain(java.util.function.Consumer<byte[]> replies) {
     for (PullRequest request = first; request != null; request = request.next) {
-      Status.send(outlet, request.reply, status);
+      replies.accept(request.reply);
     }
     first = null;
     last = null;

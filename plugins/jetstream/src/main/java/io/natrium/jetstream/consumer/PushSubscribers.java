@@ -163,6 +163,14 @@ final class PushSubscribers implements Receivers {
     return true;
   }
 
+  /**
+   * Makes a mirror or a source ask for a new consumer at once. The protocol has no status for that,
+   * but both kinds of server do it when a heartbeat counts a delivery that they lack.
+   */
+  void dismiss() {
+    Status.heartbeat(outlet, subject, state.deliveredNumber() + 1, state.next() - 1, "");
+  }
+
   private void restartHeartbeat(long now) {
     long every = Timestamp.span(config.idleHeartbeat());
     heartbeatAt = active && every > 0 ? now + every : NEVER;

@@ -41,6 +41,7 @@ final class ReplicatedConsumers implements ConsumerReplica {
     this.dueLogs = dueLogs;
     this.committed = committed;
     log = new ConsumerLog(shard.log());
+    subscriptions.park(); // a stream that gets a group may have been running
     follow();
   }
 
@@ -122,17 +123,24 @@ final class ReplicatedConsumers implements ConsumerReplica {
       running.retention().sweep();
     }
     isRunning = true;
+    redirect();
   }
 
   @Override
   public void withdraw() {
-    subscriptions.allow(false);
+    running.hold();
   }
 
   @Override
   public void finish() {
     log.flush(shard.now());
+    subscriptions.park();
     stop();
+  }
+
+  @Override
+  public void redirect() {
+    subscriptions.redirect();
   }
 
   @Override
@@ -151,7 +159,7 @@ final class ReplicatedConsumers implements ConsumerReplica {
     count = committed.count();
     leads = false;
     isRunning = false;
-    withdraw();
+    subscriptions.allow(false);
     running.release();
   }
 }

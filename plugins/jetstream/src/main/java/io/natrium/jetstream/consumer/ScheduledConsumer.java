@@ -110,6 +110,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   @Override
   void run(long now) {
+    if (home.isHeld()) {
+      return;
+    }
     if (consumer.subscribers() != null) {
       consumer.subscribers().among(home.count());
     }

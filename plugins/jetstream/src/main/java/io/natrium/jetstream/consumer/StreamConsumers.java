@@ -53,6 +53,7 @@ final class StreamConsumers implements StreamListener {
   private long latest;
   private int shown;
   private boolean isReplicated;
+  private boolean isHeld;
 
   /** The same for other threads. */
   private volatile int count;
@@ -414,8 +415,18 @@ final class StreamConsumers implements StreamListener {
     retention.sweepInterest(each.consumer().upcoming().group());
   }
 
+  /** Gives no consumer a turn until {@link #release}. */
+  void hold() {
+    isHeld = true;
+  }
+
+  boolean isHeld() {
+    return isHeld;
+  }
+
   /** Stops all consumers without deleting them, because another replica runs them. */
   void release() {
+    isHeld = false;
     List.copyOf(consumers.values()).forEach(each -> remove(each, Status.LEADERSHIP_CHANGE));
   }
 

@@ -27,11 +27,14 @@ public interface ConsumerReplica {
   /** Runs the consumers. */
   void lead();
 
-  /** Takes no more pull requests and acknowledgements. */
+  /** Delivers no more messages, and still takes the acknowledgements that are on their way. */
   void withdraw();
 
-  /** Adds the last records of the consumers and stops them. */
+  /** Adds the last records of the consumers and stops them. Pull requests go on waiting. */
   void finish();
+
+  /** Tells the pull requests that wait at stopped consumers of the change of leader. */
+  void redirect();
 
   /** Stops the consumers, and fails requests that wait for records. */
   void follow();

@@ -80,6 +80,9 @@ final class StreamReplica implements ReplicatedState {
   /** The stream was running without a group. If it is the only founder it stays subscribed. */
   void adopt(boolean isOnlyFounder) {
     become(isOnlyFounder ? Role.FOUNDER : Role.FOLLOWER);
+    if (!isOnlyFounder) {
+      redirect();
+    }
   }
 
   /** Thread: any. */
@@ -226,7 +229,7 @@ final class StreamReplica implements ReplicatedState {
   /** The journal has rejected records; false if the replica still leads, so none was its own. */
   boolean rejected() {
     if (role == Role.FOUNDER) {
-      become(Role.FOLLOWER);
+      adopt(false);
     }
     return !leads();
   }
@@ -256,6 +259,11 @@ final class StreamReplica implements ReplicatedState {
     consumers.finish();
     hasHandedOver = true;
     become(Role.FINISHED);
+  }
+
+  @Override
+  public void redirect() {
+    consumers.redirect();
   }
 
   @Override

@@ -9,10 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.consensus.ConsensusGroup;
 import io.natrium.jetstream.consensus.GroupHost;
+import io.natrium.jetstream.consensus.NotLeaderException;
 import io.natrium.jetstream.consumer.AccountConsumers;
+import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -165,6 +169,86 @@ class ReplicatedStreamTest {
     world.pass(25 * SECOND);
 
     assertAllHave(Map.of(3L, ""));
+  }
+
+  @Test
+  void losesNoPromptAcknowledgementInATransfer() {
+    found(SimulatedCluster.stream());
+    createWorker();
+    world.latency = 10 * MILLISECOND;
+    clients.pull();
+    LongStream.range(0, 15).forEach(at -> world.after(4 * at * MILLISECOND, clients::publish));
+    world.pass(50 * MILLISECOND);
+
+    world.await(leader().ask(leader().group().orElseThrow().transferLeadership("b")));
+
+    assertNotEquals(Set.of(), clients.delivered());
+    assertEquals(0, world.await(leader().ask(leader().consumers.info("S", "C"))).ackPending());
+  }
+
+  /** Pulls, and pulls again as soon as that request ends. */
+  private void pullTwice() {
+    String next = "$JS.API.CONSUMER.MSG.NEXT.S.C";
+    clients.request(next, "", "", status -> clients.request(next, "", "", any -> {}));
+  }
+
+  @Test
+  void endsPullRequestsOnlyOnceANewGroupTakesThem() {
+    StreamConfig config = SimulatedCluster.stream().build();
+    cluster = new SimulatedCluster(world, config, new GroupHost.Limits(0, 500));
+    SimulatedServer only = cluster.server("a");
+    world.await(only.ask(only.streams.create(config)));
+    world.await(
+        only.ask(
+            only.consumers.create("S", SimulatedClients.worker(), AccountConsumers.Action.ANY, 0)));
+    pullTwice();
+    world.pass(SECOND);
+
+    cluster.found(1);
+
+    assertEquals(1, world.await(only.ask(only.consumers.info("S", "C"))).waiting());
+  }
+
+  @Test
+  void endsPullRequestsOnlyOnceTheSuccessorTakesThem() {
+    found(SimulatedCluster.stream());
+    createWorker();
+    world.latency = 10 * MILLISECOND;
+    LongStream.range(0, 6).forEach(at -> world.after(10 * at * MILLISECOND, this::pullTwice));
+
+    world.await(leader().ask(leader().group().orElseThrow().transferLeadership("b")));
+    world.pass(10 * MILLISECOND);
+
+    assertEquals(6, world.await(leader().ask(leader().consumers.info("S", "C"))).waiting());
+  }
+
+  @Test
+  void leavesRequestsToTheSuccessorDuringATransfer() {
+    found(SimulatedCluster.stream());
+    ConsensusGroup group = leader().group().orElseThrow();
+    leader().ask(group.transferLeadership("b"));
+
+    Throwable failure = assertThrows(CompletionException.class, () -> world.await(group.barrier()));
+
+    assertEquals(NotLeaderException.class, failure.getCause().getClass());
+  }
+
+  @Test
+  void makesAMirrorAskForANewConsumerInATransfer() {
+    found(SimulatedCluster.stream());
+    List<String> counts = new ArrayList<>();
+    world.subscribe(
+        clients,
+        "mirror",
+        status -> counts.add(HeaderBlock.value(HeaderBlock.of(status), "Nats-Last-Consumer")));
+    ConsumerConfig direct =
+        ConsumerConfig.builder().name("M").deliverSubject("mirror").direct(true).build();
+    world.await(
+        leader().ask(leader().consumers.create("S", direct, AccountConsumers.Action.ANY, 0)));
+
+    transferTo("b");
+
+    assertEquals(List.of("1"), counts);
   }
 
   @Test
