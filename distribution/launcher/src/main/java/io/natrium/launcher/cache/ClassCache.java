@@ -100,17 +100,23 @@ public final class ClassCache {
   private Optional<Process> refresh() throws IOException {
     String key = CacheKey.of(home);
     PluginCopies copies = new PluginCopies(cache, key);
-    if (isCurrent(key)) {
+    Path plugins = home.resolve("plugins");
+    if (isCurrent(key) && !copies.areMissing(plugins)) {
       copies.removeOthers();
       return Optional.empty();
     }
-    Path lock = cache.resolveSibling(cache.getFileName() + ".lock");
+    Path lock = lockOf(cache);
     if (Files.exists(lock) && !isStale(lock)) {
       return Optional.empty();
     }
     Files.createDirectories(cache.getParent());
-    copies.make(home.resolve("plugins"));
+    copies.make(plugins);
     return Optional.of(startChild(key));
+  }
+
+  /** The folder that exists while a child makes an archive. */
+  static Path lockOf(Path archive) {
+    return archive.resolveSibling(archive.getFileName() + ".lock");
   }
 
   private boolean isCurrent(String key) throws IOException {

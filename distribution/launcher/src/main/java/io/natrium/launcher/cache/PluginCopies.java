@@ -40,9 +40,14 @@ final class PluginCopies {
     this.folder = cache.resolveSibling(cache.getFileName() + INFIX + key.split(" ")[1]);
   }
 
+  /** True if the JVM cannot use the archive, because its class path lacks the copies. */
+  boolean areMissing(Path plugins) {
+    return Files.isDirectory(plugins) && !Files.isDirectory(folder);
+  }
+
   /** Makes the folder, under another name until it is complete. */
   void make(Path plugins) throws IOException {
-    if (Files.isDirectory(folder) || !Files.isDirectory(plugins)) {
+    if (!areMissing(plugins)) {
       return;
     }
     Path aside = folder.resolveSibling(folder.getFileName() + "." + ProcessHandle.current().pid());
@@ -82,7 +87,9 @@ final class PluginCopies {
       for (Path other : all) {
         String name = other.getFileName().toString();
         Path archive = other.resolveSibling(name.substring(0, name.indexOf(INFIX)));
-        if (!other.equals(folder) && (name.startsWith(own) || !Files.exists(archive))) {
+        boolean isOld = !other.equals(folder) && (name.startsWith(own) || !Files.exists(archive));
+        // A server with other options or another JDK may be making the archive for these copies.
+        if (isOld && !Files.exists(ClassCache.lockOf(archive))) {
           remove(other);
         }
       }

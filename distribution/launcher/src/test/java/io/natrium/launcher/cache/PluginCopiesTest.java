@@ -2,6 +2,8 @@ package io.natrium.launcher.cache;
 
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,6 +44,17 @@ class PluginCopiesTest {
     new PluginCopies(caches.resolve("1.aot"), "3 ab 7").make(plugins);
     assertEquals(Set.of("1.aot.plugins-ab"), names(caches));
     assertEquals(Set.of("tcp.jar", "lock"), names(caches.resolve("1.aot.plugins-ab")));
+  }
+
+  @Test
+  void stayWhileTheirArchiveIsMade() throws IOException {
+    Path archive = caches.resolve("1.aot");
+    PluginCopies coming = new PluginCopies(archive, "3 ab 7");
+    assertTrue(coming.areMissing(plugins));
+    coming.make(plugins);
+    Files.createDirectory(ClassCache.lockOf(archive));
+    new PluginCopies(archive, "3 cd 7").removeOthers();
+    assertFalse(coming.areMissing(plugins));
   }
 
   @Test
