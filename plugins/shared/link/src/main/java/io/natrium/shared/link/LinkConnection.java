@@ -467,8 +467,10 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
     if (pings != null) {
       pings.stop();
     }
-    link.ended();
-    closed(reason.isEmpty() ? cause.toString() : reason);
+    if (link != null) { // else the plugin stopped before the connection was attached
+      link.ended();
+      closed(reason.isEmpty() ? cause.toString() : reason);
+    }
   }
 
   /** The connection is gone. Called once. */
