@@ -557,7 +557,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Beside "release": what Maven Central demands. See distribution/docs/releasing.md. -->
+      <!-- Beside "release": what Maven Central demands. See distribution/docs/internals/releasing.md. -->
       <id>publish</id>
       <build>
         <plugins>

@@ -13,7 +13,7 @@
 
   <build>
     <plugins>
-      <!-- Holds the promises of distribution/docs/plugins/compatibility.md. -->
+      <!-- Holds the promises of distribution/docs/reference/spi-compatibility.md. -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>

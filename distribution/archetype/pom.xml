@@ -63,7 +63,7 @@
                 </goals>
                 <configuration>
                   <classifier>javadoc</classifier>
-                  <classesDirectory>../docs/plugins</classesDirectory>
+                  <classesDirectory>../docs/guides</classesDirectory>
                 </configuration>
               </execution>
             </executions>

@@ -48,6 +48,12 @@
         <include>*.jar</include>
       </includes>
     </fileSet>
+    <fileSet>
+      <directory>../docs</directory>
+      <outputDirectory>docs</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
   </fileSets>
   <files>
     <file>
@@ -56,16 +62,6 @@
       <destName>natrium</destName>
       <fileMode>0755</fileMode>
       <lineEnding>unix</lineEnding>
-    </file>
-    <file>
-      <source>../docs/edge.md</source>
-      <outputDirectory>docs</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>../docs/leaf-nodes.md</source>
-      <outputDirectory>docs</outputDirectory>
-      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>../../LICENSE</source>

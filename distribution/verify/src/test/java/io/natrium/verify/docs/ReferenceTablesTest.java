@@ -26,8 +26,10 @@ import org.junit.jupiter.api.Test;
  * source. With {@code -Dnatrium.docs.write=true} these tests write the tables anew.
  */
 class ReferenceTablesTest {
-  private static final Path KEYS = Repository.ROOT.resolve("distribution/docs/configuration.md");
-  private static final Path ERRORS = Repository.ROOT.resolve("distribution/docs/errors.md");
+  private static final Path KEYS =
+      Repository.ROOT.resolve("distribution/docs/reference/configuration.md");
+  private static final Path ERRORS =
+      Repository.ROOT.resolve("distribution/docs/reference/errors.md");
   private static final Pattern TABLE = Pattern.compile("(<!-- from: (.*) -->\n\n)((?:\\|.*\n)++)");
   private static final Pattern SOURCES = Pattern.compile("<!-- (?:from|not from): (.*) -->");
 

@@ -1,2 +1,2 @@
-/** The promises of docs/ordering.md under load. */
+/** The promises of docs/reference/ordering.md under load. */
 package io.natrium.verify.ordering;

@@ -62,7 +62,8 @@ class GuidePluginsTest {
 
   /** Each jar has all classes, so that they are compiled once. */
   private static SourceJar jar(String name) throws IOException {
-    String guide = Files.readString(Path.of("../docs/plugins/kinds.md")).replaceAll("700\\d", "0");
+    String guide =
+        Files.readString(Path.of("../docs/guides/plugin-examples.md")).replaceAll("700\\d", "0");
     String head = "package guide;" + IMPORTS.matcher(guide).results().toList().get(0).group(1);
     SourceJar jar = SourceJar.of(name.toLowerCase(Locale.ROOT));
     PLUGIN
