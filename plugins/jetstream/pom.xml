@@ -45,20 +45,32 @@
 
   <build>
     <plugins>
-      <!-- Found by this when it is on the class path. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Plugin-Id>jetstream</Plugin-Id>
-              <Plugin-Version>${project.version}</Plugin-Version>
-              <Plugin-Class>io.natrium.jetstream.JetStreamPlugin</Plugin-Class>
-              <Natrium-Command>store io.natrium.jetstream.store.StoreCommand, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
-              <Natrium-Start>configured</Natrium-Start>
-            </manifestEntries>
-          </archive>
-        </configuration>
+        <executions>
+          <execution>
+            <!-- Found by this when it is on the class path. -->
+            <id>default-jar</id>
+            <configuration>
+              <archive>
+                <manifestEntries>
+                  <Plugin-Id>jetstream</Plugin-Id>
+                  <Plugin-Version>${project.version}</Plugin-Version>
+                  <Plugin-Class>io.natrium.jetstream.JetStreamPlugin</Plugin-Class>
+                  <Natrium-Command>store io.natrium.jetstream.store.StoreCommand, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
+                  <Natrium-Start>configured</Natrium-Start>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- store-chronicle runs the store tests with its journal. -->
+            <id>tests</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
       <!-- One jar for the plugins directory, with its own classes only. -->
       <plugin>

@@ -144,6 +144,14 @@
         </property>
       </activation>
       <dependencies>
+        <!-- JetStream's store tests, to run with this journal. -->
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-plugin-jetstream</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
         <!-- What every journal does, as tests to inherit. -->
         <dependency>
           <groupId>io.natrium</groupId>

@@ -3,9 +3,13 @@ package io.natrium.jetstream.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.store.JournalProvider;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,21 +28,29 @@ class KillTest {
 
   @TempDir private Path directory;
 
+  /** The journal under test. Its class has a public constructor without arguments. */
+  JournalProvider journals() {
+    return new FileJournals();
+  }
+
   /** Runs the process for a while; the result is the last sequence that it told. */
   private long runAndKill() throws IOException, InterruptedException {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        .filter(option -> option.startsWith("--add-"))
+        .forEach(command::add);
+    command.addAll(
+        List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-Xshare:auto",
+            "-cp",
+            System.getProperty("java.class.path"),
+            KilledStore.class.getName(),
+            directory.toString(),
+            journals().getClass().getName()));
     Process process =
-        new ProcessBuilder(
-                java,
-                "-XX:TieredStopAtLevel=1",
-                "-Xshare:auto",
-                "-cp",
-                System.getProperty("java.class.path"),
-                KilledStore.class.getName(),
-                directory.toString(),
-                FileJournals.class.getName())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     long last = 0;
     try (BufferedReader told = process.inputReader()) {
       int lines = 1 + random.nextInt(500);
@@ -73,7 +85,7 @@ class KillTest {
       try (JournalLog log =
           new JournalLog(
               directory,
-              new FileJournals(),
+              journals(),
               new JournalLog.Settings(256 << 10, 0),
               new OwnerThread(),
               workers)) {
