@@ -47,6 +47,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- for the architecture rules -->
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-store-chronicle</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-mqtt</artifactId>
       <scope>test</scope>

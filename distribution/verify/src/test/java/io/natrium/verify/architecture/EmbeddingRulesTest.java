@@ -39,12 +39,11 @@ class EmbeddingRulesTest {
         .and()
         .areStatic()
         .should(beConstant())
-        .because("two servers in one JVM share nothing")
-        .allowEmptyShould(true);
+        .because("two servers in one JVM share nothing");
   }
 
   static ArchRule touchNothingGlobal(Codebase code) {
-    return classes().that(code.embedded()).should(beAGoodGuest()).allowEmptyShould(true);
+    return classes().that(code.embedded()).should(beAGoodGuest());
   }
 
   private static ArchCondition<JavaField> beConstant() {

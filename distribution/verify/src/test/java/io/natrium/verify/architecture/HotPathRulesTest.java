@@ -65,12 +65,11 @@ class HotPathRulesTest {
         .should()
         .dependOnClassesThat(
             resideInAnyPackage("java.util.stream..", "java.util.regex..", "java.text..")
-                .or(JavaClass.Predicates.assignableTo(Optional.class)))
-        .allowEmptyShould(true);
+                .or(JavaClass.Predicates.assignableTo(Optional.class)));
   }
 
   static ArchRule makeNoSlowCalls(Codebase code) {
-    return classes().that(hot(code)).should(neitherBoxNorFormat()).allowEmptyShould(true);
+    return classes().that(hot(code)).should(neitherBoxNorFormat());
   }
 
   private static ArchCondition<JavaClass> neitherBoxNorFormat() {

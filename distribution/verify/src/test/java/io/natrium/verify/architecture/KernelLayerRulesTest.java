@@ -61,18 +61,11 @@ class KernelLayerRulesTest {
   private final Bite bite = new Bite();
 
   static ArchRule dependDownwards(Codebase code) {
-    return classes()
-        .that(code.in("kernel"))
-        .should(knowOnlyLowerLayers(code))
-        .allowEmptyShould(true);
+    return classes().that(code.in("kernel")).should(knowOnlyLowerLayers(code));
   }
 
   static ArchRule hasNoPackageCycles(Codebase code) {
-    return slices()
-        .matching(code.name("kernel") + ".(*)..")
-        .should()
-        .beFreeOfCycles()
-        .allowEmptyShould(true);
+    return slices().matching(code.name("kernel") + ".(*)..").should().beFreeOfCycles();
   }
 
   private static ArchCondition<JavaClass> knowOnlyLowerLayers(Codebase code) {
@@ -91,10 +84,7 @@ class KernelLayerRulesTest {
   }
 
   static ArchRule pluginHostKnowsDownwards(Codebase code) {
-    return classes()
-        .that(code.in("kernel.plugin"))
-        .should(knowOnlyLowerPartsOfTheHost(code))
-        .allowEmptyShould(true);
+    return classes().that(code.in("kernel.plugin")).should(knowOnlyLowerPartsOfTheHost(code));
   }
 
   private static ArchCondition<JavaClass> knowOnlyLowerPartsOfTheHost(Codebase code) {

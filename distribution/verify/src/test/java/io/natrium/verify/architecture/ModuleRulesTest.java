@@ -63,8 +63,7 @@ class ModuleRulesTest {
         .that(code.in("kernel", "spi"))
         .should()
         .dependOnClassesThat(code.plugins())
-        .because("the kernel meets plugins only through the SPI")
-        .allowEmptyShould(true);
+        .because("the kernel meets plugins only through the SPI");
   }
 
   static ArchRule pluginsKnowNoKernel(Codebase code) {
@@ -72,16 +71,14 @@ class ModuleRulesTest {
         .that(code.plugins())
         .should()
         .dependOnClassesThat(code.in("kernel", "launcher"))
-        .because("a plugin is written against the SPI alone")
-        .allowEmptyShould(true);
+        .because("a plugin is written against the SPI alone");
   }
 
   static ArchRule pluginsKnowNoOtherPlugin(Codebase code) {
     return classes()
         .that(code.plugins())
         .should(notDependOnAnotherPlugin(code))
-        .because("plugins talk to each other by subjects")
-        .allowEmptyShould(true);
+        .because("plugins talk to each other by subjects");
   }
 
   static ArchRule onlyIn(Codebase code, String library, String... places) {
@@ -91,16 +88,14 @@ class ModuleRulesTest {
         .that(elsewhere)
         .should()
         .dependOnClassesThat(resideInAnyPackage(library))
-        .because(library + " belongs in " + String.join(", ", places))
-        .allowEmptyShould(true);
+        .because(library + " belongs in " + String.join(", ", places));
   }
 
   static ArchRule neverIn(Codebase code, String[] libraries, String... places) {
     return noClasses()
         .that(code.in(places))
         .should()
-        .dependOnClassesThat(resideInAnyPackage(libraries))
-        .allowEmptyShould(true);
+        .dependOnClassesThat(resideInAnyPackage(libraries));
   }
 
   private static ArchCondition<JavaClass> notDependOnAnotherPlugin(Codebase code) {

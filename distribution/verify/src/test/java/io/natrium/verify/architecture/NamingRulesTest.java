@@ -37,12 +37,11 @@ class NamingRulesTest {
     return noClasses()
         .that(resideInAnyPackage(code.root() + ".."))
         .should()
-        .haveNameMatching(".*(Impl|Utils?|Manager|Helper)")
-        .allowEmptyShould(true);
+        .haveNameMatching(".*(Impl|Utils?|Manager|Helper)");
   }
 
   static ArchRule haveOnePluginClass(Codebase code) {
-    return classes().that(code.plugins()).should(offerOnePlugin(code)).allowEmptyShould(true);
+    return classes().that(code.plugins()).should(offerOnePlugin(code));
   }
 
   private static ArchCondition<JavaClass> offerOnePlugin(Codebase code) {

@@ -42,6 +42,9 @@ class SpiRulesTest {
     "java..", "javax.net..", "javax.security..", "javax.crypto.."
   };
 
+  /** Annotations for the compiler, which no running server needs. */
+  private static final String NULLNESS = "org.jspecify.annotations";
+
   /** Vocabulary: final classes without a contract, which contracts build on. */
   private static final String[] VOCABULARY = {"spi.subject", "spi.wire", "spi.nkey", "spi.json"};
 
@@ -67,17 +70,15 @@ class SpiRulesTest {
     return noClasses()
         .that(code.in("spi"))
         .should()
-        .dependOnClassesThat(not(code.in("spi")).and(not(resideInAnyPackage(JDK))))
-        .because("plugins and kernel share nothing but the SPI and the JDK")
-        .allowEmptyShould(true);
+        .dependOnClassesThat(
+            not(code.in("spi"))
+                .and(not(resideInAnyPackage(JDK)))
+                .and(not(resideInAnyPackage(NULLNESS))))
+        .because("plugins and kernel share nothing but the SPI and the JDK");
   }
 
   static ArchRule hasNoPackageCycles(Codebase code) {
-    return slices()
-        .matching(code.name("spi") + ".(*)..")
-        .should()
-        .beFreeOfCycles()
-        .allowEmptyShould(true);
+    return slices().matching(code.name("spi") + ".(*)..").should().beFreeOfCycles();
   }
 
   static ArchRule vocabularyIsLowest(Codebase code) {
@@ -87,8 +88,7 @@ class SpiRulesTest {
         .dependOnClassesThat(
             code.in("spi")
                 .and(not(code.in(VOCABULARY)))
-                .and(not(describe("status annotations", JavaClass::isAnnotation))))
-        .allowEmptyShould(true);
+                .and(not(describe("status annotations", JavaClass::isAnnotation))));
   }
 
   static ArchRule typesAreClosed(Codebase code) {
@@ -97,8 +97,7 @@ class SpiRulesTest {
         .and()
         .arePublic()
         .should(beClosed())
-        .because("an open class invites inheritance that no compatibility check can guard")
-        .allowEmptyShould(true);
+        .because("an open class invites inheritance that no compatibility check can guard");
   }
 
   static ArchRule typesCarryAStatus(Codebase code) {
@@ -108,8 +107,7 @@ class SpiRulesTest {
         .arePublic()
         .and()
         .areNotAnnotations()
-        .should(carryAStatus(code))
-        .allowEmptyShould(true);
+        .should(carryAStatus(code));
   }
 
   static ArchRule signaturesNameJdkAndSpi(Codebase code) {
@@ -117,8 +115,7 @@ class SpiRulesTest {
         .that(code.in("spi"))
         .and()
         .arePublic()
-        .should(nameOnly("JDK and SPI types", member -> true, type -> known(code, type)))
-        .allowEmptyShould(true);
+        .should(nameOnly("JDK and SPI types", member -> true, type -> known(code, type)));
   }
 
   static ArchRule stableNamesNoPreview(Codebase code) {
@@ -143,8 +140,7 @@ class SpiRulesTest {
         .and()
         .areNotAnnotations()
         .should(beSmall())
-        .because("a contract of many methods or parameters is two contracts")
-        .allowEmptyShould(true);
+        .because("a contract of many methods or parameters is two contracts");
   }
 
   private static ArchCondition<JavaClass> beClosed() {

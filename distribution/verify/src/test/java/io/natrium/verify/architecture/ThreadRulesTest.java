@@ -47,8 +47,7 @@ class ThreadRulesTest {
     return classes()
         .that(code.plugins().and(not(listed)))
         .should(takeThreadsFromTheKernel())
-        .because("a thread or a thread local that stays behind keeps the plugin's classes loaded")
-        .allowEmptyShould(true);
+        .because("a thread or a thread local that stays behind keeps the plugin's classes loaded");
   }
 
   private static ArchCondition<JavaClass> takeThreadsFromTheKernel() {
