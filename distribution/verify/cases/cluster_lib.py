@@ -1,0 +1,329 @@
+"""What the cases cluster_* share: servers of one cluster on 127.0.0.1, and a client that waits for leaders. Not a case."""
+
+import atexit
+import http.client
+import json
+import os
+import random
+import select
+import shutil
+import signal
+import socket
+import sys
+import tempfile
+import time
+
+import peer
+from parity_lib import NUMBERS, SECOND, Js, status, until  # noqa: F401 (the cases take them from here)
+
+ACCOUNTS = """accounts {
+  APP { jetstream: %s, users: [{user: app, password: p}] }
+  SYS { users: [{user: sys, password: p}] }
+}
+system_account: SYS
+"""
+LOGINS = {name: {"user": name, "pass": "p"} for name in ("app", "sys")}
+TAKEN = set()
+signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+
+
+def port():
+    """A port below those that the system gives to outgoing connections, so that it is still free after a restart."""
+    for _ in range(200):
+        number = random.randrange(12000, 30000)
+        with socket.socket() as probe:
+            try:
+                probe.bind(("127.0.0.1", number))
+            except OSError:
+                continue
+        if number not in TAKEN:
+            TAKEN.add(number)
+            return number
+    raise RuntimeError("no free port")
+
+
+def problem(answer):
+    """The error of an answer in few words, '' if it has none."""
+    error = answer.get("error")
+    return f"{error.get('err_code', '')} {error.get('description', '')}".strip() if error else ""
+
+
+def passing(answer):
+    return problem(answer).split(" ")[0] in ("10008", "10158", "503", "no")
+
+
+class Worker(Js):
+    """A client whose requests are repeated while there is no leader."""
+
+    def __init__(self, server, options):
+        super().__init__(server, options)
+        self.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.inbox = "_INBOX." + os.urandom(6).hex()
+        self.sub(self.inbox + ".*", "0")
+        self.flush()
+
+    def fill(self):
+        super().fill()
+        self.seen = b""
+
+    def read(self, seconds):
+        """Waits for one message, and files it under its subscription; an answer under its subject."""
+        if not self.buffer and not select.select([self.sock], [], [], max(0, seconds))[0]:
+            return False
+        while len(self.buffer) < 5:
+            self.fill()
+        message = {"line": self.line()} if self.buffer.startswith(b"INFO ") else self.message()
+        if message.get("line") == "PING":
+            self.send("PONG\r\n")
+        elif "sid" in message:
+            self.held.setdefault(message["subject"] if message["sid"] == "0" else message["sid"], []).append(message)
+        return True
+
+    def take(self, sid, count=1, seconds=8):
+        held, end = self.held.setdefault(sid, []), time.time() + seconds
+        while len(held) < count and self.read(end - time.time()) and time.time() < end + 1:
+            pass
+        got, held[:] = held[:count], held[count:]
+        return got
+
+    def post(self, subject, body="", headers=None):
+        inbox = f"{self.inbox}.{next(NUMBERS)}"
+        body = body if isinstance(body, bytes) else (body if isinstance(body, str) else json.dumps(body)).encode()
+        if headers:
+            head = ("NATS/1.0\r\n" + "".join(f"{key}: {value}\r\n" for key, value in headers.items()) + "\r\n").encode()
+            self.send(f"HPUB {subject} {inbox} {len(head)} {len(head) + len(body)}\r\n".encode() + head + body + b"\r\n")
+        else:
+            self.pub(subject, body, inbox)
+        return inbox
+
+    def insist(self, subject, body="", headers=None, seconds=30):
+        end = time.time() + seconds
+        while passing(answer := self.ask(subject, body, headers, 5)) and time.time() < end:
+            time.sleep(0.25)
+        return answer
+
+    def api(self, subject, body="", seconds=30):
+        return self.insist("$JS.API." + subject, body, None, seconds)
+
+    def put(self, subject, body="x", headers=None):
+        """Stores a message once, however often it has to be sent."""
+        return self.insist(subject, body, {"Nats-Msg-Id": os.urandom(8).hex(), **(headers or {})})
+
+    def fill_stream(self, subject, count, size=16):
+        """Publishes without waiting for each; how many were acknowledged."""
+        inbox, stored = f"{self.inbox}.{next(NUMBERS)}", 0
+        one = f"PUB {subject} {inbox} {size}\r\n{'x' * size}\r\n"
+        for start in range(0, count, 500):
+            part = min(500, count - start)
+            self.send(one * part)
+            stored += sum(b'"seq"' in each["data"] and b'"error"' not in each["data"] for each in self.take(inbox, part, 20))
+        return stored
+
+    def fetch(self, stream, name, batch=100, seconds=1.0):
+        """Up to batch messages, each with 'seq' and 'deliveries'. Asks again if the leader is missing or changes."""
+        for _ in range(60):
+            inbox = f"_PULL.{os.urandom(6).hex()}"
+            sid, got, last = self.listen(inbox), [], "no answer"
+            self.pub(f"$JS.API.CONSUMER.MSG.NEXT.{stream}.{name}", json.dumps({"batch": batch, "expires": int(seconds * SECOND)}), inbox)
+            while len(got) < batch and (one := self.take(sid, 1, seconds + 2)):
+                if not one[0]["reply"]:
+                    last = status(one[0])
+                    break
+                got.append(numbered(one[0]))
+            self.send(f"UNSUB {sid}\r\n")
+            if got or last[:3] in ("404", "408") or problem(self.info_of(stream, name)):
+                return got
+            time.sleep(0.25)
+        return []
+
+    def ack(self, message, word="+ACK"):
+        return "error" not in self.insist(message["reply"], word, seconds=10)
+
+    def drain(self, stream, name, batch=200):
+        """Fetches and acknowledges until nothing comes; the messages."""
+        everything = []
+        for _ in range(500):
+            got = self.fetch(stream, name, batch)
+            if not got:
+                break
+            for inbox in [self.post(each["reply"], "+ACK") for each in got]:
+                self.take(inbox, 1, 3)
+            everything += got
+        return everything
+
+    def info_of(self, stream, name):
+        return self.api(f"CONSUMER.INFO.{stream}.{name}")
+
+    def leader(self, stream, name=None):
+        """The server that leads a stream, or one of its consumers."""
+        for _ in range(100):
+            found = (self.info_of(stream, name) if name else self.api("STREAM.INFO." + stream)).get("cluster", {}).get("leader")
+            if found:
+                return found
+            time.sleep(0.3)
+        raise RuntimeError(f"{stream} has no leader")
+
+    def lead(self, server, stream, name=None):
+        """Makes a server the leader of a stream, or of one of its consumers."""
+        for _ in range(12):
+            if self.leader(stream, name) == server:
+                return True
+            about = f"CONSUMER.LEADER.STEPDOWN.{stream}.{name}" if name else "STREAM.LEADER.STEPDOWN." + stream
+            self.api(about, {"placement": {"preferred": server}}, 5)
+            time.sleep(0.7)
+        return False
+
+    def edit(self, stream, **changes):
+        return self.api("STREAM.UPDATE." + stream, {**self.api("STREAM.INFO." + stream)["config"], **changes})
+
+    def servers(self, stream):
+        """The current replicas of a stream by name; none while they change."""
+        group = self.api("STREAM.INFO." + stream, seconds=5).get("cluster", {})
+        if not group.get("leader") or group.get("desired"):
+            return []
+        return sorted([group["leader"]] + [each["name"] for each in group.get("replicas", []) if each.get("current")])
+
+    def whole(self, stream, replicas=3, seconds=40):
+        return until(lambda: len(self.servers(stream)), replicas, seconds) == replicas
+
+    def scale(self, stream, replicas):
+        return not problem(self.edit(stream, num_replicas=replicas)) and self.whole(stream, replicas)
+
+    def backup(self, stream):
+        inbox = f"_BACKUP.{os.urandom(6).hex()}"
+        sid, chunks = self.listen(inbox), []
+        self.flush()
+        time.sleep(0.3)
+        head = self.api("STREAM.SNAPSHOT." + stream, {"deliver_subject": inbox})
+        while (got := self.take(sid, 1, 10)) and got[0]["data"]:
+            chunks.append(got[0]["data"])
+            if got[0]["reply"]:
+                self.pub(got[0]["reply"])
+        return head, chunks
+
+    def restore(self, backup, **changes):
+        head, chunks = backup
+        answer = self.api("STREAM.RESTORE." + head["config"]["name"], {"config": {**head["config"], **changes}, "state": head["state"]})
+        if "deliver_subject" not in answer:
+            return answer
+        time.sleep(0.3)
+        for chunk in chunks:
+            if problem(got := self.ask(answer["deliver_subject"], chunk)):
+                return got
+        return self.ask(answer["deliver_subject"], b"", seconds=20)
+
+
+def numbered(message):
+    words = message["reply"].split(".")
+    deliveries, sequence, number = words[4:7] if len(words) == 9 else words[6:9]
+    return {**message, "seq": int(sequence), "deliveries": int(deliveries), "number": int(number)}
+
+
+def sequences(messages):
+    return [each["seq"] for each in messages]
+
+
+class Cluster:
+    """Servers a, b and c. Each has its name as a tag. A server that is added later has routes to three that run."""
+
+    def __init__(self, accounts=ACCOUNTS % "enabled", jetstream="", logins=LOGINS, names="abc", start=True):
+        self.accounts, self.jetstream, self.logins, self.name = accounts, jetstream, logins, "east"
+        self.places, self.running, self.first = {}, {}, list(names)
+        atexit.register(self.end)
+        for name in names:
+            self.place(name)
+        if start:
+            self.start(*names)
+
+    def place(self, name):
+        if name not in self.places:
+            self.places[name] = {"dir": tempfile.mkdtemp(prefix=name + "-"), "port": port(), "route": port(), "http": port()}
+        return self.places[name]
+
+    def launch(self, name, called=None, clustered=True):
+        """Starts a server and does not wait. called: another server_name for the same ports and store."""
+        place = self.place(name)
+        others = self.first if name in self.first else list(self.running)[-3:]
+        routes = ", ".join(f'"nats://127.0.0.1:{self.places[each]["route"]}"' for each in others)
+        cluster = f'cluster {{ name: {self.name}, listen: "127.0.0.1:{place["route"]}", routes: [{routes}] }}' if clustered else ""
+        self.running[name] = peer.Server(
+            f'server_name: "{called or name}"\nserver_tags: ["{name}"]\nlisten: "127.0.0.1:@PORT@"\nhttp: "127.0.0.1:{place["http"]}"\n'
+            f'lame_duck_grace_period: "1s"\njetstream {{\nstore_dir: "@DIR@/store"\n{self.jetstream}\n}}\n{cluster}\n{self.accounts}',
+            folder=place["dir"], port=place["port"], ready=False)
+
+    def start(self, *names):
+        for name in names:
+            self.launch(name)
+        for name in names:
+            if not self.healthy(name, 90):
+                raise RuntimeError(f"{name} is not healthy: {self.health(name)}")
+
+    def http(self, name, path):
+        connection = http.client.HTTPConnection("127.0.0.1", self.places[name]["http"], timeout=10)
+        try:
+            connection.request("GET", path)
+            return json.loads(connection.getresponse().read())
+        except (OSError, ValueError, http.client.HTTPException):
+            return {"error": "no answer"}
+        finally:
+            connection.close()
+
+    def health(self, name, query=""):
+        answer = self.http(name, "/healthz" + query)
+        return answer.get("error") or answer.get("status")
+
+    def healthy(self, name, seconds=40, query=""):
+        end = time.time() + seconds
+        while self.health(name, query) != "ok":
+            if time.time() > end or self.running[name].process.poll() is not None:
+                return False
+            time.sleep(0.3)
+        return True
+
+    def stop(self, *names, how=signal.SIGTERM):
+        servers = [self.running.pop(name) for name in names]
+        for server in servers:
+            server.process.send_signal(how)
+        for server in servers:
+            server.stop(0)
+
+    def kill(self, *names):
+        self.stop(*names, how=signal.SIGKILL)
+
+    def restart(self, *names):
+        self.stop(*names)
+        self.start(*names)
+
+    def wipe(self, name):
+        shutil.rmtree(os.path.join(self.places[name]["dir"], "store"))
+
+    def other(self, *names):
+        return next(each for each in self.running if each not in names)
+
+    def client(self, name=None, user="app"):
+        return Worker(self.running[name or self.other()], self.logins[user])
+
+    def replica(self, name, stream):
+        """What one server says of its own copy of a stream."""
+        accounts = self.http(name, "/jsz?accounts=true&streams=true&consumers=true&config=true").get("account_details", [])
+        return next((each for account in accounts for each in account.get("stream_detail", []) if each["name"] == stream), {})
+
+    def counts(self, stream):
+        """The number of messages on each server that runs."""
+        return [self.replica(name, stream).get("state", {}).get("messages") for name in self.running]
+
+    def end(self):
+        self.kill(*self.running)
+        if os.environ.get("KEEP_LOGS"):
+            for name, place in self.places.items():
+                if os.path.exists(log := os.path.join(place["dir"], "log")):
+                    shutil.copy(log, f"{os.environ['KEEP_LOGS']}.{name}.log")
+
+
+def operator(limits):
+    """Accounts and logins in operator mode; the account of 'app' has the given limits."""
+    signer, keys = peer.Key("O"), {"app": peer.Key("A"), "sys": peer.Key("A")}
+    tokens = {"app": signer.account(keys["app"], "APP", limits), "sys": signer.account(keys["sys"], "SYS")}
+    accounts = (f'operator: "{signer.issue("operator", signer, "op", system_account=keys["sys"].public)}"\nresolver: MEMORY\nresolver_preload {{\n'
+                + "".join(f'{keys[name].public}: "{token}"\n' for name, token in tokens.items()) + "}\n")
+    return {"accounts": accounts, "logins": {name: {"jwt": key.user(peer.Key("U"), name, bearer_token=True)} for name, key in keys.items()}}
