@@ -101,8 +101,13 @@
     <error-prone.flow>-Xep:CatchAndPrintStackTrace:ERROR -Xep:CatchFail:ERROR -Xep:EmptyCatch:ERROR -Xep:FallThrough:ERROR -Xep:Finally:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:ModifyCollectionInEnhancedForLoop:ERROR -Xep:StaticAssignmentInConstructor:ERROR</error-prone.flow>
     <error-prone.tidiness>-Xep:ClassCanBeStatic:ERROR -Xep:DefaultCharset:ERROR -Xep:InvalidParam:ERROR -Xep:JavaLangClash:ERROR -Xep:JdkObsolete:ERROR -Xep:MissingOverride:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:TypeParameterShadowing:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedNestedClass:ERROR -Xep:UnusedVariable:ERROR</error-prone.tidiness>
     <error-prone.checks>-XepDisableAllWarnings ${error-prone.threads} ${error-prone.values} ${error-prone.flow} ${error-prone.tidiness}</error-prone.checks>
+    <!-- Main code only, and there the packages with @NullMarked. Checkstyle demands that of new packages. -->
+    <error-prone.nullness>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</error-prone.nullness>
+    <nullaway.version>0.14.4</nullaway.version>
+    <jspecify.version>1.0.0</jspecify.version>
     <checkstyle.version>12.3.1</checkstyle.version>
     <checkstyle.config>${maven.multiModuleProjectDirectory}/distribution/verify/config/checkstyle.xml</checkstyle.config>
+    <checkstyle.exempt>${maven.multiModuleProjectDirectory}/distribution/verify/lint/exempt-java.properties</checkstyle.exempt>
   </properties>
 
   <dependencyManagement>
@@ -321,6 +326,13 @@
   </dependencyManagement>
 
   <dependencies>
+    <!-- Annotations for the compiler; not shipped. -->
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>${jspecify.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -468,7 +480,8 @@
         </executions>
         <configuration>
           <configLocation>${checkstyle.config}</configLocation>
-          <includeTestSourceDirectory>false</includeTestSourceDirectory>
+          <propertiesLocation>${checkstyle.exempt}</propertiesLocation>
+          <includeTestSourceDirectory>true</includeTestSourceDirectory>
           <consoleOutput>true</consoleOutput>
           <violationSeverity>warning</violationSeverity>
         </configuration>
@@ -670,13 +683,19 @@
                   <artifactId>error_prone_core</artifactId>
                   <version>${error-prone.version}</version>
                 </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
               </annotationProcessorPaths>
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne ${error-prone.checks}</arg>
               </compilerArgs>
+              <compilerArgument>-Xplugin:ErrorProne ${error-prone.checks} ${error-prone.nullness}</compilerArgument>
+              <testCompilerArgument>-Xplugin:ErrorProne ${error-prone.checks} -Xep:NullAway:OFF</testCompilerArgument>
             </configuration>
           </plugin>
         </plugins>
@@ -701,13 +720,19 @@
                   <artifactId>error_prone_core</artifactId>
                   <version>${error-prone.version}</version>
                 </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
               </annotationProcessorPaths>
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne ${error-prone.checks}</arg>
               </compilerArgs>
+              <compilerArgument>-Xplugin:ErrorProne ${error-prone.checks} ${error-prone.nullness}</compilerArgument>
+              <testCompilerArgument>-Xplugin:ErrorProne ${error-prone.checks} -Xep:NullAway:OFF</testCompilerArgument>
             </configuration>
           </plugin>
         </plugins>

@@ -7,6 +7,11 @@
   <property name="severity" value="error"/>
   <property name="fileExtensions" value="java"/>
 
+  <!-- The properties come from ../lint/exempt-java.properties. -->
+  <module name="BeforeExecutionExclusionFileFilter">
+    <property name="fileNamePattern" value="src.test.java.(${exempt.tests})\.java$"/>
+  </module>
+
   <module name="FileTabCharacter">
     <property name="eachLine" value="true"/>
   </module>
@@ -21,9 +26,26 @@
         value="Only the launcher may write to standard output or error; log through slf4j."/>
   </module>
 
+  <module name="RegexpSingleline">
+    <property name="id" value="nullMarked"/>
+    <property name="format" value="^@(org\.jspecify\.annotations\.)?NullMarked$"/>
+    <property name="minimum" value="1"/>
+    <property name="maximum" value="1"/>
+    <property name="message" value="Annotate a new package with @NullMarked, so that NullAway checks it."/>
+  </module>
+
+  <module name="SuppressionSingleFilter">
+    <property name="files" value="(?&lt;!package-info\.java)$|src.test.java.|java.(${exempt.packages}).package-info\.java$"/>
+    <property name="id" value="nullMarked"/>
+  </module>
+  <module name="SuppressionSingleFilter">
+    <property name="files" value="src.test.java."/>
+    <property name="checks" value="JavadocPackage"/>
+  </module>
   <module name="SuppressionSingleFilter">
     <property name="files" value="distribution[\\/]"/>
     <property name="checks" value="RegexpSingleline"/>
+    <property name="message" value="^(?!Annotate a new package)"/>
   </module>
   <!-- The whole public face of the SPI is documented; elsewhere Javadoc is where it helps. -->
   <module name="SuppressionSingleFilter">
