@@ -84,6 +84,7 @@ final class RunningJetStream {
         options.get().cluster().isClustered()
             ? Optional.of(new JetStreamCluster(context, profile, options, streams, accounts))
             : Optional.empty();
+    cluster.ifPresent(joined -> consumers.onDurableChange(joined.durables()::changed));
     services.add(kernel.accounts().observe(streams::onAccountChanged));
     meter.onUnwritten(
         new OutOfStorage(context, () -> profile.get().cluster(), options.get().domain()));

@@ -92,6 +92,19 @@ record ClusterApi(ClusterUnderTest cluster) implements AutoCloseable {
     return ask(server, "STREAM.UPDATE." + stream, "{'name':'" + stream + "'," + fields + "}");
   }
 
+  JsonObject durable(String stream, String name, String fields) {
+    return ask(
+        0,
+        "CONSUMER.CREATE." + stream + '.' + name,
+        "{'stream_name':'"
+            + stream
+            + "','config':{'durable_name':'"
+            + name
+            + "','ack_policy':'explicit'"
+            + (fields.isEmpty() ? "" : "," + fields)
+            + "}}");
+  }
+
   JsonObject info(int server, String stream) {
     return ask(server, "STREAM.INFO." + stream, "");
   }

@@ -128,6 +128,24 @@ class ClusterApiTest {
   }
 
   @Test
+  void shouldReportTheReplicasThatAConsumerAskedForAndScaleThem() {
+    ok(api.create(0, "OWN", "'num_replicas':3"));
+    assertEquals(
+        2,
+        ok(api.durable("OWN", "THREE", "'num_replicas':3"))
+            .object("cluster")
+            .objects("replicas")
+            .size());
+    JsonObject watcher = ok(api.ask(0, "CONSUMER.CREATE.OWN", "{'stream_name':'OWN','config':{}}"));
+    for (JsonObject one : List.of(ok(api.durable("OWN", "ONE", "'num_replicas':1")), watcher)) {
+      assertEquals(Set.of("name", "leader"), one.object("cluster").members().keySet());
+    }
+    ok(api.update(0, "OWN", "'num_replicas':2"));
+    assertEquals(
+        2, api.ask(0, "CONSUMER.INFO.OWN.THREE", "").object("config").number("num_replicas"));
+  }
+
+  @Test
   void shouldHandAStreamToThePreferredServerAndTellIt() {
     ok(api.create(0, "STEP", "'num_replicas':3"));
     int next = api.settled(0, "STEP").get(1);

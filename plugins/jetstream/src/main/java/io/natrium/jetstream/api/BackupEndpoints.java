@@ -22,7 +22,6 @@ import io.natrium.spi.subject.Subjects;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -171,11 +170,7 @@ final class BackupEndpoints {
         new ConsumerRules(call.options().limits(), call.served().limits(), config);
     StreamRestore restore =
         new StreamRestore(
-            streams,
-            call.served().consumers(),
-            config,
-            each -> consumers.check(each, false),
-            bounds(call, config));
+            streams, call.served().consumers(), config, consumers::restore, bounds(call, config));
     String subject = "$JS.SNAPSHOT.RESTORE." + call.stream() + '.' + id();
     RestoreSession session = new RestoreSession(call.account().client(), subject, room, restore);
     StreamConfig restored = config.toBuilder().sealed(wanted.sealed()).build();
@@ -200,13 +195,16 @@ final class BackupEndpoints {
   }
 
   private StreamRestore.Bounds bounds(ApiCall call, StreamConfig config) {
-    AccountLimits limits = call.served().limits();
+    AccountLimits limits =
+        call.served()
+            .limits()
+            .tier(config.numReplicas())
+            .orElseThrow(ErrorCode.NO_LIMITS::exception);
     long bytes = least(limits.max(config.storage()), call.options().limits().max(config.storage()));
-    long consumers =
-        Math.min(Integer.MAX_VALUE, least(limits.maxConsumers(), config.maxConsumers()));
+
     // the blocks of a tar also have deleted messages
     long spooled = 2 * Math.min(bytes, Long.MAX_VALUE / 4) + (16 << 20);
-    return new StreamRestore.Bounds(workers.folder(), spooled, (int) consumers);
+    return new StreamRestore.Bounds(workers.folder(), spooled);
   }
 
   /** The lower of two limits, of which only positive ones count. */
@@ -229,21 +227,14 @@ final class BackupEndpoints {
 
   /** Creates the stream so that nobody publishes to it yet, and what it has stays as it is. */
   private static void begin(ApiCall call, StreamConfig config) {
-    StreamConfig closed =
-        config.toBuilder()
-            .subjects(List.of())
-            .mirror(Optional.empty())
-            .sources(List.of())
-            .subjectTransform(Optional.empty())
-            .republish(Optional.empty())
-            .build();
+
     AccountStreams streams = call.served().streams();
     call.inTurn(
             () -> {
               // Others may have come since the request, and their stream must not be touched.
               ErrorCode.STREAM_NAME_EXISTS_RESTORE_FAILED.when(
                   streams.config(call.stream()).isPresent());
-              return streams.create(closed);
+              return streams.create(config.closed());
             })
         .toCompletableFuture()
         .join();

@@ -5,6 +5,7 @@ import io.natrium.jetstream.cluster.StreamLeaders;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.ControlThread;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.PeerCalls;
@@ -33,6 +34,9 @@ final class ClusterResponder implements Responder {
   private static final String RESTORE = "STREAM.RESTORE";
   private static final Set<String> SUBSCRIBING =
       Set.of("stream_create", "stream_update", "consumer_create", "stream_restore");
+  private static final List<String> DEFINING =
+      List.of(
+          "CONSUMER.CREATE.", "CONSUMER.DURABLE.CREATE.", "CONSUMER.DELETE.", "CONSUMER.PAUSE.");
   private static final Duration LONGEST_INTEREST = Duration.ofMillis(500);
 
   private final JetStreamCluster cluster;
@@ -76,7 +80,7 @@ final class ClusterResponder implements Responder {
                         cluster.streams(name), cluster.consumers(name), AccountLimits.UNSET)),
             alone.options(),
             alone.executor());
-    cluster.leaders().serve(AT_LEADER, fields -> forwarded(fields, local));
+    cluster.leaders().serve(AT_LEADER, this::atLeader);
     cluster.calls().serve(AT_SERVER, fields -> forwarded(fields, local));
     cluster
         .calls()
@@ -182,6 +186,16 @@ final class ClusterResponder implements Responder {
     JsonObject headers = result.object("headers");
     headers.members().keySet().forEach(name -> extras.headers().put(name, headers.text(name)));
     return new Reply(result.text("response"), false, extras);
+  }
+
+  /** Confirms the change of a durable consumer once it would outlive the replicas of its stream. */
+  private CompletionStage<Map<String, Object>> atLeader(JsonObject fields) {
+    CompletionStage<Map<String, Object>> answer = forwarded(fields, local);
+    String subject = fields.text("subject");
+    return DEFINING.stream().noneMatch(subject::startsWith)
+        ? answer
+        : answer.thenCompose(
+            result -> cluster.durables().recorded(StreamId.read(fields)).thenApply(done -> result));
   }
 
   /** Answers for another server, in whose queue the request has waited already. */

@@ -114,11 +114,18 @@ final class ConsumerEndpoints {
         new ConsumerRules(call.options().limits(), call.served().limits(), stream);
     ConsumerConfig named = wanted.config().toBuilder().name(name).build();
     ConsumerConfig config = rules.check(SourcingConsumers.adapt(named, stream), wanted.pedantic());
+    rules.requireTier(config);
     checkDeadLetterStream(call, config.deadLetterStream());
     AccountConsumers consumers = call.served().consumers();
     return SourcingConsumers.identify(call, config)
         .thenCompose(
-            same -> consumers.create(call.stream(), config, wanted.action(), rules.maxConsumers()))
+            same ->
+                consumers.create(
+                    call.stream(),
+                    config,
+                    wanted.action(),
+                    rules.maxConsumers(config),
+                    rules.maxInTier(config)))
         .thenApply(
             info -> {
               if (info.isNew()) {

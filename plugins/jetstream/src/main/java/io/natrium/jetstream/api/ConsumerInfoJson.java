@@ -78,7 +78,8 @@ final class ConsumerInfoJson {
     out.name("num_redelivered").value(info.redelivered());
     out.name("num_waiting").value(info.waiting());
     out.name("num_pending").value(info.pending());
-    groups.ifPresent(json -> json.cluster(new StreamId(account, info.stream()), out));
+    groups.ifPresent(
+        json -> json.cluster(new StreamId(account, info.stream()), info.config(), out));
     out.optional("push_bound", info.pushBound());
     info.pauseRemaining()
         .ifPresent(

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Makes a stream of a backup. Until all of it is there, the stream takes no subjects. Blocks the
@@ -34,9 +35,8 @@ public final class StreamRestore {
    *
    * @param folder for a temporary file
    * @param bytes of that file
-   * @param consumers of the stream
    */
-  public record Bounds(Path folder, long bytes, int consumers) {}
+  public record Bounds(Path folder, long bytes) {}
 
   /** Bytes of messages that are stored at a time. */
   private static final int PIECE = 2 << 20;
@@ -49,7 +49,7 @@ public final class StreamRestore {
   private final AccountStreams streams;
   private final AccountConsumers consumers;
   private final StreamConfig config;
-  private final UnaryOperator<ConsumerConfig> rules;
+  private final UnaryOperator<List<ConsumerConfig>> rules;
   private final Bounds bounds;
   private List<ArchiveEntry> piece = new ArrayList<>();
   private long size;
@@ -62,13 +62,13 @@ public final class StreamRestore {
    * Makes a restore.
    *
    * @param config of the stream, checked
-   * @param rules check the configuration of a consumer
+   * @param rules check the configurations of its consumers
    */
   public StreamRestore(
       AccountStreams streams,
       AccountConsumers consumers,
       StreamConfig config,
-      UnaryOperator<ConsumerConfig> rules,
+      UnaryOperator<List<ConsumerConfig>> rules,
       Bounds bounds) {
     this.streams = streams;
     this.consumers = consumers;
@@ -138,8 +138,11 @@ public final class StreamRestore {
   }
 
   private List<ConsumerSnapshot> check(List<ConsumerSnapshot> found) {
-    ErrorCode.MAXIMUM_CONSUMERS_LIMIT.when(found.size() > bounds.consumers());
-    return found.stream().map(each -> each.with(rules.apply(each.config()))).toList();
+    List<ConsumerConfig> checked =
+        rules.apply(found.stream().map(ConsumerSnapshot::config).toList());
+    return IntStream.range(0, found.size())
+        .mapToObj(at -> found.get(at).with(checked.get(at)))
+        .toList();
   }
 
   private void add(ArchiveEntry entry) throws IOException {

@@ -97,6 +97,9 @@ record ClusterHealth(Node node, MetaMembership membership, Reconciler reconciler
           "the store has a stream that the cluster has not assigned to this server"
               + reconciler.failure(id).map(why -> " (" + why + ")").orElse(""));
     }
+    if (node.isBlank(assigned.get())) {
+      return Optional.of(reconciler.failure(id).orElse("stream catching up"));
+    }
     return replica
         .get()
         .group()

@@ -37,5 +37,10 @@ public enum Decision {
   /** Evacuates a {@code peer} and takes it out of the meta group. */
   REMOVE_SERVER,
   /** Deletes all streams of an {@code account}. */
-  PURGE_ACCOUNT
+  PURGE_ACCOUNT,
+  /**
+   * Records the durable consumers {@code put} of the stream {@code created}, and forgets those
+   * {@code removed}.
+   */
+  RECORD_DURABLES
 }

@@ -1,5 +1,7 @@
 package io.natrium.jetstream.cluster;
 
+import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.consensus.ConsensusGroup;
@@ -59,8 +61,23 @@ public final class GroupJson implements MonitorEndpoint {
         + node.replicas().all().stream().filter(replica -> replica.group().isPresent()).count();
   }
 
-  /** Writes the field {@code cluster} of a stream or of one of its consumers. */
+  /** Writes the field {@code cluster} of a stream. */
   public void cluster(StreamId id, JsonOut out) {
+    cluster(id, Integer.MAX_VALUE, out);
+  }
+
+  /** Writes the field {@code cluster} of a consumer, with as many servers as it has asked for. */
+  public void cluster(StreamId id, ConsumerConfig consumer, JsonOut out) {
+    int shown =
+        node.state().stream(id)
+            .map(Assignment::config)
+            .filter(stream -> ConsumerRules.replicas(consumer, stream) < stream.numReplicas())
+            .map(stream -> ConsumerRules.replicas(consumer, stream))
+            .orElse(Integer.MAX_VALUE);
+    cluster(id, shown, out);
+  }
+
+  private void cluster(StreamId id, int maxServers, JsonOut out) {
     Optional<Assignment> assigned = node.state().stream(id);
     Optional<GroupStatus> status = node.group(id).map(ConsensusGroup::status);
     String leader = status.map(GroupStatus::leader).orElse(node.leads(id) ? node.self() : "");
@@ -72,13 +89,19 @@ public final class GroupJson implements MonitorEndpoint {
                 .map(stream -> stream.holders().cluster())
                 .orElseGet(() -> node.peers().own().cluster()));
     out.optional("leader", leader.isEmpty() ? "" : node.nameOf(leader));
-    if (peers.size() > 1) {
+    if (Math.min(peers.size(), maxServers) > 1) {
       out.name("raft_group").value(assigned.orElseThrow().founding().group());
       leaderSince.apply(id).ifPresent(time -> out.name("leader_since").value(time.toString()));
       traffic(id.account(), out);
     }
-    replicas(peers.stream().filter(peer -> !peer.equals(leader)).toList(), status, out);
-    assigned.flatMap(Assignment::change).ifPresent(change -> desired(change, status, out));
+    replicas(
+        peers.stream().filter(peer -> !peer.equals(leader)).limit(maxServers - 1L).toList(),
+        status,
+        out);
+    assigned
+        .flatMap(Assignment::change)
+        .filter(change -> maxServers >= peers.size())
+        .ifPresent(change -> desired(change, status, out));
     out.endObject();
   }
 

@@ -60,6 +60,7 @@ public final class JetStreamCluster {
   private final MetaMembership membership;
   private final Decisions decisions;
   private final Reconciler reconciler;
+  private final DurableRecorder durables;
   private final StreamLeaders leaders;
   private final Leadership leadership;
   private final ClusterUsage usage;
@@ -119,7 +120,8 @@ public final class JetStreamCluster {
             () -> options.get().cluster(),
             control);
     decisions = new Decisions(node, membership);
-    reconciler = new Reconciler(node, decisions);
+    durables = new DurableRecorder(node, decisions);
+    reconciler = new Reconciler(node, decisions, durables);
     leaders = new StreamLeaders(node);
     leadership = new Leadership(node);
     usage = new ClusterUsage(node);
@@ -160,7 +162,8 @@ public final class JetStreamCluster {
             node.meta().group().map(ConsensusGroup::name).orElse(""),
             !node.options().get().cluster().extendsDomain(),
             node.state().isUsed(),
-            reconciler.discarded());
+            reconciler.discarded(),
+            node.state().durablesSince());
     String cluster = profile.get().cluster();
     return new Peer(
         server.name(),
@@ -169,6 +172,7 @@ public final class JetStreamCluster {
         cluster.isEmpty() ? server.name() : cluster,
         profile.get().tags(),
         Versions.LEVEL,
+        Peer.PROTOCOL,
         node.local().room(Storage.MEMORY),
         node.local().room(Storage.FILE),
         part,
@@ -179,6 +183,7 @@ public final class JetStreamCluster {
     if (isStarted) {
       reconciler.review(id);
       events.review(id);
+      durables.changed(id.account(), id.name());
       usage.changed(id.account());
       if (node.state().stream(id).isEmpty()) {
         leaders.forget(id);
@@ -303,6 +308,10 @@ public final class JetStreamCluster {
 
   public Leadership leadership() {
     return leadership;
+  }
+
+  public DurableRecorder durables() {
+    return durables;
   }
 
   public ClusterUsage usage() {

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.cluster;
 
+import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consensus.ConsensusGroup;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.KnownServer;
@@ -60,6 +61,20 @@ record Node(
         .config(stream.id().name())
         .filter(stream.config()::equals)
         .isPresent();
+  }
+
+  /** Whether the replica here takes no messages, because it is restored or awaits its state. */
+  boolean isClosed(StreamId id) {
+    return local
+        .streams(id.account())
+        .config(id.name())
+        .filter(StreamConfig::isRestoring)
+        .isPresent();
+  }
+
+  /** Whether the replica here has yet to get its state, from its group or from the meta group. */
+  boolean isBlank(Assignment stream) {
+    return !stream.config().isRestoring() && isClosed(stream.id());
   }
 
   /** The {@code server_name} of a peer. */

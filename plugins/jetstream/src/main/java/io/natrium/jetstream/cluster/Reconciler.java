@@ -1,7 +1,9 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consensus.ConsensusGroup;
 import io.natrium.jetstream.consensus.GroupSpec;
 import io.natrium.jetstream.consensus.GroupStatus;
@@ -42,13 +44,15 @@ final class Reconciler {
 
   private final Node node;
   private final Decisions decisions;
+  private final DurableRecorder durables;
   private final Set<StreamId> waiting = new HashSet<>();
   private final Set<StreamId> busy = new HashSet<>();
   private final Map<StreamId, String> failures = new ConcurrentHashMap<>();
   private long discarded;
 
-  Reconciler(Node node, Decisions decisions) {
+  Reconciler(Node node, Decisions decisions, DurableRecorder durables) {
     this.node = node;
+    this.durables = durables;
     this.decisions = decisions;
   }
 
@@ -148,9 +152,7 @@ final class Reconciler {
   private CompletionStage<?> open(Assignment stream) {
     Assignment.Founding founding = stream.founding();
     if (founding.runs().contains(node.peers().own().run())) {
-      return founding.peers().size() == 1
-          ? node.replicas().create(stream.id().account(), stream.config(), stream.created())
-          : open(stream, founding.peers(), true);
+      return founding.peers().size() == 1 ? create(stream) : open(stream, founding.peers(), true);
     }
     if (stream.peers().size() > 1) {
       return open(stream, stream.peers(), false);
@@ -164,9 +166,35 @@ final class Reconciler {
     return ask(Decision.RENEW, stream);
   }
 
+  /**
+   * A stream that had durable consumers stays closed until it has them again, or interest retention
+   * would drop what is published. A server that stops before that deletes it, and starts over.
+   */
+  private CompletionStage<?> create(Assignment stream) {
+    StreamConfig config =
+        node.state().durables(stream.id()).isEmpty() ? stream.config() : stream.config().closed();
+    return node.replicas().create(stream.id().account(), config, stream.created());
+  }
+
+  /**
+   * A member that joins gets its configuration with the state of the group. It stays closed if no
+   * member has any state left.
+   */
   private CompletionStage<?> open(Assignment stream, List<String> peers, boolean isFounder) {
     GroupSpec spec = new GroupSpec(stream.founding().group(), peers, isFounder, "");
-    return node.replicas().open(stream.id().account(), stream.config(), stream.created(), spec);
+    StreamConfig config = isFounder ? stream.config() : stream.config().closed();
+    return node.replicas().open(stream.id().account(), config, stream.created(), spec);
+  }
+
+  private CompletionStage<?> configure(Assignment stream) {
+    StreamId id = stream.id();
+    List<DurableConsumer> lost =
+        node.isBlank(stream) ? List.copyOf(node.state().durables(id).values()) : List.of();
+    CompletionStage<?> recreated =
+        lost.isEmpty() ? done() : node.local().consumers(id.account()).recreate(id.name(), lost);
+    return recreated
+        .thenCompose(all -> node.local().streams(id.account()).update(stream.config()))
+        .thenRun(() -> durables.changed(id.account(), id.name()));
   }
 
   /** Asks for the assignment of a stream from a time before the cluster, or before a rescue. */
@@ -207,7 +235,7 @@ final class Reconciler {
                   });
     }
     if (!node.isConfigured(stream)) {
-      return Optional.of(() -> node.local().streams(id.account()).update(stream.config()));
+      return Optional.of(() -> configure(stream));
     }
     if (group.isPresent()) {
       return migrate(stream, group.get());

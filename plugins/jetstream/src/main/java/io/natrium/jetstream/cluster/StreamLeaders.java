@@ -74,6 +74,7 @@ public final class StreamLeaders {
                         stream.revision() >= arguments.number(REVISION)
                             && node.isConfigured(stream))
                 .isEmpty());
+    ErrorCode.CLUSTER_NOT_LEADER.when(assigned.filter(node::isBlank).isPresent());
     Optional<ConsensusGroup> group = node.group(id);
     if (group.isEmpty() || arguments.flag(ANY_REPLICA)) {
       return CompletableFuture.completedStage(null);

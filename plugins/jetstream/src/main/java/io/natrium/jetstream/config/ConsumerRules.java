@@ -9,7 +9,9 @@ import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.subject.Subjects;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -35,9 +37,41 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
       Pattern.compile(
           "_G?R_\\..*|\\$JS\\.(API|ACK|FC|SNAPSHOT|EVENT)\\..*|\\$JS\\.[^.]+\\.API\\..*");
 
-  /** Takes the limits of the stream's tier. */
-  public ConsumerRules {
-    account = account.tier(stream.numReplicas()).orElse(account);
+  /** How many replicas a consumer reports and is billed for; it still shares its stream's group. */
+  public static int replicas(ConsumerConfig config, StreamConfig stream) {
+    if (stream.retention() != Retention.LIMITS) {
+      return stream.numReplicas();
+    }
+    if (config.numReplicas() == 0) {
+      return config.durableName().isEmpty() ? 1 : stream.numReplicas();
+    }
+    return Math.min(config.numReplicas(), stream.numReplicas());
+  }
+
+  /** A consumer with a {@code num_replicas} that is valid for its stream after a scale. */
+  public static ConsumerConfig scaled(ConsumerConfig config, StreamConfig stream) {
+    int replicas = replicas(config, stream);
+    return config.numReplicas() <= 0 || config.numReplicas() == replicas
+        ? config
+        : config.toBuilder().numReplicas(replicas).build();
+  }
+
+  /** Whether a consumer counts against {@code max_consumers}. */
+  public static boolean isLimited(ConsumerConfig config) {
+    return !config.direct() && !config.sourcing();
+  }
+
+  /** The limits of the consumer's tier, or of the stream's if the account has no such tier. */
+  private AccountLimits tier(ConsumerConfig config) {
+    return account
+        .tier(replicas(config, stream))
+        .or(() -> account.tier(stream.numReplicas()))
+        .orElse(AccountLimits.NONE);
+  }
+
+  /** Rejects a new consumer for whose replicas the account has no tier. */
+  public void requireTier(ConsumerConfig config) {
+    ErrorCode.NO_LIMITS.when(isLimited(config) && account.tier(replicas(config, stream)).isEmpty());
   }
 
   /** Whether a text can name a priority group. */
@@ -45,13 +79,41 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
     return GROUP.matcher(name).matches();
   }
 
-  /** How many consumers the stream may have, 0 for any number. */
-  public int maxConsumers() {
-    int most = stream.maxConsumers();
-    if (most <= 0 || account.maxConsumers() > 0 && account.maxConsumers() < most) {
-      most = account.maxConsumers();
+  /**
+   * How many consumers of all tiers the stream may have when it gets this one, 0 for any number.
+   */
+  public int maxConsumers(ConsumerConfig config) {
+    int ofAccount = tier(config).maxConsumers();
+    if (stream.maxConsumers() <= 0 && ofAccount <= 0) {
+      return server.defaultMaxConsumers();
     }
-    return most > 0 ? most : server.defaultMaxConsumers();
+    int untiered = account.tiers().isEmpty() ? Math.max(0, ofAccount) : 0;
+    return stream.maxConsumers() > 0 ? lower(stream.maxConsumers(), untiered) : untiered;
+  }
+
+  /** How many consumers with the replicas of this one the stream may have, 0 for any number. */
+  public int maxInTier(ConsumerConfig config) {
+    return account.tiers().isEmpty() ? 0 : Math.max(0, tier(config).maxConsumers());
+  }
+
+  /**
+   * Checks the consumers of a backup, which may have been taken at another scale.
+   *
+   * @return their configurations for this stream, in the same order
+   */
+  public List<ConsumerConfig> restore(List<ConsumerConfig> found) {
+    List<ConsumerConfig> checked =
+        found.stream().map(each -> check(scaled(each, stream), false)).toList();
+    List<ConsumerConfig> limited = checked.stream().filter(ConsumerRules::isLimited).toList();
+    Map<Integer, Integer> byReplicas = new HashMap<>();
+    for (ConsumerConfig each : limited) {
+      boolean hasLimit = stream.maxConsumers() > 0 || tier(each).maxConsumers() > 0;
+      int inTier = byReplicas.merge(replicas(each, stream), 1, Integer::sum);
+      ErrorCode.MAXIMUM_CONSUMERS_LIMIT.when(
+          hasLimit
+              && (exceeds(limited.size(), maxConsumers(each)) || exceeds(inTier, maxInTier(each))));
+    }
+    return checked;
   }
 
   /**
@@ -143,7 +205,7 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
     }
     if (maxAckPending == 0 && acks != AckPolicy.NONE) {
       maxAckPending =
-          lower(lower(MAX_ACK_PENDING, server.maxAckPending()), account.maxAckPending());
+          lower(lower(MAX_ACK_PENDING, server.maxAckPending()), tier(config).maxAckPending());
     }
     if (config.inactiveThreshold().isZero()) {
       PEDANTIC.when(
@@ -262,7 +324,7 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
     for (int limit :
         List.of(
             server.maxAckPending(),
-            account.maxAckPending(),
+            tier(config).maxAckPending(),
             stream.consumerLimits().maxAckPending())) {
       ErrorCode.CONSUMER_MAX_PENDING_ACK_EXCESS.when(exceeds(config.maxAckPending(), limit), limit);
     }

@@ -102,6 +102,17 @@ public record StreamConfig(
     return subjects.isEmpty() && mirror.isEmpty() && sources.isEmpty();
   }
 
+  /** The same stream while it {@linkplain #isRestoring is restored}. */
+  public StreamConfig closed() {
+    return toBuilder()
+        .subjects(List.of())
+        .mirror(Optional.empty())
+        .sources(List.of())
+        .subjectTransform(Optional.empty())
+        .republish(Optional.empty())
+        .build();
+  }
+
   /**
    * Whether a message goes at once if no consumer wants it. A restore brings its consumers last.
    */

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.config.DurableConsumer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -48,8 +49,27 @@ public interface AccountConsumers {
    *     consumer that is there already stays paused as it is
    * @param most how many consumers the stream may have, 0 for any number
    */
+  default CompletionStage<ConsumerInfo> create(
+      String stream, ConsumerConfig config, Action action, int most) {
+    return create(stream, config, action, most, 0);
+  }
+
+  /**
+   * Creates or changes a consumer in an account with tiers.
+   *
+   * @param maxInTier how many consumers with as many replicas the stream may have, 0 for any number
+   */
   CompletionStage<ConsumerInfo> create(
-      String stream, ConsumerConfig config, Action action, int most);
+      String stream, ConsumerConfig config, Action action, int most, int maxInTier);
+
+  /** How many consumers a stream has, by their number of replicas. */
+  CompletionStage<Map<Integer, Integer>> countByReplicas(String stream);
+
+  /** The durable consumers of a stream. Fails while the stream is being restored. */
+  CompletionStage<List<DurableConsumer>> durables(String stream);
+
+  /** Creates those that are missing, at the start of a stream that has lost its state. */
+  CompletionStage<Void> recreate(String stream, List<DurableConsumer> durables);
 
   /** The consumers of a stream for a backup. Direct ones are not among them. */
   CompletionStage<List<ConsumerSnapshot>> snapshots(String stream);

@@ -3,7 +3,9 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.stream.Shard;
 import io.natrium.jetstream.stream.StoredMessages;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 
 /**
  * Finds the consumers of every stream of the server by its messages, on the thread of the stream.
@@ -39,6 +41,19 @@ public final class ConsumerDirectory {
 
   private final Map<StoredMessages, Place> streams = new ConcurrentHashMap<>();
   private final Map<Address, String> problems = new ConcurrentHashMap<>();
+  private volatile Optional<BiConsumer<String, String>> durableListener = Optional.empty();
+
+  /**
+   * Sets who learns, by account and stream, that durable consumers may have changed. It runs on the
+   * stream's thread and must not block. Only a cluster sets one, before the store opens.
+   */
+  public void onDurableChange(BiConsumer<String, String> listener) {
+    durableListener = Optional.of(listener);
+  }
+
+  Optional<BiConsumer<String, String>> durableListener() {
+    return durableListener;
+  }
 
   /** What is wrong with consumers at this moment, for people; most have no entry. */
   public Map<Address, String> problems() {

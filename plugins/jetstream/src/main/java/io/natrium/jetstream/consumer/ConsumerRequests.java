@@ -1,6 +1,8 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.config.ConsumerRules;
+import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StoredMessages;
@@ -108,13 +110,45 @@ public final class ConsumerRequests implements AccountConsumers {
 
   @Override
   public CompletionStage<ConsumerInfo> create(
-      String stream, ConsumerConfig config, Action action, int most) {
-    return change(stream, (on, now) -> on.create(config, action, most, now));
+      String stream, ConsumerConfig config, Action action, int most, int maxInTier) {
+    return change(
+        stream,
+        (on, now) -> {
+          if (action != Action.UPDATE) {
+            new ConsumerTiers(on).requireRoom(config, maxInTier);
+          }
+          return on.create(config, action, most, now);
+        });
+  }
+
+  @Override
+  public CompletionStage<Map<Integer, Integer>> countByReplicas(String stream) {
+    return read(stream, (on, now) -> new ConsumerTiers(on).count());
+  }
+
+  @Override
+  public CompletionStage<List<DurableConsumer>> durables(String stream) {
+    return read(stream, (on, now) -> new DurableDefinitions(on).list());
+  }
+
+  @Override
+  public CompletionStage<Void> recreate(String stream, List<DurableConsumer> durables) {
+    return change(
+        stream,
+        (on, now) -> {
+          new DurableDefinitions(on).recreate(durables, now);
+          return null;
+        });
   }
 
   @Override
   public CompletionStage<List<ConsumerSnapshot>> snapshots(String stream) {
-    return read(stream, (on, now) -> on.snapshots());
+    return read(
+        stream,
+        (on, now) ->
+            on.snapshots().stream()
+                .map(each -> each.with(ConsumerRules.scaled(each.config(), on.config())))
+                .toList());
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.advisory.Advisories;
-import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.store.Packed;
 import io.natrium.jetstream.store.Record;
@@ -97,6 +96,10 @@ public final class HostedConsumers implements ShardConsumers {
     StreamConsumers consumers =
         new StreamConsumers(
             config, number, context, index, retention, schedule, log, () -> subscribe(number));
+    directory
+        .durableListener()
+        .ifPresent(
+            listener -> consumers.onDurableChange = () -> listener.accept(stream.account(), name));
     ConsumerTraffic traffic = new ConsumerTraffic(consumers, outlet);
     streams.put(
         number, new Hosted(consumers, new ConsumerSubscriptions(shard, outlet, name, traffic)));
@@ -142,10 +145,23 @@ public final class HostedConsumers implements ShardConsumers {
   @Override
   public void configure(long stream, StreamConfig changed) {
     StreamConsumers consumers = streams.get(stream).consumers();
-    Retention former = consumers.config().retention();
+    StreamConfig former = consumers.config();
     consumers.configure(changed);
-    if (found == null && former != changed.retention()) {
+    if (found == null && former.retention() != changed.retention()) {
       consumers.retention().sweep();
+    }
+    if (found == null
+        && (former.retention() != changed.retention()
+            || former.numReplicas() != changed.numReplicas())) {
+      shard.execute(() -> scale(stream));
+    }
+  }
+
+  /** A follower runs no consumers, so only the leader writes their new configurations. */
+  private void scale(long stream) {
+    Hosted hosted = streams.get(stream);
+    if (hosted != null) {
+      new ConsumerTiers(hosted.consumers()).scale(shard.now());
     }
   }
 

@@ -63,6 +63,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   void release(HeapBudget heap) {
     heap.add(-weight);
     weight = 0;
+    if (isClusteredDurable()) {
+      home.onDurableChange.run();
+    }
   }
 
   byte[] json() {
@@ -88,7 +91,12 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   /** Whether it is in the log. */
   boolean isStored() {
-    return (home.isReplicated() || home.isStored() && !config().memStorage()) && !config().direct();
+    boolean outlivesRestart = !config().memStorage() || isClusteredDurable();
+    return (home.isReplicated() || home.isStored() && outlivesRestart) && !config().direct();
+  }
+
+  private boolean isClusteredDurable() {
+    return home.onDurableChange != null && !config().durableName().isEmpty();
   }
 
   /** A client sent something that it has taken. */

@@ -55,6 +55,9 @@ final class StreamConsumers implements StreamListener {
   private boolean isReplicated;
   private boolean isHeld;
 
+  /** Told when a durable consumer comes, changes or goes; null without a cluster. */
+  Runnable onDurableChange;
+
   /** The same for other threads. */
   private volatile int count;
 
@@ -301,7 +304,7 @@ final class StreamConsumers implements StreamListener {
     count = shown;
   }
 
-  private void change(ScheduledConsumer known, ConsumerConfig changed, Action action, long now) {
+  void change(ScheduledConsumer known, ConsumerConfig changed, Action action, long now) {
     ConsumerConfig old = known.config();
     if (changed.equals(old)) {
       return;

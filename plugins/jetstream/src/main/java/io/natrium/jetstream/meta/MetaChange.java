@@ -1,5 +1,6 @@
 package io.natrium.jetstream.meta;
 
+import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.spi.json.JsonOut;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,16 @@ public final class MetaChange {
 
   public MetaChange delete(StreamId stream) {
     return add("deleted", stream.fields());
+  }
+
+  /** Records durable consumers of a stream, and forgets others by name. */
+  public MetaChange durables(StreamId stream, List<DurableConsumer> put, List<String> removed) {
+    return add(DurableCatalog.STREAMS, DurableCatalog.fields(stream, put, removed));
+  }
+
+  /** Empties the catalog of durable consumers, and opens or closes it. */
+  MetaChange resetDurables(boolean isOpen) {
+    return add("reset_durables", Map.of("open", isOpen));
   }
 
   /** Forgets the tombstones that a server has obeyed: those up to a revision. */

@@ -280,6 +280,33 @@ public final class MetaMembership {
         change.discarded(peer.id(), peer.meta().discarded());
       }
     }
+    reviewDurables(voters, change);
     return change;
+  }
+
+  /**
+   * Opens the catalog of durable consumers once all members support it, and closes it on a
+   * downgrade.
+   */
+  private void reviewDurables(List<Peer> voters, MetaChange change) {
+    long since = state.durablesSince();
+    if (voters.stream().anyMatch(peer -> peer.protocol() < Peer.PROTOCOL)) {
+      if (since > 0) {
+        change.resetDurables(false);
+      }
+      return;
+    }
+    // A server that has run an older release meanwhile may have dropped its copy.
+    boolean hasDiverged =
+        voters.stream()
+            .map(Peer::meta)
+            .anyMatch(part -> part.discarded() >= since && part.durablesSince() != since);
+    if ((since == 0 || hasDiverged) && state.members().stream().allMatch(this::isUpgraded)) {
+      change.resetDurables(true);
+    }
+  }
+
+  private boolean isUpgraded(KnownServer member) {
+    return peers.get(member.id()).filter(peer -> peer.protocol() >= Peer.PROTOCOL).isPresent();
   }
 }

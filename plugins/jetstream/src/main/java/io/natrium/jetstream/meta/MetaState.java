@@ -2,6 +2,7 @@ package io.natrium.jetstream.meta;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
@@ -18,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the meta group agrees on: servers, assignments and tombstones. Entries and snapshots are
- * JSON with a format number. A state that meets a newer format stops and says so.
+ * What the meta group agrees on: servers, assignments, tombstones and durable consumers. Entries
+ * and snapshots are JSON with a format number. A state that meets a newer format stops and says so.
  *
  * <p>Thread: that of the group changes it, any reads it; its lock guards it.
  */
@@ -33,6 +34,7 @@ public final class MetaState {
   private final Map<String, SortedMap<String, Assignment>> accounts = new TreeMap<>();
   private final Map<String, KnownServer> servers = new TreeMap<>();
   private final Map<Tombstone, Long> tombstones = new LinkedHashMap<>();
+  private final DurableCatalog durables = new DurableCatalog();
 
   /** The entries and snapshots since the fault. Snapshots keep them for a newer release. */
   private final List<Map<String, String>> unread = new ArrayList<>();
@@ -84,7 +86,21 @@ public final class MetaState {
                   each.getKey().peer().equals(done.text("peer"))
                       && each.getValue() <= done.number("revision"));
     }
+    changeDurables(change, next);
     revision = next;
+  }
+
+  private void changeDurables(JsonObject change, long next) {
+    for (JsonObject reset : change.objects("reset_durables")) {
+      durables.reset(reset.flag("open") ? next : 0);
+      streams().forEach(stream -> listener.accept(stream.id()));
+    }
+    for (JsonObject fields : change.objects(DurableCatalog.STREAMS)) {
+      if (durables.since() > 0) {
+        durables.change(fields);
+        listener.accept(StreamId.read(fields));
+      }
+    }
   }
 
   private void readServers(JsonObject from) {
@@ -102,6 +118,7 @@ public final class MetaState {
 
   private void delete(Assignment former, long at) {
     bury(former, at);
+    durables.remove(former.id());
     accounts.get(former.id().account()).remove(former.id().name());
     accounts.remove(former.id().account(), Map.of());
     listener.accept(former.id());
@@ -122,6 +139,7 @@ public final class MetaState {
     out.name("servers").tree(servers.values().stream().map(KnownServer::fields).toList());
     out.name("streams").tree(streams().stream().map(Assignment::fields).toList());
     out.name("unread").tree(unread);
+    durables.write(out);
     out.name("tombstones").beginArray();
     tombstones.forEach((tombstone, at) -> out.tree(tombstone.fields(at)));
     return out.endArray().endObject().bytes();
@@ -139,6 +157,7 @@ public final class MetaState {
           all.objects("tombstones")
               .forEach(each -> tombstones.put(Tombstone.read(each), each.number("revision")));
           tombstones.keySet().forEach(tombstone -> listener.accept(tombstone.stream()));
+          durables.read(all);
           isUsed = all.flag("used");
           revision = all.number("revision");
           all.objects("unread").forEach(this::readAgain);
@@ -157,6 +176,7 @@ public final class MetaState {
     accounts.clear();
     servers.clear();
     tombstones.clear();
+    durables.reset(0);
     revision = 0;
     isUsed = false;
   }
@@ -245,5 +265,20 @@ public final class MetaState {
         .filter(each -> each.getKey().peer().equals(peer) && each.getValue() <= upTo)
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /** The revision since which durable consumers are recorded, 0 while they are not. */
+  public synchronized long durablesSince() {
+    return durables.since();
+  }
+
+  /** The recorded durable consumers of a stream, by name. */
+  public synchronized Map<String, DurableConsumer> durables(StreamId stream) {
+    return durables.of(stream);
+  }
+
+  /** Roughly the bytes of all recorded durable consumers. */
+  public synchronized long durableBytes() {
+    return durables.bytes();
   }
 }

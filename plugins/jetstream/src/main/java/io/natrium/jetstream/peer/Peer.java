@@ -16,6 +16,7 @@ import java.util.Locale;
  * @param cluster name of its cluster
  * @param tags its {@code server_tags} in lower case
  * @param level its level of the API
+ * @param protocol which calls and meta records it knows; see {@link #PROTOCOL}
  * @param memory its room for streams in memory
  * @param storage its room for streams in files
  * @param meta its part in the meta group
@@ -28,10 +29,15 @@ public record Peer(
     String cluster,
     List<String> tags,
     int level,
+    int protocol,
     Room memory,
     Room storage,
     Meta meta,
     boolean isLeaving) {
+  /**
+   * The protocol that records durable consumers and reports usage in bulk. Before it there was 0.
+   */
+  public static final int PROTOCOL = 1;
 
   /**
    * The room of a server for streams of one kind.
@@ -48,8 +54,10 @@ public record Peer(
    * @param mayFound whether the server may found a group
    * @param isUsed whether the group has ever had a stream
    * @param discarded the revision up to which the server has deleted the replicas that it had to
+   * @param durablesSince the revision since which its state has durable consumers, 0 for never
    */
-  public record Meta(String group, boolean mayFound, boolean isUsed, long discarded) {}
+  public record Meta(
+      String group, boolean mayFound, boolean isUsed, long discarded, long durablesSince) {}
 
   public Peer {
     tags = tags.stream().map(tag -> tag.toLowerCase(Locale.ROOT)).toList();
@@ -86,6 +94,7 @@ public record Peer(
     out.name("max_storage").value(storage.most()).name("storage").value(storage.used());
     out.optional("group", meta.group()).optional("may_found", meta.mayFound());
     out.optional("used", meta.isUsed()).optional("discarded", meta.discarded());
+    out.name("protocol").value(protocol).optional("durables_since", meta.durablesSince());
     return out.optional("leaving", isLeaving).endObject().bytes();
   }
 
@@ -97,13 +106,15 @@ public record Peer(
         beat.text("cluster"),
         beat.texts("tags"),
         (int) beat.number("level"),
+        (int) beat.number("protocol"),
         new Room(beat.number("max_memory"), beat.number("memory")),
         new Room(beat.number("max_storage"), beat.number("storage")),
         new Meta(
             beat.text("group"),
             beat.flag("may_found"),
             beat.flag("used"),
-            beat.number("discarded")),
+            beat.number("discarded"),
+            beat.number("durables_since")),
         beat.flag("leaving"));
   }
 }

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.config.DurableConsumer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -87,5 +89,26 @@ class MetaStateTest {
     MetaState newer = new MetaState();
     newer.restore(new String(copy().snapshot(), UTF_8).replace(":2,", ":1,").getBytes(UTF_8));
     assertTrue(newer.stream(ID).isPresent());
+  }
+
+  @Test
+  void shouldKeepDurableConsumersUntilTheirStreamIsDeleted() {
+    DurableConsumer worker = new DurableConsumer("W", 7, "{}");
+    MetaChange both =
+        new MetaChange()
+            .durables(ID, List.of(worker, new DurableConsumer("X", 8, "{}")), List.of());
+    commit(new MetaChange().put(stream(1, "{}", "a")));
+    commit(both);
+    assertEquals(Map.of(), state.durables(ID), "not all members support them yet");
+    commit(new MetaChange().resetDurables(true));
+    commit(both);
+    commit(new MetaChange().durables(ID, List.of(), List.of("X")));
+    commit(new MetaChange().put(stream(2, "{}", "a")));
+    assertEquals(Map.of("W", worker), copy().durables(ID));
+    assertEquals(3, copy().durablesSince());
+    assertEquals(worker.size(), copy().durableBytes());
+    commit(new MetaChange().delete(ID));
+    assertEquals(Map.of(), copy().durables(ID));
+    assertEquals(0, state.durableBytes());
   }
 }
