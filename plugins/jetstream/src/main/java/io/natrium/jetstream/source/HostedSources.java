@@ -10,6 +10,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** What the streams of one shard copy from others. Owner: the shard's thread. */
 public final class HostedSources implements ShardSources {
@@ -44,11 +47,29 @@ public final class HostedSources implements ShardSources {
     List<OriginConsumer> wanted = new ArrayList<>();
     config.mirror().ifPresent(source -> wanted.add(find(unused, stream, source, true)));
     config.sources().forEach(source -> wanted.add(find(unused, stream, source, false)));
-    unused.forEach(each -> each.close(true));
+    unused.forEach(each -> retire(each, wanted, former));
+    wanted.forEach(OriginConsumer::configured);
     isAwake = true;
     if (!wanted.isEmpty()) {
       streams.put(stream, wanted);
     }
+  }
+
+  private static void retire(
+      OriginConsumer gone, List<OriginConsumer> wanted, List<OriginConsumer> former) {
+    List<OriginConsumer> siblings = siblings(gone, wanted).toList();
+    if (siblings.stream().anyMatch(each -> each.origin().name().equals(gone.origin().name()))) {
+      gone.close(); // only its start has changed, and its consumer has messages that are not copied
+      return;
+    }
+    CompletionStage<?> deletion = gone.remove(siblings.isEmpty());
+    siblings.stream()
+        .filter(each -> !former.contains(each))
+        .forEach(each -> each.startAfter(deletion));
+  }
+
+  private static Stream<OriginConsumer> siblings(OriginConsumer one, List<OriginConsumer> all) {
+    return all.stream().filter(each -> each.origin().sharesStream(one.origin()));
   }
 
   private OriginConsumer find(
@@ -64,18 +85,18 @@ public final class HostedSources implements ShardSources {
 
   @Override
   public void removed(CopyingStream stream) {
-    stop(stream, true);
+    stop(stream, each -> each.remove(true));
   }
 
   @Override
   public void paused(CopyingStream stream) {
-    stop(stream, false);
+    stop(stream, OriginConsumer::close);
   }
 
-  private void stop(CopyingStream stream, boolean isRemoved) {
+  private void stop(CopyingStream stream, Consumer<OriginConsumer> end) {
     List<OriginConsumer> former = streams.remove(stream);
     if (former != null) {
-      former.forEach(each -> each.close(isRemoved));
+      former.forEach(end);
     }
   }
 
@@ -109,6 +130,10 @@ public final class HostedSources implements ShardSources {
         if (each.due() <= now) {
           each.run(now);
         }
+        // The former consumer may be all that keeps the messages of a sibling.
+        if (each.needsCleanup() && siblings(each, all).allMatch(OriginConsumer::isEstablished)) {
+          each.cleanUp();
+        }
         due = Math.min(due, each.due());
       }
     }
@@ -122,6 +147,6 @@ public final class HostedSources implements ShardSources {
 
   @Override
   public void end() {
-    streams.values().forEach(all -> all.forEach(each -> each.close(false)));
+    streams.values().forEach(all -> all.forEach(OriginConsumer::close));
   }
 }

@@ -117,9 +117,29 @@ record Origin(
    * @param domain of this server, empty for none
    */
   String consumer(StreamConfig copying, String account, String domain) {
-    String id = copying.name() + ' ' + account + (domain.isEmpty() ? "" : ' ' + domain);
-    boolean isAlone =
-        copying.sources().stream().filter(other -> other.name().equals(source.name())).count() < 2;
+    return consumer(copying.name(), account, domain, isAlone(copying));
+  }
+
+  /** The name that its consumer had before the stream got or lost a second source of the origin. */
+  String formerConsumer(StreamConfig copying, String account, String domain) {
+    return consumer(copying.name(), account, domain, !isAlone(copying));
+  }
+
+  /** Whether another source asks the same stream for its consumer. */
+  boolean sharesStream(Origin other) {
+    return isMirror == other.isMirror
+        && source.name().equals(other.source.name())
+        && api("").equals(other.api(""));
+  }
+
+  private boolean isAlone(StreamConfig copying) {
+    return copying.sources().stream().filter(other -> other.name().equals(source.name())).count()
+        < 2;
+  }
+
+  private String consumer(String copy, String account, String domain, boolean isAlone) {
+    String id = copy + ' ' + account + (domain.isEmpty() ? "" : ' ' + domain);
+
     String prefix = isMirror ? "JS_MIRROR_" : "JS_SRC_";
     return prefix + AccountHash.of(isAlone ? id : id + ' ' + name());
   }

@@ -18,7 +18,9 @@ import io.natrium.spi.session.Subscription;
 import io.natrium.spi.subject.Subjects;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,13 +46,33 @@ final class OriginConsumer {
   /** Failures after which the log has it. At a start the first ones are normal. */
   private static final int TOLD = 4;
 
+  private static final int MAX_CLEANUPS = 5;
+
   private final Shard shard;
   private final CopyingStream copying;
   private final Origin origin;
   private final ConsumerRequest request;
   private final Copier copier;
   private final Runnable wake;
+  private final String domain;
   private String name = "";
+
+  /**
+   * The name that the configuration gives the consumer, and the one that it may have had before.
+   */
+  private String wantedName;
+
+  private String formerName;
+
+  /** Whether the origin keeps messages for the consumer, so that one left behind would do harm. */
+  private boolean isDurable;
+
+  /** Attempts left to delete the consumer with the former name. */
+  private int cleanups;
+
+  /** The copy that has to be stored before a consumer with another name may start behind it. */
+  private long barrier;
+
   private Subscription subscription;
   private long heard;
   private long due;
@@ -74,7 +96,74 @@ final class OriginConsumer {
     this.origin = origin;
     this.wake = wake;
     request = new ConsumerRequest(copying, origin, domain);
+    this.domain = domain;
     copier = new Copier(copying, origin);
+    wantedName = "";
+    formerName = "";
+    configured();
+  }
+
+  /** Follows the configuration of the stream, whose other sources decide the consumer's name. */
+  void configured() {
+    String wanted = origin.consumer(copying.config(), copying.account(), domain);
+    if (!wanted.equals(wantedName)) {
+      wantedName = wanted;
+      formerName = origin.formerConsumer(copying.config(), copying.account(), domain);
+      cleanups = origin.isMirror() || isOfUser() ? 0 : MAX_CLEANUPS;
+      if (isMisnamed()) {
+        disconnect();
+        barrier = copying.next() - 1;
+        askAt(shard.now());
+      }
+    }
+  }
+
+  private boolean isOfUser() {
+    return !origin.source().consumerName().isEmpty();
+  }
+
+  private boolean isMisnamed() {
+    return isDurable && !name.equals(wantedName);
+  }
+
+  /** Whether the origin keeps the messages of this source for a consumer with its present name. */
+  boolean isEstablished() {
+    return isOfUser() || (!name.isEmpty() && !isMisnamed());
+  }
+
+  boolean needsCleanup() {
+    return cleanups > 0 && isDurable && subscription != null;
+  }
+
+  /** Deletes the consumer with the former name, which would keep messages for ever. */
+  void cleanUp() {
+    int left = cleanups - 1;
+    cleanups = 0;
+    delete(formerName)
+        .thenAcceptAsync(isGone -> cleanups = isGone ? cleanups : Math.max(cleanups, left), shard);
+  }
+
+  /** Completes with whether the origin has no such consumer any more. */
+  private CompletionStage<Boolean> delete(String consumer) {
+    String subject = origin.api("CONSUMER.DELETE." + origin.source().name() + '.' + consumer);
+    return shard
+        .outbox(copying.account())
+        .client()
+        .request(Message.of(subject, null, null, new byte[0]), LONGEST_ANSWER)
+        .thenApply(
+            answer ->
+                JsonObject.read(new String(answer.payload(), UTF_8))
+                    .object("error")
+                    .number("err_code"))
+        .handle(
+            (code, failure) ->
+                failure == null && (code == 0 || code == ErrorCode.CONSUMER_NOT_FOUND.number()));
+  }
+
+  /** Asks for its consumer only after the deletion of one that may have the same name. */
+  void startAfter(CompletionStage<?> deletion) {
+    due = shard.now() + 2 * LONGEST_ANSWER.toNanos();
+    deletion.thenRunAsync(() -> askAt(shard.now()), shard);
   }
 
   Origin origin() {
@@ -97,6 +186,8 @@ final class OriginConsumer {
   void run(long now) {
     if (subscription != null && heard + SILENCE > now) {
       due = heard + SILENCE;
+    } else if (!copying.hasApplied(barrier)) {
+      due = now + SOON;
     } else {
       ask(now);
     }
@@ -181,6 +272,11 @@ final class OriginConsumer {
       fail(origin.needsAcknowledgements(), now);
       return;
     }
+    isDurable = !isOfUser() && !config.text("durable_name").isEmpty();
+    if (isMisnamed()) { // the configuration has changed since the request
+      askAt(now + SOON);
+      return;
+    }
     long before = consumer.object("delivered").map(last -> last.number("stream_seq")).orElse(0L);
     String identity = HeaderBlock.value(HeaderBlock.of(answer), "Nats-Stream-Identity");
     copier.begin(name.getBytes(UTF_8), before, identity == null ? "" : identity);
@@ -224,6 +320,7 @@ final class OriginConsumer {
 
   /** Nothing of what was copied and not applied is stored. */
   void rejected() {
+    barrier = 0;
     copier.resume();
     disconnect();
     askAt(shard.now() + SOON);
@@ -260,18 +357,25 @@ final class OriginConsumer {
     return subscription == null || copier.answer(shard.outbox(copying.account()));
   }
 
-  /**
-   * Ends.
-   *
-   * @param isRemoved whether the origin is to forget the consumer as well
-   */
-  void close(boolean isRemoved) {
+  /** Ends, and leaves the consumer to whoever goes on with the source. */
+  void close() {
     isClosed = true;
     disconnect();
-    Outbox outbox = shard.outbox(copying.account());
-    if (isRemoved && !name.isEmpty() && origin.source().consumerName().isEmpty()) {
-      String subject = origin.api("CONSUMER.DELETE." + origin.source().name() + '.' + name);
-      outbox.send(Message.of(subject, null, null, new byte[0]));
+  }
+
+  /**
+   * Ends, and has the origin forget the consumer.
+   *
+   * @param isLast whether no other source of the origin stays, which may have the former name now
+   */
+  CompletionStage<?> remove(boolean isLast) {
+    close();
+    if (isOfUser()) {
+      return CompletableFuture.completedStage(null);
     }
+    if (isLast && cleanups > 0 && (isDurable || name.isEmpty())) {
+      cleanUp();
+    }
+    return delete(name.isEmpty() || isDurable ? wantedName : name);
   }
 }

@@ -2,10 +2,15 @@ package io.natrium.jetstream.source;
 
 import static io.natrium.jetstream.StoreServer.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.natrium.jetstream.StoreServer;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,5 +108,48 @@ class CopiesTest {
       long expected = life;
       await(() -> server.state("S").number("messages") == expected);
     }
+  }
+
+  private JsonObject setSources(String verb, String... filters) {
+    String sources =
+        Arrays.stream(filters)
+            .map(filter -> "{'name':'I','filter_subject':'" + filter + "'}")
+            .collect(Collectors.joining(","));
+    return server.api(
+        "STREAM." + verb + ".S", "{'name':'S','subjects':['s'],'sources':[" + sources + "]}");
+  }
+
+  private void awaitConsumersOf(String... filters) throws Exception {
+    await(
+        () ->
+            server.api("CONSUMER.LIST.I", "").objects("consumers").stream()
+                .map(each -> each.object("config").text("filter_subject"))
+                .sorted()
+                .toList()
+                .equals(List.of(filters)));
+  }
+
+  @Test
+  void sourcesOfOneOriginComeAndGoAndLeaveNoConsumerBehind() throws Exception {
+    server.api("STREAM.CREATE.I", "{'name':'I','subjects':['i.*'],'retention':'interest'}");
+    setSources("CREATE", "i.x");
+    awaitConsumersOf("i.x");
+    long published = 0;
+    for (String[] filters : List.of(new String[] {"i.x", "i.y"}, new String[] {"i.x"})) {
+      assertFalse(setSources("UPDATE", filters).has("error"));
+      for (int i = 0; i < 20; i++) {
+        published = server.ask("i.x", "during the change").number("seq");
+      }
+      awaitConsumersOf(filters);
+      published = server.start("").ask("i.x", "after a restart").number("seq");
+      long expected = published;
+      await(() -> server.state("S").number("messages") == expected);
+      awaitConsumersOf(filters);
+    }
+    setSources("UPDATE", "i.z");
+    awaitConsumersOf("i.z");
+    server.start("");
+    setSources("UPDATE");
+    awaitConsumersOf();
   }
 }
