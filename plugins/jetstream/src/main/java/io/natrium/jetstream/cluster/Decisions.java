@@ -98,8 +98,14 @@ final class Decisions {
         .filter(stream -> stream.revision() == arguments.number(REVISION));
   }
 
-  /** At the leader, finds servers for the streams that have lost one to a removal. */
+  /**
+   * At the leader, follows a renamed cluster, and finds servers for the streams that have lost one
+   * to a removal.
+   */
   void replenish() {
+    if (node.meta().leads() && !peers.relabel(new MetaChange()).isEmpty()) {
+      node.meta().change(peers::relabel);
+    }
     if (node.meta().leads() && !peers.replenish(new MetaChange()).isEmpty()) {
       node.meta().change(peers::replenish); // if it fails, the next call tries again
     }

@@ -11,14 +11,19 @@ import io.natrium.jetstream.meta.Reconfiguration;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.placement.PeerSelection;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What the meta leader decides when streams have to leave a server (JSC-09, JSC-12). Rejections are
  * thrown. Owner: the control thread.
  */
 final class PeerPlanner {
+
+  private static final int MAX_RELABELED = 256;
 
   private final Node node;
 
@@ -131,6 +136,25 @@ final class PeerPlanner {
     return node.state().streams().stream()
         .filter(stream -> stream.isSupported() && stream.target().peers().contains(peer))
         .toList();
+  }
+
+  /** Follows servers that have restarted with another cluster name. */
+  MetaChange relabel(MetaChange change) {
+    List<KnownServer> members = node.state().members();
+    Map<PeerSet, PeerSet> labels = new HashMap<>();
+    node.state().streams().stream()
+        .flatMap(
+            stream ->
+                Stream.of(
+                        stream.relabeled(
+                            servers ->
+                                labels.computeIfAbsent(
+                                    servers,
+                                    any -> servers.relabeled(members, node.peers()::isOnline))))
+                    .filter(next -> !next.equals(stream)))
+        .limit(MAX_RELABELED)
+        .forEach(change::put);
+    return change;
   }
 
   /** Adds servers to the streams that have fewer than their configuration asks for. */

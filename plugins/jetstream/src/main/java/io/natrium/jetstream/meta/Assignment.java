@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * A stream and the servers that have it. Immutable.
@@ -107,6 +108,24 @@ public record Assignment(
         assigned,
         new PeerSet(holders.cluster(), List.copyOf(all)),
         Optional.of(next));
+  }
+
+  /** The stream with each set of servers replaced, and no change begun or ended. */
+  public Assignment relabeled(UnaryOperator<PeerSet> label) {
+    return new Assignment(
+        id,
+        founding,
+        revision,
+        assigned,
+        label.apply(holders),
+        change.map(
+            each ->
+                new Reconfiguration(
+                    each.since(),
+                    each.isMove(),
+                    label.apply(each.target()),
+                    label.apply(each.origin()),
+                    each.originConfig())));
   }
 
   /** The stream at the end of its change. */
