@@ -1,5 +1,5 @@
 #!/bin/bash
-# Measures what a build costs beside the reference server, and prints the table of docs/guides/edge.md.
+# Measures what a build costs beside the reference server, and prints a table for docs/reference/performance.md.
 #   measure.sh REFERENCE [FOLDER...]
 # REFERENCE is the executable of nats-server; each FOLDER an unpacked build of Natrium with bin/nats-server in it, by
 # default the edge and the full build of this source tree. Names in the table are the folders' own.

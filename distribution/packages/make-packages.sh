@@ -50,7 +50,7 @@ write_sbom() {
     | .dependencies[0].dependsOn += [$url]' "$built/$1/target/bom.json" >"$work/$2/sbom.cdx.json"
 }
 
-# Gives the runtime the JDK's own class archive; see docs/internals/decisions/class-cache-in-packages.md.
+# Gives the runtime the JDK's own class archive; see docs/internals/decisions.md.
 archive_jdk_classes() {
   if "$runtime/bin/java" -version 2>/dev/null; then
     # The headers are those of the start script. A fixed collector and heap give the same bytes.

@@ -52,6 +52,7 @@ class SnippetsTest {
           "io.natrium.kernel",
           "io.natrium.spi",
           "io.natrium.tcp",
+          "io.natrium.jetstream",
           "io.natrium.junit",
           "io.natrium.junit.contract",
           "org.junit.jupiter.api",
@@ -60,7 +61,7 @@ class SnippetsTest {
           "static org.junit.jupiter.api.Assertions");
   private static final String TEMPLATE = "../examples/hello-plugin/src/main/java";
   private static final String CLIENT =
-      "import io.nats.client.Connection; import io.nats.client.Nats; import io.nats.client.Subscription;";
+      "import io.nats.client.Connection; import io.nats.client.Nats; import io.nats.client.api.*;";
 
   /** What a page leaves to its reader. */
   private static final Map<String, String> PLACEHOLDERS =
