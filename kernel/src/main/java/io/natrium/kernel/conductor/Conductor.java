@@ -387,7 +387,10 @@ public final class Conductor {
     int surplus = connections.count() - newOptions.limits().maxConnections();
     connections.all().stream()
         .limit(Math.max(0, surplus))
-        .forEach(session -> session.close(CloseReason.MAX_CONNECTIONS_EXCEEDED));
+        .map(session -> session.announcements())
+        .forEach(
+            each ->
+                each.expel("maximum connections exceeded", CloseReason.MAX_CONNECTIONS_EXCEEDED));
   }
 
   private void renewInfo() {

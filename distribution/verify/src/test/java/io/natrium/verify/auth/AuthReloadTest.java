@@ -169,6 +169,18 @@ class AuthReloadTest {
   }
 
   @Test
+  void shouldTellClientsOverALoweredMaxConnectionsWhyTheyAreClosed() throws Exception {
+    String users = "authorization { users: [{user: a, password: a}] }\n";
+    start(users);
+    try (RawClient first = user("a", "a");
+        RawClient second = user("a", "a")) {
+      reload(users + "max_connections: -1");
+      assertEquals("-ERR 'maximum connections exceeded'", first.rest());
+      assertEquals("-ERR 'maximum connections exceeded'", second.rest());
+    }
+  }
+
+  @Test
   void shouldLetTheDefaultUserBeTakenOutAndNotBeChanged() throws Exception {
     String users = "authorization { users: [{user: a, password: a}, {user: b, password: b}] }\n";
     start(users + "no_auth_user: a");
