@@ -193,7 +193,7 @@ public final class Authorization {
     if (detailed) {
       json.name("kind")
           .value(session.kind())
-          .optional("client_type", session.isLeafNode() ? "" : "nats");
+          .optional("client_type", session.isLeafNode() ? "" : ConnectionSnapshot.typeOf(session));
     }
     return json.endObject().text();
   }

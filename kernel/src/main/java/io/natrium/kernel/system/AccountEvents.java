@@ -291,6 +291,7 @@ public final class AccountEvents implements SessionEvents, SystemEvents {
     out.optional("name", client.name());
     out.optional("lang", client.language());
     out.optional("ver", client.version());
+    out.optional("client_id", session.protocol().equals("mqtt") ? client.name() : "");
   }
 
   private static void kind(JsonOut out, Session session, Account account) {
