@@ -185,7 +185,7 @@ final class ConsumerEndpoints {
   }
 
   private static CompletionStage<Consumer<JsonOut>> pause(ApiCall call) {
-    Optional<Instant> until = call.readOptional(fields -> fields.time("pause_until"));
+    Optional<Instant> until = call.readOptional(fields -> fields.nonZeroTime("pause_until"));
     return consumers(call)
         .pause(call.stream(), call.consumer(), until)
         .thenApply(

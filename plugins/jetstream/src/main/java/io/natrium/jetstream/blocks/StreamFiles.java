@@ -108,7 +108,7 @@ public final class StreamFiles {
   }
 
   private static Instant created(JsonFields fields) {
-    return fields.time("created").orElseGet(Instant::now);
+    return fields.nonZeroTime("created").orElseGet(Instant::now);
   }
 
   private void surveyBlock(String name, byte[] content) throws IOException {

@@ -131,16 +131,16 @@ public final class JsonFields {
     throw wrong(name);
   }
 
-  /**
-   * A point in time, in the notation of RFC 3339. The first moment of the year 1 stands for none.
-   */
+  /** A point in time in a field that clients always send, with {@link #NO_TIME} for none. */
+  public Optional<Instant> nonZeroTime(String name) {
+    return time(name).filter(time -> !time.equals(NO_TIME));
+  }
+
+  /** A point in time, in the notation of RFC 3339. */
   public Optional<Instant> time(String name) {
     String text = text(name);
     try {
-      return Optional.of(text)
-          .filter(written -> !written.isEmpty())
-          .map(Instant::parse)
-          .filter(time -> !time.equals(NO_TIME));
+      return Optional.of(text).filter(written -> !written.isEmpty()).map(Instant::parse);
     } catch (DateTimeException invalid) {
       throw new JsonException("field \"" + name + "\" is not a time: " + text);
     }

@@ -29,4 +29,30 @@ public record StreamSource(
   public StreamSource {
     subjectTransforms = List.copyOf(subjectTransforms);
   }
+
+  /**
+   * A start in the year 1 equals no start. Earlier releases stored none in its place, and a client
+   * that sends its configuration again must find it unchanged.
+   */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof StreamSource source && parts().equals(source.parts());
+  }
+
+  @Override
+  public int hashCode() {
+    return parts().hashCode();
+  }
+
+  private List<Object> parts() {
+    return List.of(
+        name,
+        optStartSeq,
+        optStartTime.orElse(JsonFields.NO_TIME),
+        filterSubject,
+        subjectTransforms,
+        external,
+        consumerName,
+        consumerDeliverSubject);
+  }
 }

@@ -61,7 +61,7 @@ public final class Versions {
   /** The configuration with the level that it needs. */
   static ConsumerConfig required(ConsumerConfig config) {
     int level = 0;
-    if (config.pauseUntil().isPresent()
+    if (config.pauseUntil().filter(time -> !time.equals(JsonFields.NO_TIME)).isPresent()
         || config.priorityPolicy() != PriorityPolicy.NONE
         || !config.priorityGroups().isEmpty()
         || !config.priorityTimeout().isZero()) {

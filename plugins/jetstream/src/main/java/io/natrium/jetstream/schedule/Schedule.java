@@ -41,7 +41,7 @@ public final class Schedule {
           "@midnight", "0 0 0 * * *",
           "@hourly", "0 0 * * * *");
 
-  /** When it is due, for one that does not repeat; else 0. */
+  /** When it is due, for one that does not repeat. */
   private final long once;
 
   /** The time between, 0 for a schedule by the calendar. */
@@ -84,7 +84,8 @@ public final class Schedule {
 
   private static Schedule at(String time) {
     Instant instant = OffsetDateTime.parse(time).toInstant();
-    long seconds = Math.max(-LATEST, Math.min(instant.getEpochSecond(), LATEST));
+    // Any time before 1970 is as overdue as that, and differences from it do not overflow.
+    long seconds = Math.max(0, Math.min(instant.getEpochSecond(), LATEST));
     return new Schedule(seconds * SECOND + instant.getNano(), 0, null);
   }
 
@@ -97,7 +98,7 @@ public final class Schedule {
 
   /** Whether it is due more than once. */
   public boolean repeats() {
-    return once == 0;
+    return interval > 0 || calendar != null;
   }
 
   /**
@@ -108,7 +109,7 @@ public final class Schedule {
    * @return ns since 1970, {@link Long#MAX_VALUE} for never
    */
   public long next(long last, long now) {
-    if (once != 0) {
+    if (!repeats()) {
       return once;
     }
     long next = after(last);
