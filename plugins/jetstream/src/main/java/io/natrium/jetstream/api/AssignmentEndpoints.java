@@ -5,6 +5,7 @@ import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.cluster.Stages;
 import io.natrium.jetstream.cluster.StreamLeaders;
 import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.ConsumerLimits;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.meta.AssignedConfig;
 import io.natrium.jetstream.meta.Assignment;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -28,6 +30,7 @@ import java.util.function.Consumer;
 final class AssignmentEndpoints {
 
   private static final String DESCRIBE = "describe";
+  private static final String CHECK_CONSUMER_LIMITS = "check_consumer_limits";
   private static final Duration LONGEST_LIST = Duration.ofMillis(1_500);
   private static final StreamInfo.State UNKNOWN =
       new StreamInfo.State(0, 0, 0, 0, 0, 0, 0, 0, List.of(), 0);
@@ -49,6 +52,7 @@ final class AssignmentEndpoints {
                   .info(id.name())
                   .thenApplyAsync(info -> description(id, info), cluster.control());
             });
+    cluster.leaders().serve(CHECK_CONSUMER_LIMITS, this::checkConsumerLimitsHere);
   }
 
   List<Endpoint> all() {
@@ -89,8 +93,46 @@ final class AssignmentEndpoints {
   }
 
   private CompletionStage<Consumer<JsonOut>> update(ApiCall call) {
-    return assign(
-        call, Decision.UPDATE, call.read(StreamEndpoints.Wanted::read), "UPDATED", "modify");
+    StreamEndpoints.Wanted wanted = call.read(StreamEndpoints.Wanted::read);
+    return checkConsumerLimits(call.streamId(), wanted.config().consumerLimits())
+        .thenCompose(passed -> assign(call, Decision.UPDATE, wanted, "UPDATED", "modify"));
+  }
+
+  /** Asks the leader of the stream, which alone knows all consumers. */
+  private CompletionStage<?> checkConsumerLimits(StreamId id, ConsumerLimits wanted) {
+    ConsumerLimits old =
+        cluster.meta().state().stream(id)
+            .filter(Assignment::isSupported)
+            .map(stream -> stream.config().consumerLimits())
+            .orElse(ConsumerLimits.NONE);
+    if (!ConsumerLimitCheck.isNeeded(old, wanted)) {
+      return CompletableFuture.completedStage(null);
+    }
+    Map<String, Object> limits =
+        Map.of(
+            "inactive_threshold",
+            wanted.inactiveThreshold().toNanos(),
+            "max_ack_pending",
+            (long) wanted.maxAckPending());
+    return cluster
+        .leaders()
+        .call(id, CHECK_CONSUMER_LIMITS, limits, StreamLeaders.Need.READ, Deadline.ofRequest())
+        .exceptionallyCompose(
+            failure ->
+                // A leader of an earlier release does not have the check.
+                ErrorCode.REQUIRED_API_LEVEL.isCauseOf(failure)
+                    ? CompletableFuture.completedStage(null)
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  private CompletionStage<Map<String, Object>> checkConsumerLimitsHere(JsonObject arguments) {
+    StreamId id = StreamId.read(arguments);
+    ConsumerLimits limits =
+        new ConsumerLimits(
+            Duration.ofNanos(arguments.number("inactive_threshold")),
+            (int) arguments.number("max_ack_pending"));
+    return ConsumerLimitCheck.run(cluster.consumers(id.account()), id.name(), limits)
+        .thenApply(passed -> Map.of());
   }
 
   private CompletionStage<Consumer<JsonOut>> assign(

@@ -2,6 +2,7 @@ package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.api.StreamInfoJson.Details;
+import io.natrium.jetstream.config.ConsumerLimits;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.Storage;
@@ -96,7 +97,11 @@ final class StreamEndpoints {
             () -> {
               StreamConfig changed =
                   rules(call).update(call.stream(), wanted.config(), wanted.pedantic());
-              return streams.update(changed);
+              ConsumerLimits limits = changed.consumerLimits();
+              return ConsumerLimitCheck.isNeeded(config(call).consumerLimits(), limits)
+                  ? ConsumerLimitCheck.run(call.served().consumers(), call.stream(), limits)
+                      .thenCompose(passed -> streams.update(changed))
+                  : streams.update(changed);
             })
         .thenApply(
             info -> {

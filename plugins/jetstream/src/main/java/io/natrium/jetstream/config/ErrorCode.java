@@ -55,6 +55,7 @@ public enum ErrorCode {
   STREAM_NOT_MATCH(400, 10060, "expected stream does not match"),
   STREAM_RESTORE_FAILED(500, 10062, "restore failed: {}"),
   STREAM_SUBJECT_OVERLAP(400, 10065, "subjects overlap with an existing stream"),
+  STREAM_UPDATE_FAILED(500, 10069, "{}"),
   STREAM_WRONG_LAST_MSG_ID(400, 10070, "wrong last msg ID: {}"),
   STREAM_WRONG_LAST_SEQUENCE(400, 10071, "wrong last sequence: {}"),
   STREAM_REPLICAS_NOT_SUPPORTED(500, 10074, "replicas > 1 not supported in non-clustered mode"),
