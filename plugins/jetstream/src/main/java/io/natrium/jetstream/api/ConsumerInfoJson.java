@@ -7,33 +7,42 @@ import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.consumer.ConsumerInfo;
 import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.ServerIdentity;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Writes consumers as the API shows them. Immutable; any thread. */
 final class ConsumerInfoJson {
 
   private final ServerIdentity server;
+  private final Supplier<JetStreamOptions> options;
   private final Optional<GroupJson> groups;
   private final String account;
 
   /** Makes the writer; {@code groups} is empty without a cluster. */
-  ConsumerInfoJson(ServerIdentity server, Optional<GroupJson> groups) {
-    this(server, groups, "");
+  ConsumerInfoJson(
+      ServerIdentity server, Supplier<JetStreamOptions> options, Optional<GroupJson> groups) {
+    this(server, options, groups, "");
   }
 
-  private ConsumerInfoJson(ServerIdentity server, Optional<GroupJson> groups, String account) {
+  private ConsumerInfoJson(
+      ServerIdentity server,
+      Supplier<JetStreamOptions> options,
+      Optional<GroupJson> groups,
+      String account) {
     this.server = server;
+    this.options = options;
     this.groups = groups;
     this.account = account;
   }
 
   /** The writer for the consumers of an account, which it needs to find their groups. */
   ConsumerInfoJson in(String name) {
-    return new ConsumerInfoJson(server, groups, name);
+    return new ConsumerInfoJson(server, options, groups, name);
   }
 
   /** Writes the fields of a consumer that was created or changed. */
@@ -44,6 +53,7 @@ final class ConsumerInfoJson {
   /** Writes the fields of a consumer, and what it waits for. */
   void write(ConsumerInfo info, JsonOut out) {
     write(info, shown(withWaitsFor(info)), out);
+    out.optional("waits_for", waitsFor(info));
   }
 
   /** Writes a consumer as an element of a list. */
@@ -51,13 +61,18 @@ final class ConsumerInfoJson {
     out.beginObject();
     Map<String, String> metadata = withWaitsFor(info);
     write(info, configured ? metadata : null, out);
+    out.optional("waits_for", waitsFor(info));
     out.endObject();
   }
 
   /** A consumer without messages needs no reason, and clients compare it with what they created. */
-  private static Map<String, String> withWaitsFor(ConsumerInfo info) {
-    boolean hasMessages = info.pending() > 0 || info.ackPending() > 0;
-    return Versions.withWaitsFor(info.config().metadata(), hasMessages ? info.waitsFor() : "");
+  private static String waitsFor(ConsumerInfo info) {
+    return info.pending() > 0 || info.ackPending() > 0 ? info.waitsFor() : "";
+  }
+
+  private Map<String, String> withWaitsFor(ConsumerInfo info) {
+    String waitsFor = options.get().waitsForInConfig() ? waitsFor(info) : "";
+    return Versions.withWaitsFor(info.config().metadata(), waitsFor);
   }
 
   private Map<String, String> shown(Map<String, String> metadata) {

@@ -94,7 +94,7 @@ public final class JetStreamApi {
     all.addAll(ofStreams.all());
     all.addAll(new BackupEndpoints(streams, ofStreams::rules, backups).all());
     all.addAll(MessageEndpoints.all());
-    all.addAll(new ConsumerEndpoints(new ConsumerInfoJson(server, groups)).all());
+    all.addAll(new ConsumerEndpoints(new ConsumerInfoJson(server, options, groups)).all());
     LocalResponder alone =
         new LocalResponder(new Endpoints(all), hosted::served, options, executor);
     this.responder =

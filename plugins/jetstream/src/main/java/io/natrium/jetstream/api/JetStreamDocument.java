@@ -66,7 +66,7 @@ final class JetStreamDocument implements MonitorEndpoint {
     this.queue = queue;
     this.disk = disk;
     this.streams = new StreamInfoJson(server, options.get().domain(), groups);
-    this.consumers = new ConsumerInfoJson(server, groups);
+    this.consumers = new ConsumerInfoJson(server, options, groups);
   }
 
   @Override

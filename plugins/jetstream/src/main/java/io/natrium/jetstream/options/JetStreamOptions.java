@@ -17,6 +17,7 @@ import java.time.Duration;
  * @param tarBackups whether backups have the format of nats-server 2.14
  * @param domain JetStream domain, empty for none
  * @param strict whether unknown fields of requests are errors
+ * @param waitsForInConfig whether the metadata of a consumer says what it waits for
  * @param requestQueueLimit requests to the API that may wait
  * @param infoQueueLimit requests for information that may wait
  * @param maxBufferedMsgs messages that may wait for a stream, 0 for the default
@@ -34,6 +35,7 @@ public record JetStreamOptions(
     boolean tarBackups,
     String domain,
     boolean strict,
+    boolean waitsForInConfig,
     int requestQueueLimit,
     int infoQueueLimit,
     int maxBufferedMsgs,
@@ -58,6 +60,7 @@ public record JetStreamOptions(
         false,
         "",
         true,
+        true,
         10_000,
         10_000,
         0,
@@ -77,6 +80,7 @@ public record JetStreamOptions(
         tarBackups,
         domain,
         strict,
+        waitsForInConfig,
         requestQueueLimit,
         infoQueueLimit,
         maxBufferedMsgs,

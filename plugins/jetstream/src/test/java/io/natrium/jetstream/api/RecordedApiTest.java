@@ -58,6 +58,7 @@ class RecordedApiTest {
   private static final List<String> HIDDEN =
       List.of(
           "natrium.waits_for", // nats-server does not say
+          "waits_for",
           "created",
           "ts",
           "time",

@@ -28,7 +28,7 @@ export function standstill({ config = {}, num_pending: pending, num_ack_pending:
     return `${plural(unacknowledged, 'message')} must be acknowledged first (max_ack_pending)`;
   }
   const idle = (Date.parse(consumer.ts) - Date.parse(consumer.delivered?.last_active ?? consumer.created)) / 1000 > IDLE_SECONDS;
-  const awaited = config.metadata?.['natrium.waits_for'];
+  const awaited = consumer.waits_for ?? config.metadata?.['natrium.waits_for'];
   return idle && awaited && awaited !== 'new messages' ? `waits for ${awaited}` : '';
 }
 
