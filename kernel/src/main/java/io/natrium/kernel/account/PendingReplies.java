@@ -97,6 +97,15 @@ public final class PendingReplies {
     return reply;
   }
 
+  /** True if a subject is one that {@link #await} makes, awaited still or not. */
+  public boolean hasMade(byte[] subject) {
+    boolean same = subscribed && subject.length > prefix.length();
+    for (int i = 0; same && i < prefix.length(); i++) {
+      same = subject[i] == prefix.charAt(i);
+    }
+    return same;
+  }
+
   /** The route of a reply subject, or null. */
   public Route find(byte[] bytes, int offset, int length) {
     return byReply.get(ByteKey.of(bytes, offset, length));

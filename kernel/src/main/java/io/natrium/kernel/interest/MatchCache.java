@@ -108,6 +108,25 @@ public final class MatchCache {
             index, bytes, offset, length, hash, MatchCollector.among(filter), from, false);
   }
 
+  /**
+   * True if somebody takes messages by a subscription to this very subject. Asks the index, since a
+   * result keeps only one of the subscriptions behind a link.
+   *
+   * @param queue the group of the subscription, null for none
+   */
+  public boolean hasSubscriber(byte[] subject, byte[] queue) {
+    index.match(subject, 0, subject.length, SubjectHash.of(subject, 0, subject.length), collector);
+    collector.keepThoseThatTake(subject, from, false);
+    boolean found = false;
+    for (int i = 0; i < collector.count() && !found; i++) {
+      SubscriptionEntry each = collector.get(i);
+      found =
+          Arrays.equals(each.subjectBytes(), subject) && Arrays.equals(each.queueBytes(), queue);
+    }
+    collector.clear();
+    return found;
+  }
+
   private boolean isFirst(int hash) {
     if (latest == null) {
       latest = new int[LATEST_REPLIES];

@@ -1,8 +1,11 @@
 package io.natrium.kernel.service;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
+import java.util.Arrays;
 
 /** The header {@code Nats-Request-Info}, which only servers set. Thread: any. */
 final class RequestInfo {
@@ -12,7 +15,40 @@ final class RequestInfo {
   private static final String SERVICE = ",\"svc\":";
   private static final String SERVER = ",\"server\":";
 
+  private static final byte[] FAST_BATCH = ".$FI".getBytes(US_ASCII);
+  private static final byte[] PULL = "$JS.API.CONSUMER.MSG.NEXT.".getBytes(US_ASCII);
+  private static final byte[] ACK = "$JS.ACK.".getBytes(US_ASCII);
+  private static final byte[] NEXT = "+NXT".getBytes(US_ASCII);
+
   private RequestInfo() {}
+
+  /**
+   * Whether JetStream needs the reply subject that an import replaces: it numbers the messages of a
+   * fast batch, and a pull request ends when nobody is subscribed to it.
+   *
+   * @param subject of the request in the account of the service
+   */
+  static boolean needsReply(byte[] subject, Message request) {
+    byte[] bytes = request.buffer();
+    int length = request.replyLength();
+    int suffix = Math.min(length, FAST_BATCH.length);
+    return length > 0
+        && (begins(bytes, request.replyOffset() + length - suffix, suffix, FAST_BATCH)
+            || begins(subject, 0, subject.length, PULL)
+            || begins(subject, 0, subject.length, ACK)
+                && begins(bytes, request.payloadOffset(), request.payloadLength(), NEXT));
+  }
+
+  private static boolean begins(byte[] bytes, int from, int length, byte[] start) {
+    return length >= start.length
+        && Arrays.equals(bytes, from, from + start.length, start, 0, start.length);
+  }
+
+  /** Adds the requester's reply subject to a description. */
+  static String withReply(String info, String reply) {
+    String start = info.length() > 2 ? info.substring(0, info.length() - 1) + ',' : "{";
+    return start + "\"reply\":" + new JsonOut().value(reply).text() + '}';
+  }
 
   static byte[] set(Message message, String value) {
     return HeaderBlock.with(HeaderBlock.of(message), NAME, value);

@@ -69,7 +69,7 @@ final class ServiceImportRoute extends ImportRoute {
     if (reply == null) {
       return false;
     }
-    byte[] headers = headers(via, publisher, message);
+    byte[] headers = headers(via, publisher, message, subject);
     MessageTrace trace = via.trace();
     boolean only = trace != null && trace.only();
     boolean delivered;
@@ -142,11 +142,11 @@ final class ServiceImportRoute extends ImportRoute {
     return Arrays.mismatch(reply, ACKNOWLEDGEMENT) == ACKNOWLEDGEMENT.length;
   }
 
-  private byte[] headers(FanOut via, Publisher publisher, Message message) {
+  private byte[] headers(FanOut via, Publisher publisher, Message message, byte[] subject) {
     String info;
     if (toSystem && publisher.requestInfo(false, false) == null) {
       // System services trust the header, and a client inside the server may pass on a stranger's.
-      info = new JsonOut().beginObject().name("acc").value(from.name()).endObject().text();
+      info = onlyAccount();
     } else if (via.outer() instanceof ServiceImportRoute outer) {
       boolean addsServer = !outer.service.share() && (service.share() || toSystem);
       info =
@@ -154,7 +154,14 @@ final class ServiceImportRoute extends ImportRoute {
               message, from.name(), addsServer ? publisher.requestInfo(false, true) : null);
     } else {
       info = publisher.requestInfo(service.share(), toSystem);
+      if (RequestInfo.needsReply(subject, message)) {
+        info = RequestInfo.withReply(info == null ? onlyAccount() : info, message.reply());
+      }
     }
     return info == null ? null : RequestInfo.set(message, info);
+  }
+
+  private String onlyAccount() {
+    return new JsonOut().beginObject().name("acc").value(from.name()).endObject().text();
   }
 }

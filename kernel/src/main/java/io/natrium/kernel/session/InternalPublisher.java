@@ -3,6 +3,9 @@ package io.natrium.kernel.session;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.account.Account;
+import io.natrium.kernel.account.Accounts;
+import io.natrium.kernel.account.PendingReplies;
+import io.natrium.kernel.interest.ByteKey;
 import io.natrium.kernel.interest.MatchCache;
 import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.outbound.Backlog;
@@ -26,12 +29,14 @@ import java.util.Arrays;
  */
 final class InternalPublisher implements MessagePublisher, Publisher {
 
+  private final Accounts accounts;
   private final Account account;
   private final OutboundBuffer gate;
   private final LoopContext context;
   private final MatchCache cache;
   private final MappedSubjects mapped;
   private final Publication publication = new Publication();
+  private final ByteKey probe = ByteKey.probe();
   private byte[] latest;
   private MatchResult latestMatch;
   private Backlog behind;
@@ -40,7 +45,13 @@ final class InternalPublisher implements MessagePublisher, Publisher {
   /**
    * Makes a publisher; without a peer it is the server's, and no mappings apply to its messages.
    */
-  InternalPublisher(LoopContext context, Account account, TracePeer peer, OutboundBuffer gate) {
+  InternalPublisher(
+      LoopContext context,
+      Accounts accounts,
+      Account account,
+      TracePeer peer,
+      OutboundBuffer gate) {
+    this.accounts = accounts;
     this.account = account;
     this.gate = gate;
     this.context = context;
@@ -129,7 +140,36 @@ final class InternalPublisher implements MessagePublisher, Publisher {
 
   @Override
   public boolean hasInterest(byte[] subject) {
-    return !cache.match(subject, 0, subject.length).isEmpty();
+    return hasInterest(account, subject);
+  }
+
+  @Override
+  public boolean hasInterest(String name, byte[] subject) {
+    Account other = accounts.byName(name).orElse(null);
+    return other != null && hasInterest(other, subject);
+  }
+
+  /** Follows a reply through service imports. Each step leads to an older reply, so it ends. */
+  private boolean hasInterest(Account first, byte[] subject) {
+    Account at = first;
+    byte[] there = subject;
+    while (at.replies().hasMade(there)) {
+      PendingReplies.Route route = at.replies().find(there, 0, there.length);
+      if (route == null) {
+        return false;
+      }
+      at = route.requester();
+      there = route.subject();
+      if (at.mappings() != null && at.mappings().map(there, 0, there.length, probe) != null) {
+        return true; // where a mapping leads may differ with each message
+      }
+    }
+    return !(at == account ? cache : context.cache(at)).match(there, 0, there.length).isEmpty();
+  }
+
+  @Override
+  public boolean hasSubscriber(byte[] subject, byte[] queue) {
+    return cache.hasSubscriber(subject, queue);
   }
 
   boolean hasLiteralInterest(byte[] subject) {

@@ -105,7 +105,8 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
 
   private InternalPublisher open() {
     InternalPublisher publisher =
-        new InternalPublisher(environment.loops().inside(), account, peer, gate);
+        new InternalPublisher(
+            environment.loops().inside(), environment.accounts(), account, peer, gate);
     publishers.removeIf(InternalPublisher::isClosed);
     publishers.add(publisher);
     if (closed) {

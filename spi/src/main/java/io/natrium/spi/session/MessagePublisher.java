@@ -1,6 +1,7 @@
 package io.natrium.spi.session;
 
 import io.natrium.spi.DoNotImplement;
+import io.natrium.spi.Preview;
 import io.natrium.spi.Stable;
 
 /**
@@ -37,13 +38,25 @@ public interface MessagePublisher extends AutoCloseable {
    */
   PublishResult publish(byte[] to, Message message, byte[] reply, int replyOffset, int replyLength);
 
-  /** Whether anybody is subscribed to a subject. */
+  /**
+   * Whether anybody is subscribed to a subject. For the reply subject that a service import of this
+   * server has made, that is whether the requester still is.
+   */
   boolean hasInterest(byte[] subject);
 
+  /** Whether anybody is subscribed to a subject in some account; false if there is no such one. */
+  @Preview
+  boolean hasInterest(String account, byte[] subject);
+
   /**
-   * Whether anybody is subscribed to a subject other than by a wildcard in the first token. A
-   * client that watches {@code >} does not wait for the messages of a consumer.
+   * Whether somebody is subscribed to this very subject, without a wildcard.
+   *
+   * @param queue the queue group that the subscriber is in, null for none
    */
+  @Preview
+  boolean hasSubscriber(byte[] subject, byte[] queue);
+
+  /** Whether anybody is subscribed to a subject other than by a wildcard in the first token. */
   boolean hasSpecificInterest(byte[] subject);
 
   /**

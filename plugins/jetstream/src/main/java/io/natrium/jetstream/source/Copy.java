@@ -16,6 +16,7 @@ final class Copy {
 
   private static final byte[] EXPECTED = "Nats-Expected-".getBytes(US_ASCII);
   private static final byte[] BATCH = "Nats-Batch-".getBytes(US_ASCII);
+  private static final byte[] REQUEST_INFO = "Nats-Request-Info:".getBytes(US_ASCII);
   private static final byte[] SOURCE = "Nats-Stream-Source:".getBytes(US_ASCII);
   private static final byte[] VERSION = "NATS/1.0\r\n".getBytes(US_ASCII);
   private static final byte[] LINE_END = {'\r', '\n'};
@@ -126,6 +127,7 @@ final class Copy {
     return from[line] == 'N'
         && (startsWith(from, line, end, EXPECTED)
             || startsWith(from, line, end, BATCH)
+            || startsWith(from, line, end, REQUEST_INFO)
             || orSource && startsWith(from, line, end, SOURCE));
   }
 

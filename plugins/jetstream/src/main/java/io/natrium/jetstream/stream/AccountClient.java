@@ -174,6 +174,16 @@ final class AccountClient implements InternalClient {
     }
 
     @Override
+    public boolean hasInterest(String account, byte[] subject) {
+      return isOpen() && present.hasInterest(account, subject);
+    }
+
+    @Override
+    public boolean hasSubscriber(byte[] subject, byte[] queue) {
+      return isOpen() && present.hasSubscriber(subject, queue);
+    }
+
+    @Override
     public boolean hasSpecificInterest(byte[] subject) {
       return isOpen() && present.hasSpecificInterest(subject);
     }

@@ -61,12 +61,18 @@ final class FastBatches {
    * Takes a message of a batch.
    *
    * @param received as it came, with its reply
+   * @param asked has the reply subject that places it in its batch
    * @param message what is to be stored of it
    * @return false if it has to come again once what is in flight is applied
    */
   boolean take(
-      Message received, Message message, PublishHeaders headers, long now, Answers answers) {
-    boolean isValid = reply.read(received);
+      Message received,
+      Message asked,
+      Message message,
+      PublishHeaders headers,
+      long now,
+      Answers answers) {
+    boolean isValid = reply.read(asked);
     ApiError error = check(message, isValid);
     FastBatch batch = error == null ? open.get(reply.id(probe)) : null;
     if (error == null && batch == null) {

@@ -17,6 +17,7 @@ import java.util.function.LongConsumer;
 final class Ingest {
 
   private static final byte[] NO_SUBJECT = {};
+  private static final int EMPTY_HEADERS = "NATS/1.0\r\n\r\n".length();
 
   private final Stream stream;
   private final RecordLog log;
@@ -26,6 +27,7 @@ final class Ingest {
   private final PublishHeaders headers = new PublishHeaders();
   private final Record record = new Record();
   private final Message transformed = new Message();
+  private final Message imported = new Message();
   private byte[] bytes = {};
 
   /** What subjects become, null if they stay as they are. */
@@ -89,8 +91,9 @@ final class Ingest {
       clean = transform(clean);
       headers.read(clean);
     }
-    if (FastReply.isIn(message)) {
-      return fast.take(message, clean, headers, now, answers);
+    Message asked = withOriginalReply(message);
+    if (FastReply.isIn(asked)) {
+      return fast.take(message, asked, clean, headers, now, answers);
     }
     Answer answer = answers.next();
     Outcome outcome;
@@ -111,6 +114,14 @@ final class Ingest {
     return true;
   }
 
+  /** A message with the reply subject that the publisher chose, before any service import. */
+  private Message withOriginalReply(Message message) {
+    Requester requester = Requester.of(message);
+    return requester == null
+        ? message
+        : imported.wrap(requester.reply()).reply(0, requester.reply().length);
+  }
+
   /** Takes off what is for the server only, and reads the other headers. */
   private Message clean(Message message) {
     Message clean = message;
@@ -120,6 +131,7 @@ final class Ingest {
     }
     if (headers.read(clean).has(PublishHeader.REQUEST_INFO)) {
       block = headers.without(PublishHeader.REQUEST_INFO, clean);
+      block = block.length > EMPTY_HEADERS ? block : null;
       clean = Message.of(message.subject(), message.reply(), block, message.payload());
       headers.read(clean);
     }
