@@ -6,6 +6,7 @@ import io.natrium.kernel.interest.ByteKey;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionIndex;
 import io.natrium.spi.account.AccountExport.ResponseType;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,6 +34,7 @@ public final class PendingReplies {
    * @param subject the reply subject in the account of the requester
    * @param threshold nanoseconds
    * @param timing measures the service, null for nothing
+   * @param shared whether the service may add tokens to the subject
    */
   public record Route(
       Account requester,
@@ -40,6 +42,7 @@ public final class PendingReplies {
       ResponseType response,
       long threshold,
       Object timing,
+      boolean shared,
       long[] touched) {
 
     /** Extends the time for further replies. */
@@ -48,9 +51,15 @@ public final class PendingReplies {
     }
   }
 
+  private record Inbox(Account requester, ByteKey subject) {}
+
   private final SubscriptionIndex index;
   private final String prefix = "_R_." + random(6) + '.';
   private final ConcurrentMap<ByteKey, Route> byReply = new ConcurrentHashMap<>();
+
+  /** The reply subject for the service, by the inbox whose subjects share it. */
+  private final ConcurrentMap<Inbox, byte[]> byInbox = new ConcurrentHashMap<>();
+
   private volatile boolean subscribed;
 
   PendingReplies(SubscriptionIndex index) {
@@ -87,14 +96,61 @@ public final class PendingReplies {
   /** Awaits a reply; gives its subject for the service, or null if too many are awaited. */
   public byte[] await(
       Account requester, byte[] subject, ResponseType response, long threshold, Object timing) {
+    return await(requester, subject, response, threshold, timing, false);
+  }
+
+  private byte[] await(
+      Account requester,
+      byte[] subject,
+      ResponseType response,
+      long threshold,
+      Object timing,
+      boolean shared) {
     if (byReply.size() >= MOST) {
       return null;
     }
     byte[] reply = (prefix + random(RANDOM)).getBytes(US_ASCII);
     Route route =
-        new Route(requester, subject, response, threshold, timing, new long[] {System.nanoTime()});
+        new Route(
+            requester,
+            subject,
+            response,
+            threshold,
+            timing,
+            shared,
+            new long[] {System.nanoTime()});
     byReply.put(ByteKey.of(reply, 0, reply.length), route);
     return reply;
+  }
+
+  /**
+   * Awaits replies like {@link #await}, with one route for all subjects that begin alike. The rest
+   * of the subject stays at the end of the service's. A fast batch has a reply subject for each
+   * message and gets few answers, so a route for each would soon be too many.
+   *
+   * @param inbox length of the beginning, without the dot behind it
+   */
+  public byte[] awaitShared(Account requester, byte[] subject, int inbox, long threshold) {
+    byte[] start = Arrays.copyOf(subject, inbox);
+    Inbox key = new Inbox(requester, ByteKey.of(start, 0, inbox));
+    byte[] shared = byInbox.get(key);
+    Route route = shared == null ? null : find(shared, 0, shared.length);
+    if (route == null) {
+      shared = await(requester, start, ResponseType.STREAM, threshold, null, true);
+      if (shared == null) {
+        return null;
+      }
+      byInbox.put(key, shared);
+    } else {
+      route.touch();
+    }
+    return join(shared, subject, inbox, subject.length);
+  }
+
+  private static byte[] join(byte[] start, byte[] rest, int from, int to) {
+    byte[] joined = Arrays.copyOf(start, start.length + to - from);
+    System.arraycopy(rest, from, joined, start.length, to - from);
+    return joined;
   }
 
   /** True if a subject is one that {@link #await} makes, awaited still or not. */
@@ -108,7 +164,23 @@ public final class PendingReplies {
 
   /** The route of a reply subject, or null. */
   public Route find(byte[] bytes, int offset, int length) {
-    return byReply.get(ByteKey.of(bytes, offset, length));
+    int own = Math.min(length, prefix.length() + RANDOM);
+    Route route = byReply.get(ByteKey.of(bytes, offset, own));
+    if (route == null || own == length) {
+      return route;
+    }
+    if (!route.shared() || bytes[offset + own] != '.') {
+      return null;
+    }
+    byte[] subject = join(route.subject(), bytes, offset + own, offset + length);
+    return new Route(
+        route.requester(),
+        subject,
+        route.response(),
+        route.threshold(),
+        null,
+        true,
+        route.touched());
   }
 
   /** Some of the awaited replies, by the subject that the service was given. */
@@ -146,5 +218,6 @@ public final class PendingReplies {
         lost.accept(route, true);
       }
     }
+    byInbox.values().removeIf(reply -> find(reply, 0, reply.length) == null);
   }
 }

@@ -16,6 +16,7 @@ final class RequestInfo {
   private static final String SERVER = ",\"server\":";
 
   private static final byte[] FAST_BATCH = ".$FI".getBytes(US_ASCII);
+  private static final int FAST_BATCH_TOKENS = 5;
   private static final byte[] PULL = "$JS.API.CONSUMER.MSG.NEXT.".getBytes(US_ASCII);
   private static final byte[] ACK = "$JS.ACK.".getBytes(US_ASCII);
   private static final byte[] NEXT = "+NXT".getBytes(US_ASCII);
@@ -37,6 +38,18 @@ final class RequestInfo {
             || begins(subject, 0, subject.length, PULL)
             || begins(subject, 0, subject.length, ACK)
                 && begins(bytes, request.payloadOffset(), request.payloadLength(), NEXT));
+  }
+
+  /** The length of INBOX in {@code INBOX.ID.FLOW.GAP.SEQUENCE.OPERATION.$FI}; else 0. */
+  static int inboxOfFastBatch(byte[] reply) {
+    int at = reply.length - FAST_BATCH.length;
+    if (at <= 0 || !begins(reply, at, FAST_BATCH.length, FAST_BATCH)) {
+      return 0;
+    }
+    for (int dots = 0; at > 0 && dots < FAST_BATCH_TOKENS; ) {
+      dots += reply[--at] == '.' ? 1 : 0;
+    }
+    return at;
   }
 
   private static boolean begins(byte[] bytes, int from, int length, byte[] start) {

@@ -131,8 +131,12 @@ final class ServiceImportRoute extends ImportRoute {
       return original;
     }
     ServiceReplyRoute.subscribe(to, gate, expiry);
+    int inbox = timing == null ? RequestInfo.inboxOfFastBatch(original) : 0;
     byte[] subject =
-        to.replies().await(from, original, service.response(), service.thresholdNanos(), timing);
+        inbox > 0
+            ? to.replies().awaitShared(from, original, inbox, service.thresholdNanos())
+            : to.replies()
+                .await(from, original, service.response(), service.thresholdNanos(), timing);
     expiry.awaited();
     return subject;
   }

@@ -91,7 +91,7 @@ final class Ingest {
       clean = transform(clean);
       headers.read(clean);
     }
-    Message asked = withOriginalReply(message);
+    Message asked = FastReply.isIn(message) ? message : withOriginalReply(message);
     if (FastReply.isIn(asked)) {
       return fast.take(message, asked, clean, headers, now, answers);
     }
