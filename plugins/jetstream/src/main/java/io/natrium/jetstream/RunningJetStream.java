@@ -5,6 +5,7 @@ import io.natrium.jetstream.api.JetStreamApi;
 import io.natrium.jetstream.api.StoreDisk;
 import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.JetStreamCluster;
+import io.natrium.jetstream.cluster.UncleanElections;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.HostedConsumers;
 import io.natrium.jetstream.migration.ImportCommand;
@@ -88,6 +89,7 @@ final class RunningJetStream {
     services.add(kernel.accounts().observe(streams::onAccountChanged));
     meter.onUnwritten(
         new OutOfStorage(context, () -> profile.get().cluster(), options.get().domain()));
+    streams.uncleanElections(new UncleanElections(context, options));
     streams.use(meter.around(journals));
     try {
       streams.open();
@@ -127,6 +129,7 @@ final class RunningJetStream {
     cluster.ifPresent(started -> services.addAll(started.describeIn(context.monitoring())));
     services.add(context.monitoring().describe("journal", meter::describe));
     services.add(context.monitoring().health("journal", meter));
+    services.add(context.monitoring().health("shards", streams));
     services.add(api.serve(context, disk));
   }
 

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
@@ -19,6 +22,7 @@ public final class StoreServer implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final Path directory;
+  private final Map<String, ServerPlugin> plugins = new HashMap<>();
   private NatsServer server;
   private InternalClient client;
 
@@ -26,11 +30,19 @@ public final class StoreServer implements AutoCloseable {
     this.directory = directory;
   }
 
+  /** Adds a plugin from the next start on. */
+  public StoreServer with(String id, ServerPlugin plugin) {
+    plugins.put(id, plugin);
+    return this;
+  }
+
   /** Starts or restarts, with more keys in the block {@code jetstream}. */
   public StoreServer start(String keys) {
     close();
+    NatsServer.Builder builder = NatsServer.builder();
+    plugins.forEach(builder::plugin);
     server =
-        NatsServer.builder()
+        builder
             .configText("jetstream { store_dir: '%s'%n%s }".formatted(directory, keys))
             .withoutListener()
             .plugin("jetstream", new JetStreamPlugin())

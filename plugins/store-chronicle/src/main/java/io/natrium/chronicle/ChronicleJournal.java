@@ -24,7 +24,12 @@ final class ChronicleJournal implements Journal {
     this.directory = directory;
     ChronicleSegment.clear(queue());
     files = new SegmentFiles(directory);
-    files.forceAll();
+    try {
+      files.forceAll();
+    } catch (IOException e) {
+      files.close();
+      throw e;
+    }
     number = files.last();
   }
 
@@ -62,8 +67,11 @@ final class ChronicleJournal implements Journal {
     if (current != null) {
       ChronicleSegment full = current;
       current = null;
-      full.close();
-      files.end();
+      try {
+        full.close();
+      } finally {
+        files.end(); // or its last batches would never be fsynced
+      }
     }
   }
 

@@ -131,6 +131,7 @@ final class ChronicleSegment {
       if (opened != null) {
         opened.close();
       }
+      Files.deleteIfExists(file); // the next try links the same name
       throw new IOException("Cannot begin the segment " + file, e);
     }
   }
@@ -264,6 +265,8 @@ final class ChronicleSegment {
       for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(path);
       }
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
   }
 

@@ -2,6 +2,7 @@ package io.natrium.spi.store;
 
 import io.natrium.spi.Stable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
@@ -67,6 +68,9 @@ public final class SegmentFiles implements AutoCloseable {
   private int currentNumber;
   private boolean hasNewFile;
 
+  /** The directory, opened ahead: a force that finds no file descriptor would end the journal. */
+  private final FileChannel entries;
+
   /** Finds the segments of a directory. */
   public SegmentFiles(Path directory) throws IOException {
     this.directory = directory;
@@ -78,7 +82,10 @@ public final class SegmentFiles implements AutoCloseable {
           segments.put(number, new Segment(file, Files.size(file)));
         }
       }
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
+    entries = isWindows() ? null : FileChannel.open(directory, StandardOpenOption.READ);
   }
 
   /** The name of a segment's file; the extension has letters and digits, and no dot. */
@@ -88,12 +95,16 @@ public final class SegmentFiles implements AutoCloseable {
 
   /** Forces the entries of a directory, where the system can. */
   public static void forceDirectory(Path directory) throws IOException {
-    if (System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("windows")) {
+    if (isWindows()) {
       return; // directories cannot be opened there
     }
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
+  }
+
+  private static boolean isWindows() {
+    return System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("windows");
   }
 
   /** Forces what a process that was killed may have left to the system. */
@@ -178,8 +189,8 @@ public final class SegmentFiles implements AutoCloseable {
     if (last != null) {
       last.force(false);
     }
-    if (isNew) {
-      forceDirectory(directory);
+    if (isNew && entries != null) {
+      entries.force(true);
     }
   }
 
@@ -253,8 +264,13 @@ public final class SegmentFiles implements AutoCloseable {
     }
     Segment segment = segments.remove(number);
     if (segment != null) {
-      close(number);
-      Files.deleteIfExists(segment.path);
+      try {
+        close(number);
+        Files.deleteIfExists(segment.path);
+      } catch (IOException e) {
+        segments.put(number, segment); // so that the caller can try again
+        throw e;
+      }
     }
   }
 
@@ -310,5 +326,8 @@ public final class SegmentFiles implements AutoCloseable {
       closeUnused(file);
     }
     open.clear();
+    if (entries != null) {
+      entries.close();
+    }
   }
 }

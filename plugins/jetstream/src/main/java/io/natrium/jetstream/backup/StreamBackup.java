@@ -181,11 +181,11 @@ public final class StreamBackup {
     Record record = new Record();
     long sequence = messages.next(from, all);
     while (isWanted(sequence) && piece.position() < PIECE) {
-      if (messages.read(sequence, record)) {
+      if (messages.readOrFail(sequence, record)) {
         ArchiveEntry.write(piece, record.time(), sequence, record.message());
         passed++;
         original += sequence <= info.state().lastSeq() ? 1 : 0;
-        sequence++; // gaps are rare, so a failed read finds them
+        sequence++; // gaps are rare, so a read that misses finds them
       } else {
         sequence = messages.next(sequence + 1, all);
       }

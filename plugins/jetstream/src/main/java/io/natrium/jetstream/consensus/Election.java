@@ -25,6 +25,12 @@ final class Election {
   private static final Comparator<Probe> BY_LOG =
       Comparator.comparing(Probe::last).thenComparingInt(each -> each.condition().rank);
 
+  /**
+   * Heartbeats after which a member hands over again because of failed reads. Where all disks fail,
+   * the leadership would otherwise go round without a pause.
+   */
+  private static final int UNREADABLE_PAUSE = 64;
+
   private final Group group;
   private final GroupHost host;
   private final GroupLog log;
@@ -45,6 +51,10 @@ final class Election {
   private long loyalUntil;
 
   private long standsFrom;
+  private long leavesUnreadableFrom;
+
+  /** Whether the log says that the group waits for an operator. */
+  private boolean isRefusalLogged;
 
   /** The last request for votes, for members that were not there yet. */
   private Ballot request;
@@ -68,6 +78,15 @@ final class Election {
     standsFrom = host.now() + time;
   }
 
+  /** Whether this member may hand over its leadership because reads fail. */
+  boolean mayLeaveUnreadable() {
+    return host.now() >= leavesUnreadableFrom;
+  }
+
+  void leftUnreadable() {
+    leavesUnreadableFrom = host.now() + UNREADABLE_PAUSE * host.heartbeat();
+  }
+
   /** When a leader was last heard. */
   long heardAt() {
     return heardAt;
@@ -80,6 +99,7 @@ final class Election {
     request = null;
     furthest = null;
     salvage = null;
+    isRefusalLogged = false;
     census.clear();
   }
 
@@ -213,13 +233,26 @@ final class Election {
     if (log.canLead() || !isStuck() || !best().equals(host.self())) {
       return;
     }
+    // A group without any entry, such as one in memory after a restart, has nothing to lose.
+    boolean isUnclean = log.last().term() > 0;
+    if (isUnclean && !host.uncleanElections().isAllowed()) {
+      if (!isRefusalLogged) {
+        isRefusalLogged = true;
+        LOG.error(
+            "Too few members of group {} are intact, so it has no leader. Bring back an intact store, or set unclean_leader_election to true on this server and reload",
+            group.name());
+      }
+      return;
+    }
     salvage = salvage == null ? new Salvage(group, census.keySet()) : salvage;
     if (salvage.run()) {
       salvage = null;
-      if (log.last().term() > 0) {
+      if (isUnclean) {
         LOG.error(
             "No member of group {} is intact. This server has the most and goes on with it",
             group.name());
+        host.uncleanElections()
+            .held(group.state().describe(new UncleanElection(group.name(), "", "", List.of())));
       }
       group.rescue(null);
     }

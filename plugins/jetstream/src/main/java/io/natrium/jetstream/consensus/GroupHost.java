@@ -96,6 +96,7 @@ public final class GroupHost {
   private final Set<Group> fetching = new HashSet<>();
   private final Set<Group> waitingToFetch = new LinkedHashSet<>();
   private final AtomicLong waiting = new AtomicLong();
+  private UncleanElection.Policy uncleanElections = UncleanElection.Policy.SILENT;
   private long retained;
   private long proposed;
   private long spaceDue;
@@ -123,6 +124,15 @@ public final class GroupHost {
   /** The limits of the shard. */
   public Limits limits() {
     return limits;
+  }
+
+  /** Sets who decides on unclean elections. Call it before a group is opened. */
+  public void uncleanElections(UncleanElection.Policy policy) {
+    uncleanElections = policy;
+  }
+
+  UncleanElection.Policy uncleanElections() {
+    return uncleanElections;
   }
 
   String self() {

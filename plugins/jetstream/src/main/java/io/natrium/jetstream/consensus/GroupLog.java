@@ -1,10 +1,9 @@
 package io.natrium.jetstream.consensus;
 
+import io.natrium.jetstream.store.ApplyError;
 import io.natrium.jetstream.store.Packed;
 import io.natrium.jetstream.store.RecordLog;
 import java.util.Iterator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The durable state of a member: term, vote, entries, and how far they are applied. It changes by
@@ -12,8 +11,6 @@ import org.slf4j.LoggerFactory;
  * shard.
  */
 final class GroupLog {
-
-  private static final Logger LOG = LoggerFactory.getLogger(GroupLog.class);
 
   private final Group group;
   private final StoredEntries stored;
@@ -190,9 +187,7 @@ final class GroupLog {
       try {
         result = group.state().apply(entry.index(), at.record(), entry.places[at.ordinal()]);
       } catch (RuntimeException e) {
-        LOG.error("Group {} cannot apply entry {}", group.name(), entry.index(), e);
-        result = e;
-        group.damaged(); // the others may have applied it
+        throw new ApplyError("entry " + entry.index() + " of group " + group.name(), e);
       }
     }
     applied = entry.position;

@@ -43,6 +43,9 @@ final class Leadership {
 
   private static final int TOO_SLOW = 5 * LATE;
 
+  /** Heartbeats at which a read has to fail in a row before the leader hands over. */
+  private static final int MAX_FAILED_READS = 2;
+
   private final Group group;
   private final GroupHost host;
   private final GroupLog log;
@@ -71,6 +74,8 @@ final class Leadership {
 
   /** Grows while the leader's disk is a heartbeat behind those of the others. */
   private int slowness;
+
+  private int failedReads;
 
   /** The voters that may take over; the first one that has the whole log does. */
   private List<String> successors;
@@ -213,8 +218,7 @@ final class Leadership {
     log.commit(Math.min(fetch.committed(), log.last().index()));
     if (log.applied().index() >= fetch.committed()) {
       Records records = new Records();
-      group.state().serve(fetch.wish(), records);
-      if (!log.isPartial()) {
+      if (group.state().serve(fetch.wish(), records) && !log.isPartial()) {
         Entry content = new Entry(log.applied(), log.members(), records.take());
         feeds.get(follower).throttle().served(content.body.length);
         group.send(follower, new Piece(term(), fetch.id(), log.last(), content));
@@ -234,15 +238,27 @@ final class Leadership {
     leaveBadDisk();
   }
 
-  /** Hands over if the disk here is slow or nearly full, and a majority can do without it. */
+  /**
+   * Hands over if the disk here is slow, nearly full or unreadable, and a majority can do without
+   * it.
+   */
   private void leaveBadDisk() {
     slowness = log.durable() < storedElsewhere ? slowness + LATE : Math.max(0, slowness - 1);
     storedElsewhere = ofMajority(Feed::stored, 0);
-    if (slowness >= TOO_SLOW || host.isLowOnSpace() && group.number() != ReplicatedLog.META) {
+    failedReads = group.state().isUnreadable() ? failedReads + 1 : 0;
+    boolean isUnreadable = failedReads >= MAX_FAILED_READS && group.election().mayLeaveUnreadable();
+    if (isUnreadable
+        || slowness >= TOO_SLOW
+        || host.isLowOnSpace() && group.number() != ReplicatedLog.META) {
       List<String> others = followersWithSpace();
       if (phase == Phase.SERVING && others.size() >= members.majority()) {
         LOG.info(
-            "The leader of group {} hands over: its disk is slow or nearly full", group.name());
+            "The leader of group {} hands over: its disk {}",
+            group.name(),
+            isUnreadable ? "cannot be read" : "is slow or nearly full");
+        if (isUnreadable) {
+          group.election().leftUnreadable();
+        }
         transfer(others.get(host.random().nextInt(others.size())));
       }
     }

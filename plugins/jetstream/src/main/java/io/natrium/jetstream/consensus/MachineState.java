@@ -76,8 +76,9 @@ final class MachineState implements ReplicatedState {
   }
 
   @Override
-  public void serve(byte[] wish, Records piece) {
+  public boolean serve(byte[] wish, Records piece) {
     piece.add(record(SNAPSHOT, machine.snapshot()));
+    return true;
   }
 
   @Override

@@ -245,6 +245,15 @@ public final class ReplicatedLog implements RecordLog {
     }
   }
 
+  @Override
+  public void abort() throws IOException {
+    try {
+      all().forEach(Group::close); // so that nobody here takes this server for a leader
+    } finally {
+      journal.abort();
+    }
+  }
+
   /** Gives each stored record to its group, or else to the streams. */
   private final class Landing implements Applier {
 

@@ -69,10 +69,24 @@ public interface ReplicatedState {
     return new byte[0];
   }
 
+  /** Repeats the last failed read of the state, and returns whether it fails again. */
+  default boolean isUnreadable() {
+    return false;
+  }
+
   /**
-   * Adds those of another member's {@link #losses} that this one can read, for {@link #install}.
+   * Adds those of another member's {@link #losses} that this one has intact, for {@link #install}.
+   *
+   * @return false if a read has failed, so that this member cannot tell what it has
    */
-  default void supply(byte[] losses, Records parts) {}
+  default boolean supply(byte[] losses, Records parts) {
+    return true;
+  }
+
+  /** Adds what the state is, and what it is known to lack, to the report of an election. */
+  default UncleanElection describe(UncleanElection election) {
+    return election;
+  }
 
   /** Goes on without the parts that are missing, because no member can supply them. */
   default void acceptLoss() {}
@@ -80,8 +94,12 @@ public interface ReplicatedState {
   /** Says which parts of a snapshot this member needs next. */
   byte[] wish();
 
-  /** Adds the next piece of a snapshot of the applied state, for a member with a wish. */
-  void serve(byte[] wish, Records piece);
+  /**
+   * Adds the next piece of a snapshot of the applied state, for a member with a wish.
+   *
+   * @return false if a read has failed, so that the piece is not to be sent
+   */
+  boolean serve(byte[] wish, Records piece);
 
   /** Takes a record of a piece, which is in the journal. */
   void install(Record record, long position);

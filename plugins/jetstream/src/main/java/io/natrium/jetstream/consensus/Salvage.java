@@ -24,10 +24,12 @@ final class Salvage {
     id = group.host().now();
   }
 
-  /** Answers a fetch of a salvage. */
+  /** Answers a fetch of a salvage. After a failed read it stays silent, and is asked again. */
   static void supply(Group group, String sender, Fetch fetch) {
     Records parts = new Records();
-    group.state().supply(fetch.wish(), parts);
+    if (!group.state().supply(fetch.wish(), parts)) {
+      return;
+    }
     group.send(
         sender,
         new Piece(

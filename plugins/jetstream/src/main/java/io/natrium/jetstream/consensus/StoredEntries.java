@@ -1,9 +1,11 @@
 package io.natrium.jetstream.consensus;
 
+import io.natrium.jetstream.store.CorruptRecordException;
 import io.natrium.jetstream.store.Packed;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordLog;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -137,9 +139,11 @@ final class StoredEntries {
     try {
       journal.read(place, into);
       return true;
-    } catch (IOException damaged) {
+    } catch (CorruptRecordException damaged) {
       journal.release(place); // the member reports that it is damaged, and fetches the message
       return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

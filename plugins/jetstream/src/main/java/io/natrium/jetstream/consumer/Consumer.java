@@ -8,6 +8,7 @@ import io.natrium.jetstream.config.DeliverPolicy;
 import io.natrium.jetstream.config.ReplayPolicy;
 import io.natrium.jetstream.consumer.Progress.Step;
 import io.natrium.jetstream.store.Record;
+import io.natrium.jetstream.stream.ReadResult;
 import io.natrium.jetstream.stream.StoredMessages;
 import io.natrium.jetstream.stream.Timestamp;
 import io.natrium.spi.session.Message;
@@ -58,6 +59,7 @@ final class Consumer {
   private final PushSubscribers subscribers;
   private final Receivers receivers;
   private final Record record;
+  private final ReadBackoff backoff = new ReadBackoff();
   private ConsumerConfig config;
   private long pausedUntil;
 
@@ -180,7 +182,7 @@ final class Consumer {
   }
 
   private Turn deliver(long now) {
-    if (messages.awaitsRepair()) {
+    if (messages.awaitsRepair() || backoff.holds(now)) {
       return Turn.HELD;
     }
     long again = redeliveries.first();
@@ -194,8 +196,12 @@ final class Consumer {
     if (sequence == 0) {
       return Turn.NO_MESSAGE;
     }
-    if (!messages.read(sequence, record)) {
-      upcoming.onUnreadable(sequence);
+    ReadResult read = backoff.after(messages.read(sequence, record), now);
+    if (read == ReadResult.FAILED) {
+      return Turn.HELD;
+    }
+    if (read != ReadResult.FOUND) {
+      upcoming.onLost(sequence);
       return Turn.SKIPPED;
     }
     int bytes = send(sequence, 1, upcoming.size() - 1, now);
@@ -219,7 +225,11 @@ final class Consumer {
       settlement.giveUp(sequence, now);
       return Turn.SKIPPED;
     }
-    if (!messages.read(sequence, record)) {
+    ReadResult read = backoff.after(messages.read(sequence, record), now);
+    if (read == ReadResult.FAILED) {
+      return Turn.HELD;
+    }
+    if (read != ReadResult.FOUND) {
       settlement.drop(slot, now);
       return Turn.SKIPPED;
     }
@@ -365,6 +375,7 @@ final class Consumer {
       pausedUntil = 0;
       context.events().paused(this, false);
     }
+    backoff.onTime(now);
     settlement.onTime(now);
     pinned.onTime(now);
     receivers.onTime(now);
@@ -373,7 +384,7 @@ final class Consumer {
   /** When it wants to run although nothing happens, in ns since 1970. */
   long due() {
     long due = Math.min(receivers.due(), pinned.due());
-    due = Math.min(due, pacing.due());
+    due = Math.min(due, Math.min(pacing.due(), backoff.due()));
     if (pausedUntil != 0) {
       due = Math.min(due, pausedUntil);
     }
@@ -419,6 +430,9 @@ final class Consumer {
   String waitsFor(long now) {
     if (now < pausedUntil) {
       return "the end of its pause";
+    }
+    if (backoff.due() != NEVER) {
+      return "the disk, a message cannot be read at the moment";
     }
     String receiver = receivers.waitsFor();
     if (!receiver.isEmpty()) {

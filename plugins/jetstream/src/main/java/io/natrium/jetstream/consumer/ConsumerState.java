@@ -30,6 +30,12 @@ final class ConsumerState implements Progress.Player {
   private long next;
   private long resume;
 
+  /**
+   * From this sequence on, the consumer has passed only messages that it has delivered or that its
+   * present filter does not match. Below it, it may have had another filter or a later start.
+   */
+  private long deliveredFrom;
+
   /** The state of a consumer that delivered nothing. */
   ConsumerState(AckPolicy policy, Start start) {
     expectsAcks = policy != AckPolicy.NONE;
@@ -45,6 +51,7 @@ final class ConsumerState implements Progress.Player {
     floorNumber = Math.max(0, Math.min(deliveredNumber, from.floor().number()));
     floorSequence = Math.max(0, Math.min(deliveredSequence, from.floor().sequence()));
     next = deliveredSequence + 1;
+    deliveredFrom = next;
     for (Map.Entry<Long, ConsumerSnapshot.Pending> each :
         from.pending().subMap(1L, next).entrySet()) {
       long again = from.redelivered().getOrDefault(each.getKey(), 0L);
@@ -89,6 +96,8 @@ final class ConsumerState implements Progress.Player {
       sequence += from.get();
       playDead(sequence, new String(from.getBlock(), UTF_8));
     }
+    // Records of earlier releases end here. Every change of the filter has written a whole record.
+    deliveredFrom = from.hasMore() ? from.get() : Math.max(next, resume + 1);
   }
 
   /** Writes everything. What was recorded as progress until now is part of it, and is forgotten. */
@@ -131,6 +140,7 @@ final class ConsumerState implements Progress.Player {
       into.put(each.getValue().getBytes(UTF_8));
       sequence = each.getKey();
     }
+    into.put(deliveredFrom);
   }
 
   /** Takes a step and records it. */
@@ -246,6 +256,7 @@ final class ConsumerState implements Progress.Player {
     givenUp.clear();
     dead = Map.of();
     next = first;
+    deliveredFrom = Math.max(first, resume + 1);
     deliveredNumber = 0;
     deliveredSequence = first - 1;
     deliveredAt = 0;
@@ -298,6 +309,12 @@ final class ConsumerState implements Progress.Player {
    */
   void skipUntil(long last) {
     resume = last;
+    deliveredFrom = Math.max(deliveredFrom, last + 1);
+  }
+
+  /** The consumer has another filter from now on. Not recorded: write the state. */
+  void onFilterChanged() {
+    deliveredFrom = Math.max(deliveredFrom, next);
   }
 
   /** Ends the part where only the last message of each subject is delivered. */
@@ -314,6 +331,11 @@ final class ConsumerState implements Progress.Player {
   /** Whether retention has to keep a message that matches the filter. */
   boolean needs(long sequence) {
     return sequence >= next || pending.find(sequence) >= 0 || givenUp.contains(sequence);
+  }
+
+  /** Whether a message that matches the filter is known to be delivered and acknowledged. */
+  boolean hasAcknowledged(long sequence) {
+    return sequence >= deliveredFrom && !needs(sequence);
   }
 
   PendingMessages pending() {

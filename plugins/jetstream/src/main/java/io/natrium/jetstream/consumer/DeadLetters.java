@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.consumer.Progress.Step;
 import io.natrium.jetstream.store.Record;
+import io.natrium.jetstream.stream.ReadResult;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
@@ -128,7 +129,12 @@ final class DeadLetters {
     Record record = context.record();
     if (stream.isEmpty()) {
       settle(sequence, now);
-    } else if (!context.messages().read(sequence, record)) {
+      return;
+    }
+    ReadResult read = context.messages().read(sequence, record);
+    if (read == ReadResult.FAILED) {
+      failed(sequence, "message " + sequence + " cannot be read at the moment", now);
+    } else if (read != ReadResult.FOUND) {
       consumer.onRemoved(sequence, now);
     } else if (context.outlet().publish(stream, letter(sequence, record))) {
       sent.put(sequence, now + PATIENCE);

@@ -71,6 +71,16 @@ final class FilterGroup {
     return false;
   }
 
+  /** Whether one of the consumers has had a matching message acknowledged. */
+  boolean hasAcknowledged(long sequence) {
+    for (int i = 0; i < members.size(); i++) {
+      if (members.get(i).consumer().state().hasAcknowledged(sequence)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Consumers that had to wait for acknowledgements. */
   List<ScheduledConsumer> full() {
     return full;

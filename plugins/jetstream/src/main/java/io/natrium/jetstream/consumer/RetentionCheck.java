@@ -34,27 +34,33 @@ final class RetentionCheck {
     }
   }
 
-  /** Whether a message has to stay; {@code unmatched} is the answer if no filter matches it. */
-  private boolean isNeeded(long sequence, boolean unmatched) {
+  /**
+   * Whether a message has to stay.
+   *
+   * @param untilAcknowledged whether it also stays unless some consumer has had it acknowledged
+   */
+  private boolean isNeeded(long sequence, boolean untilAcknowledged) {
     FilterGroup lone = index.lone();
     if (lone != null) {
-      return lone.needs(sequence);
+      return lone.needs(sequence) || untilAcknowledged && !lone.hasAcknowledged(sequence);
     }
-    if (!messages.read(sequence, record)) {
+    if (!messages.describe(sequence, record)) {
       return false;
     }
+    boolean lacksAck = untilAcknowledged;
     int count = index.match(record.message());
     for (int i = 0; i < count; i++) {
       if (index.matched(i).needs(sequence)) {
         return true;
       }
+      lacksAck = lacksAck && !index.matched(i).hasAcknowledged(sequence);
     }
-    return count == 0 && unmatched;
+    return lacksAck;
   }
 
   /**
    * Looks at all messages, because a consumer came, went or changed. A work queue keeps what nobody
-   * asked for yet; other streams do not.
+   * has acknowledged; other streams do not. Reads no message.
    */
   void sweep() {
     sweep(messages.filter(List.of()));

@@ -34,6 +34,7 @@ final class Upcoming {
   void join(FilterGroup changed) {
     forget();
     group = changed;
+    state.onFilterChanged();
   }
 
   FilterGroup group() {
@@ -99,8 +100,8 @@ final class Upcoming {
     end++;
   }
 
-  /** The first message cannot be read. */
-  void onUnreadable(long sequence) {
+  /** The first message is deleted or corrupt. */
+  void onLost(long sequence) {
     at++;
     state.passTo(sequence + 1);
     group.stopCounting(this);

@@ -50,7 +50,7 @@ public record KeyFiles(Path directory) {
 
   private byte[] content(String name) throws IOException {
     Path file = directory.resolve(name);
-    return Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+    return Files.notExists(file) ? new byte[0] : Files.readAllBytes(file);
   }
 
   private static byte[] slot(byte[] content, int place) {

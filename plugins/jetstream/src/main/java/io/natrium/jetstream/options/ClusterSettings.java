@@ -26,6 +26,8 @@ import java.util.Set;
  * @param metaCompact entries after which the meta group takes a snapshot, 0 for the default
  * @param metaCompactSize bytes of entries after which it does, 0 for the default
  * @param maxPending bytes that may wait for a route, 0 for the default
+ * @param allowsUncleanElection whether a group with too few intact members goes on from a damaged
+ *     one
  */
 public record ClusterSettings(
     int expectedServers,
@@ -36,11 +38,12 @@ public record ClusterSettings(
     long maxCatchup,
     long metaCompact,
     long metaCompactSize,
-    long maxPending) {
+    long maxPending,
+    boolean allowsUncleanElection) {
 
   /** A server that stands alone and sets nothing. */
   public static final ClusterSettings NONE =
-      new ClusterSettings(0, false, "", 0, Optional.empty(), 0, 0, 0, 0);
+      new ClusterSettings(0, false, "", 0, Optional.empty(), 0, 0, 0, 0, true);
 
   private static final String HEARTBEAT = "raft_heartbeat";
   private static final Duration SHORTEST_HEARTBEAT = Duration.ofMillis(10);
@@ -81,7 +84,8 @@ public record ClusterSettings(
         fields.size("max_outstanding_catchup").orElse(0),
         fields.integer("meta_compact").orElse(0),
         fields.size("meta_compact_size").orElse(0),
-        peek(root).integer("max_pending").orElse(0));
+        peek(root).integer("max_pending").orElse(0),
+        fields.bool("unclean_leader_election").orElse(true));
   }
 
   /** Says what a server of a cluster lacks. */

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.store;
 
 import io.natrium.spi.store.Journal;
+import java.io.IOException;
 import java.util.zip.CRC32C;
 
 /**
@@ -29,7 +30,7 @@ final class BatchReader {
   }
 
   /** Goes to the next batch; false if there is none. */
-  boolean next() {
+  boolean next() throws IOException {
     long number = header.number;
     long at = end;
     while ((at = input.find(BatchHeader.MAGIC, at)) >= 0) {
@@ -38,11 +39,15 @@ final class BatchReader {
         return false;
       }
       boolean isHeader = header.read(input.bytes(), index, crc);
+      if (!isHeader && input.reread(at)) {
+        continue;
+      }
       isForeign |= isHeader && secret != 0 && header.secret != secret;
       if (isHeader && (header.secret == secret || secret == 0) && header.number > number) {
         secret = header.secret;
         offset = at;
         end = at + BatchHeader.LENGTH + header.length;
+        input.onSound();
         return true;
       }
       at += 4;

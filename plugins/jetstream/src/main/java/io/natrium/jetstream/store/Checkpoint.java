@@ -1,6 +1,7 @@
 package io.natrium.jetstream.store;
 
 import io.natrium.spi.store.Journal;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -151,8 +152,8 @@ final class Checkpoint {
   }
 
   /** Reads the checkpoint at the beginning of a segment, whose first batches are given. */
-  static Found read(
-      Journal journal, Journal.Segment segment, long secret, List<FoundBatch> batches) {
+  static Found read(Journal journal, Journal.Segment segment, long secret, List<FoundBatch> batches)
+      throws IOException {
     Found found = new Found();
     for (FoundBatch batch : batches) {
       if (!batch.isCheckpoint()) {

@@ -2,7 +2,6 @@ package io.natrium.jetstream.store;
 
 import io.natrium.spi.store.Journal;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -113,9 +112,7 @@ final class Compaction {
         target.roll();
         return;
       }
-    } catch (UncheckedIOException e) {
-      undo(target, e.getCause());
-      throw e.getCause();
+
     } catch (IOException e) {
       undo(target, e);
       throw e;
@@ -137,7 +134,7 @@ final class Compaction {
     }
   }
 
-  private void copy(int source) {
+  private void copy(int source) throws IOException {
     Segment segment = sources.get(source);
     new RecordScanner(
             files.of(segment),
@@ -146,7 +143,7 @@ final class Compaction {
             secret,
             new RecordScanner.Receiver() {
               @Override
-              public void record(long offset, byte[] bytes, int at, int length) {
+              public void record(long offset, byte[] bytes, int at, int length) throws IOException {
                 if (RecordFormat.isMessage(bytes, at) && !dead[source].contains(offset)) {
                   add(source, offset, bytes, at, length);
                 }
@@ -160,13 +157,9 @@ final class Compaction {
         .run(0, segment.before, segment.last);
   }
 
-  private void add(int source, long offset, byte[] bytes, int at, int length) {
+  private void add(int source, long offset, byte[] bytes, int at, int length) throws IOException {
     if (batch.end() + length > BATCH && batch.count() > 0) {
-      try {
-        flush();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      flush();
     }
     if (count == from.length) {
       grow();

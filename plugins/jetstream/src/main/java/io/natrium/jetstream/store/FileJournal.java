@@ -39,7 +39,12 @@ final class FileJournal implements Journal {
     ahead = Math.min(MOST_AHEAD, segmentSize / 16);
     this.directory = directory;
     files = new SegmentFiles(directory);
-    files.forceAll();
+    try {
+      files.forceAll();
+    } catch (IOException e) {
+      files.close();
+      throw e;
+    }
     number = files.last();
   }
 

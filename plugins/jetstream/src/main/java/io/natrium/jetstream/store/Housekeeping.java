@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,6 +25,9 @@ final class Housekeeping {
   /** Messages whose move is told at a time, so that others wait no longer than a millisecond. */
   private static final int MOVES = 2048;
 
+  private static final long FIRST_RETRY = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MAX_RETRY = TimeUnit.SECONDS.toNanos(30);
+
   /** A task that may block. */
   private interface Work {
     void run() throws IOException;
@@ -34,15 +38,23 @@ final class Housekeeping {
   private final RecordLog.Applier applier;
   private final long segmentSize;
   private final Executor owner;
-  private final Executor workers;
+  private final ScheduledExecutorService workers;
 
   private final ArrayDeque<Segment> unused = new ArrayDeque<>();
   private final ArrayDeque<Erasure> erasures = new ArrayDeque<>();
   private final List<Erasure> erasedMeanwhile = new ArrayList<>();
   private final List<Segment> replaced = new ArrayList<>();
 
-  /** No compaction and no index is tried before this {@code System.nanoTime()}. */
+  /** No failed task is tried again before this {@code System.nanoTime()}. */
   private long nextTry = System.nanoTime();
+
+  /** The ns that the last failure has waited. Doubles while tasks fail soon after each other. */
+  private long retryDelay;
+
+  /** Whether an erasure or a deletion has failed, so that the next one waits like other tasks. */
+  private boolean isErasureFailing;
+
+  private boolean isDeletionFailing;
 
   private Compaction compaction;
   private Segment target;
@@ -71,7 +83,7 @@ final class Housekeeping {
       RecordLog.Applier applier,
       long segmentSize,
       Executor owner,
-      Executor workers) {
+      ScheduledExecutorService workers) {
     this.files = files;
     this.segments = segments;
     this.applier = applier;
@@ -162,20 +174,40 @@ final class Housekeeping {
       told.run();
       return;
     }
-    if (!erasures.isEmpty()) {
-      Erasure erasure = erasures.peek();
-      run(() -> erasure.run(files, secret), () -> erased(erasure));
-    } else if (!unused.isEmpty()) {
-      Segment segment = unused.peek();
-      run(() -> files.delete(segment), () -> deleted(segment));
+    boolean mayRetry = System.nanoTime() - nextTry >= 0;
+    Segment deletable = mayRetry || !isDeletionFailing ? deletable() : null;
+    if (!erasures.isEmpty() && (mayRetry || !isErasureFailing)) {
+      erase();
+    } else if (deletable != null) {
+      isDeletionFailing = true; // until it has succeeded
+      run(() -> files.delete(deletable), () -> deleted(deletable));
     } else if (!isReserveTried) {
       isReserveTried = true;
       run(() -> files.reserve().take(), () -> {});
     } else if (wantedScrub != null && !segments.order().isEmpty()) {
       scrubNext(wantedScrub);
-    } else if (compaction == null && System.nanoTime() - nextTry >= 0) {
+    } else if (compaction == null && mayRetry) {
       compactOrIndex();
     }
+  }
+
+  /** An unused segment in which no erasure is left to do; null if there is none. */
+  private Segment deletable() {
+    return unused.stream()
+        .filter(segment -> erasures.stream().noneMatch(each -> each.segment() == segment))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /**
+   * Runs the first erasure. It waits at the end of the queue, so that a failing one blocks no
+   * other.
+   */
+  private void erase() {
+    Erasure erasure = erasures.remove();
+    erasures.add(erasure);
+    isErasureFailing = true; // until it has succeeded
+    run(() -> erasure.run(files, secret), () -> erased(erasure));
   }
 
   private void run(Work task, Runnable then) {
@@ -191,6 +223,8 @@ final class Housekeeping {
               }
             } catch (IOException e) {
               failure = e;
+            } catch (RuntimeException e) {
+              failure = new IOException(e); // such as from the journal of a plugin
             } finally {
               work.unlock();
             }
@@ -208,23 +242,33 @@ final class Housekeeping {
       return;
     }
     if (failure != null) {
-      nextTry = System.nanoTime() + TimeUnit.SECONDS.toNanos(5); // such as on a full disk
+      retryLater();
       LOG.warn("Cannot tidy the store {}: {}", files.directory().path(), failure.toString());
       if (target == null) { // else the moves of a compaction are being told
         compaction = null;
         erasedMeanwhile.clear();
       }
-      if (whenPaused != null) {
-        next();
-      }
-      return;
+    } else {
+      then.run();
     }
-    then.run();
     next();
   }
 
+  private void retryLater() {
+    long now = System.nanoTime();
+    retryDelay = now - nextTry > MAX_RETRY ? 0 : retryDelay;
+    retryDelay = Math.min(Math.max(FIRST_RETRY, 2 * retryDelay), MAX_RETRY);
+    nextTry = now + retryDelay;
+    try {
+      workers.schedule(() -> owner.execute(this::next), retryDelay, TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      isClosed = true; // the server ends
+    }
+  }
+
   private void deleted(Segment segment) {
-    unused.remove();
+    isDeletionFailing = false;
+    unused.remove(segment);
     reader.forget(segment);
     segments.forget(segment);
   }
@@ -253,7 +297,8 @@ final class Housekeeping {
   }
 
   private void erased(Erasure erasure) {
-    erasures.remove();
+    isErasureFailing = false;
+    erasures.removeLastOccurrence(erasure);
     erasure.segment().isIndexed = false;
     reader.forget(erasure.segment());
   }

@@ -68,7 +68,7 @@ public final class JournalLog implements RecordLog {
   private final Segments segments = new Segments();
   private final JournalWriter writer;
   private final BatchPool pool = new BatchPool();
-  private final Record applied = new Record();
+
   private final RecordEncoder encoder;
   private final RecordDecoder decoder;
 
@@ -80,6 +80,7 @@ public final class JournalLog implements RecordLog {
   private Checkpoints checkpoints;
   private Shredding shredding;
   private RecordReader reader;
+  private StoredBatches stored;
 
   /** What was added since the last batch was written. */
   private BatchGroup open;
@@ -90,7 +91,6 @@ public final class JournalLog implements RecordLog {
   /** Number of the last batch in it. */
   private long flightEnd;
 
-  private long waiting;
   private boolean isWanted;
   private boolean isApplying;
   private IOException rejection;
@@ -140,6 +140,7 @@ public final class JournalLog implements RecordLog {
     long segmentSize = settings.segmentSize();
     housekeeping = new Housekeeping(files, segments, applier, segmentSize, owner, workers);
     shredding = new Shredding(files.keys(), housekeeping);
+    stored = new StoredBatches(applier, shredding);
     checkpoints = new Checkpoints(segments, writer, housekeeping, shredding, applier, segmentSize);
     StoreRewrite.encrypt(files, settings.encryption());
     Recovery recovery = new Recovery(files, segments);
@@ -245,7 +246,7 @@ public final class JournalLog implements RecordLog {
     if (checkpoints.state() != null) {
       checkpoints.state().add(encoder.encode(record));
     } else {
-      waiting += open.add(record, encoder.encode(record));
+      stored.added(open.add(record, encoder.encode(record)));
     }
   }
 
@@ -256,7 +257,7 @@ public final class JournalLog implements RecordLog {
 
   @Override
   public long waiting() {
-    return waiting;
+    return stored.waiting();
   }
 
   @Override
@@ -432,31 +433,7 @@ public final class JournalLog implements RecordLog {
 
   private void apply(BatchGroup group) {
     isApplying = true;
-    for (Batch batch : group.batches()) {
-      byte[] bytes = batch.bytes();
-      Segment segment = batch.segment();
-      long offset = batch.offset();
-      int end = batch.end();
-      int at = BatchHeader.LENGTH;
-      while (at < end) {
-        int length = RecordFormat.getInt(bytes, at);
-        long position = Position.of(segment.slot, offset + at, length);
-        if (RecordFormat.isEnveloped(bytes, at)) {
-          waiting -= group.nextPlain(applied);
-        } else {
-          waiting -= length;
-          RecordFormat.read(bytes, at, length, applied);
-        }
-        if (RecordFormat.isMessage(bytes, at)) {
-          segment.live += Position.size(position);
-        } else if (applied.type() == RecordType.STREAM_DELETED) {
-          shredding.deleted(applied.stream());
-        }
-        applier.apply(applied, position);
-        at += RecordFormat.padded(length);
-      }
-    }
-    applier.applied();
+    stored.apply(group);
     isApplying = false;
     group.clear();
     shredLater();
@@ -468,7 +445,7 @@ public final class JournalLog implements RecordLog {
     rejection = null;
     open.clear();
     files.keys().forgetUnsaved();
-    waiting = 0;
+    stored.rejected();
     isWanted = false;
     noteFull();
     applier.rejected(cause, writer.failure() != null);
@@ -560,6 +537,15 @@ public final class JournalLog implements RecordLog {
     Erasure erasure = new Erasure(segments.at(Position.slot(position)), Position.offset(position));
     shredding.erase(erasure);
     housekeeping.eraseCopy(erasure);
+  }
+
+  @Override
+  public void abort() throws IOException {
+    if (isRecovered) {
+      isRecovered = false;
+      housekeeping.close();
+    }
+    close();
   }
 
   @Override

@@ -8,7 +8,6 @@ import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
@@ -30,6 +29,7 @@ public final class JournalMeter implements HealthCheck {
   private final LongAdder forceNanos = new LongAdder();
   private final LongAccumulator longestForce = new LongAccumulator(Math::max, 0);
   private final LongAdder errors = new LongAdder();
+  private final FailedReads failedReads = new FailedReads();
   private volatile Optional<Problem> failure = Optional.empty();
 
   private volatile Runnable onUnwritten = () -> {};
@@ -49,7 +49,7 @@ public final class JournalMeter implements HealthCheck {
 
       @Override
       public Journal open(Path directory, long segmentSize) throws IOException {
-        return new Metered(journals.open(directory, segmentSize), directory);
+        return new Metered(SpareDescriptors.open(journals, directory, segmentSize), directory);
       }
     };
   }
@@ -62,10 +62,22 @@ public final class JournalMeter implements HealthCheck {
     out.name("errors").value(errors.sum()).endObject();
   }
 
-  /** A failed force ends the store, so it counts for every request. */
+  /**
+   * A failed fsync ends the store, so it counts for every request. Failed reads do not count for
+   * the requests that serve as liveness and readiness probes: a restart would not mend them.
+   */
   @Override
   public Optional<Problem> problem(MonitorRequest request) {
-    return failure;
+    if (failure.isPresent() || request.flag("js-enabled-only") || request.flag("js-server-only")) {
+      return failure;
+    }
+    return failedReads
+        .retry()
+        .map(
+            text ->
+                new Problem("JetStream " + text)
+                    .remedy(
+                        "check the disk and the limit on open files; reads go on by themselves"));
   }
 
   /** The store treats a mistake in the journal of a plugin like a failure of the disk. */
@@ -87,11 +99,12 @@ public final class JournalMeter implements HealthCheck {
     }
   }
 
-  private final class Metered implements Journal {
+  private final class Metered extends ForwardingJournal {
     private final Journal journal;
     private final Path directory;
 
     Metered(Journal journal, Path directory) {
+      super(journal);
       this.journal = journal;
       this.directory = directory;
     }
@@ -136,32 +149,29 @@ public final class JournalMeter implements HealthCheck {
     }
 
     @Override
-    public List<Journal.Segment> segments() {
-      return journal.segments();
-    }
-
-    @Override
     public void roll() throws IOException {
-      journal.roll();
+      try {
+        journal.roll();
+      } catch (IOException | RuntimeException | LinkageError e) {
+        errors.increment();
+        throw checked(e);
+      }
     }
 
     @Override
     public int read(long position, ByteBuffer into) throws IOException {
-      return journal.read(position, into);
-    }
-
-    @Override
-    public void overwrite(long position, ByteBuffer with) throws IOException {
-      journal.overwrite(position, with);
-    }
-
-    @Override
-    public void delete(int segment) throws IOException {
-      journal.delete(segment);
+      int length = into.remaining();
+      try {
+        return journal.read(position, into);
+      } catch (IOException | RuntimeException | LinkageError e) {
+        errors.increment();
+        throw failedReads.add(journal, directory, position, length, e);
+      }
     }
 
     @Override
     public void close() throws IOException {
+      failedReads.forget(journal);
       journal.close();
     }
   }

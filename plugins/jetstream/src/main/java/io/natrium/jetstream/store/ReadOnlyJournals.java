@@ -18,9 +18,11 @@ import java.util.Set;
  */
 final class ReadOnlyJournals implements JournalProvider {
 
+  static final String KIND = "read-only";
+
   @Override
   public String kind() {
-    return "read-only";
+    return KIND;
   }
 
   @Override

@@ -52,7 +52,7 @@ final class RecordDecoder {
     int payload = RecordFormat.getInt(bytes, at + 2);
     int text = message.headerLength() - Envelope.LENGTHS;
     if (subject > text || payload < 0 || payload > RecordFormat.MAX_LENGTH) {
-      throw new IOException("The envelope of the record is damaged");
+      throw new CorruptRecordException("The envelope of the record is damaged");
     }
     at += Envelope.LENGTHS;
     boolean isCompressed = (flags & Envelope.COMPRESSED) != 0;
@@ -60,7 +60,11 @@ final class RecordDecoder {
       expanded = Envelope.room(expanded, text + payload);
       System.arraycopy(bytes, at, expanded, 0, text);
       int from = message.payloadOffset();
-      BlockDecoder.decode(bytes, from, from + message.payloadLength(), expanded, text);
+      try {
+        BlockDecoder.decode(bytes, from, from + message.payloadLength(), expanded, text);
+      } catch (IOException e) {
+        throw new CorruptRecordException("The payload of the record cannot be decompressed", e);
+      }
       message.wrap(expanded);
       at = 0;
     }
@@ -88,7 +92,7 @@ final class RecordDecoder {
       payload = aead.decrypt(key, bytes, message.payloadOffset(), payload, decrypted, head);
     }
     if (head < 0 || payload < 0) {
-      throw new IOException("The record is not authentic");
+      throw new CorruptRecordException("The record is not authentic");
     }
     message.wrap(decrypted).headers(0, head).payload(head, payload);
   }

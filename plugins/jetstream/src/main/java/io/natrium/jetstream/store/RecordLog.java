@@ -40,9 +40,9 @@ public interface RecordLog extends AutoCloseable {
     default void restored(boolean isWhole) {}
 
     /**
-     * Takes a record. Cannot fail, because the record is stored already. While the log recovers, it
-     * gets the records since the last checkpoint again, and the payload of a message may be missing
-     * as in {@link #restore}.
+     * Takes a record. It is stored already, so a failure is an {@link ApplyError}. While the log
+     * recovers, it gets the records since the last checkpoint again, and the payload of a message
+     * may be missing as in {@link #restore}.
      *
      * @param record borrowed for the call
      * @param position where the log can read it again
@@ -95,8 +95,7 @@ public interface RecordLog extends AutoCloseable {
    * Gives the applier what is stored. The first call, before any other; returns when all is
    * applied.
    *
-   * @throws IOException if the log cannot be read at all; damage in parts of it is reported and
-   *     skipped
+   * @throws IOException if a read fails; damage that the checksums prove is reported and skipped
    */
   void recover(Applier applier) throws IOException;
 
@@ -146,7 +145,8 @@ public interface RecordLog extends AutoCloseable {
    *
    * @param position from {@link Applier#apply}, {@link Applier#restore} or the last move
    * @param into points at the record until the next read
-   * @throws IOException if it is damaged or cannot be read
+   * @throws CorruptRecordException if it is damaged
+   * @throws IOException if it cannot be read at the moment
    */
   void read(long position, Record into) throws IOException;
 
@@ -163,6 +163,9 @@ public interface RecordLog extends AutoCloseable {
 
   /** Releases a message and overwrites its data soon. */
   void erase(long position);
+
+  /** Ends without storing or applying anything more, as a crash would. */
+  default void abort() throws IOException {}
 
   /** Commits, waits until it is stored, and ends. Idempotent. */
   @Override

@@ -46,7 +46,11 @@ final class RecordReader {
     return wanted == segment && offset >= from && offset + length <= from + filled;
   }
 
-  /** Reads a record as it is stored. */
+  /**
+   * Reads a record as it is stored.
+   *
+   * @throws CorruptRecordException if two reads have returned damaged bytes
+   */
   void read(long position, Record into) throws IOException {
     Segment wanted = segments.at(Position.slot(position));
     long offset = Position.offset(position);
@@ -57,23 +61,30 @@ final class RecordReader {
       return;
     }
     boolean isThere = has(wanted, offset, RecordFormat.HEADER);
-    int at = isThere ? (int) (offset - from) : fill(wanted, offset, size);
+    int at = isThere ? (int) (offset - from) : -1;
+    if (!isThere || !isSound(at)) {
+      at = 0;
+      if (!load(wanted, offset, size) && !load(wanted, offset, size)) {
+        throw new CorruptRecordException(
+            "The record at " + offset + " of segment " + wanted + " is damaged");
+      }
+    }
     int length = RecordFormat.getInt(bytes, at);
-    if (RecordFormat.isLength(length) && at + length > filled && at > 0) {
-      at = fill(wanted, offset, size);
-    }
-    if (!RecordFormat.isLength(length)
-        || at + length > filled
-        || !RecordFormat.isSound(bytes, at, length, key, crc)) {
-      throw new IOException("The record at " + offset + " of segment " + wanted + " is damaged");
-    }
     if (!isThere) {
       recent.keep(wanted, position, bytes, at, length);
     }
     RecordFormat.read(bytes, at, length, into);
   }
 
-  private int fill(Segment wanted, long offset, int size) throws IOException {
+  private boolean isSound(int at) {
+    int length = RecordFormat.getInt(bytes, at);
+    return RecordFormat.isLength(length)
+        && at + length <= filled
+        && RecordFormat.isSound(bytes, at, length, key, crc);
+  }
+
+  /** Fills the window from a record on; returns whether the record is sound. */
+  private boolean load(Segment wanted, long offset, int size) throws IOException {
     boolean isNext = wanted == segment && offset >= from && offset <= from + filled + ahead;
     ahead = isNext ? Math.min(ahead * 2, MOST) : LEAST;
     int length = Math.max(size, ahead);
@@ -82,13 +93,18 @@ final class RecordReader {
     }
     segment = null;
     ByteBuffer into = ByteBuffer.wrap(bytes, 0, length);
-    files.read(wanted, offset, into);
-    filled = into.position();
-    if (filled < RecordFormat.HEADER) {
-      throw new IOException("There is no record at " + offset + " of segment " + wanted);
+    try {
+      files.read(wanted, offset, into);
+    } catch (IOException e) {
+      if (length == size) {
+        throw e;
+      }
+      // The place that fails may lie in what is only read ahead.
+      files.read(wanted, offset, into.clear().limit(size));
     }
+    filled = into.position();
     segment = wanted;
     from = offset;
-    return 0;
+    return filled >= RecordFormat.HEADER && isSound(0);
   }
 }

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.store;
 
 import io.natrium.spi.store.Journal;
+import java.io.IOException;
 
 /**
  * Gives away the records of a segment. Where a record is damaged it goes on with the next sound
@@ -12,7 +13,7 @@ final class RecordScanner {
   interface Receiver {
 
     /** Takes a record; its bytes are borrowed. */
-    void record(long offset, byte[] bytes, int at, int length);
+    void record(long offset, byte[] bytes, int at, int length) throws IOException;
 
     /** Says that records before the next one are lost. */
     void lost();
@@ -47,8 +48,9 @@ final class RecordScanner {
    * @param from where to begin, between two batches
    * @param before number of the batch before, -1 if it is not known
    * @param last number of the last batch, -1 if it is not known
+   * @throws IOException if a read fails, which says nothing about the records
    */
-  void run(long from, long before, long last) {
+  void run(long from, long before, long last) throws IOException {
     long end = from;
     long number = before;
     while (batches.next()) {
@@ -69,7 +71,7 @@ final class RecordScanner {
     }
   }
 
-  private void batch(long from, long end) {
+  private void batch(long from, long end) throws IOException {
     long offset = from;
     while (offset < end) {
       int length = soundLength(offset, end);
@@ -84,7 +86,7 @@ final class RecordScanner {
   }
 
   /** Goes through bytes where batches must have been whose headers are lost. */
-  private void salvage(long from, long to) {
+  private void salvage(long from, long to) throws IOException {
     long offset = from;
     if (offset == to) {
       receiver.lost();
@@ -103,7 +105,7 @@ final class RecordScanner {
     }
   }
 
-  private long afterDamage(long offset, long end) {
+  private long afterDamage(long offset, long end) throws IOException {
     int length = RecordFormat.getInt(input.bytes(), input.at(offset, 4));
     long next = offset + RecordFormat.padded(length);
     if (RecordFormat.isLength(length)
@@ -114,7 +116,7 @@ final class RecordScanner {
   }
 
   /** The next offset with a sound record; the end if there is none. */
-  private long nextSound(long from, long end) {
+  private long nextSound(long from, long end) throws IOException {
     for (long offset = from; offset + RecordFormat.HEADER <= end && patience > 0; offset += 4) {
       if (soundLength(offset, end) >= 0) {
         return offset;
@@ -123,7 +125,7 @@ final class RecordScanner {
     return end;
   }
 
-  private int soundLength(long offset, long end) {
+  private int soundLength(long offset, long end) throws IOException {
     int length = input.recordLength(offset, end, key);
     patience += Math.min(length, 0);
     return length;

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Damage below the last batch that was on stable storage is loss: it is reported, and the rest
  * is applied. Above it, it ends the log, since nobody was promised more. Batches that do not count
- * are cleared, so that from then on each batch in a segment counts.
+ * are cleared, so that from then on each batch in a segment counts. A failed read is not damage: it
+ * ends the recovery with an exception.
  */
 final class Recovery {
 
@@ -138,7 +139,7 @@ final class Recovery {
     return null;
   }
 
-  private List<FoundBatch> find(Journal.Segment segment) {
+  private List<FoundBatch> find(Journal.Segment segment) throws IOException {
     List<FoundBatch> found = new ArrayList<>();
     BatchReader reader = new BatchReader(files.journal(), segment, 0, secret);
     while (reader.next()) {
@@ -155,7 +156,7 @@ final class Recovery {
    * True if all is there on which a checkpoint builds. It is, unless the power went while batches
    * before it were written and not forced.
    */
-  private boolean isFounded(Checkpoint.Found one, List<Journal.Segment> before) {
+  private boolean isFounded(Checkpoint.Found one, List<Journal.Segment> before) throws IOException {
     List<FoundBatch> basis = new ArrayList<>();
     long number = one.before;
     for (int i = before.size() - 1; i >= 0 && number > durable; i--) {
@@ -169,7 +170,12 @@ final class Recovery {
     }
     Collections.reverse(basis);
     Soundness soundness = new Soundness();
-    return number <= durable && basis.stream().allMatch(soundness::test);
+    for (FoundBatch batch : basis) {
+      if (!soundness.test(batch)) {
+        return false;
+      }
+    }
+    return number <= durable;
   }
 
   /** Checks batches, of which many lie in one segment. */
@@ -178,7 +184,7 @@ final class Recovery {
     private SegmentInput input;
     private int segment;
 
-    boolean test(FoundBatch batch) {
+    boolean test(FoundBatch batch) throws IOException {
       if (input == null || segment != batch.segment) {
         segment = batch.segment;
         input = new SegmentInput(files.journal(), segment, Long.MAX_VALUE);
@@ -196,7 +202,7 @@ final class Recovery {
   }
 
   /** The batches after the checkpoint that count. */
-  private List<FoundBatch> counted() {
+  private List<FoundBatch> counted() throws IOException {
     List<FoundBatch> chain = new ArrayList<>();
     long bound = Long.MAX_VALUE;
     for (int i = batches.size() - 1; i >= 0; i--) {
@@ -227,7 +233,7 @@ final class Recovery {
     return chain.subList(0, count);
   }
 
-  private static boolean isWhole(List<FoundBatch> group, Soundness soundness) {
+  private static boolean isWhole(List<FoundBatch> group, Soundness soundness) throws IOException {
     long previous = group.get(0).previous;
     for (FoundBatch batch : group) {
       if (batch.previous != previous || !soundness.test(batch)) {
@@ -338,7 +344,8 @@ final class Recovery {
     }
   }
 
-  private void scan(Segment segment, long from, long reached, SegmentIndex.Receiver receiver) {
+  private void scan(Segment segment, long from, long reached, SegmentIndex.Receiver receiver)
+      throws IOException {
     new RecordScanner(
             files.of(segment),
             new Journal.Segment(segment.number, segment.size),
@@ -392,7 +399,7 @@ final class Recovery {
     }
   }
 
-  private void apply(Segment segment, long from, long size) {
+  private void apply(Segment segment, long from, long size) throws IOException {
     new RecordScanner(
             files.journal(),
             new Journal.Segment(segment.number, size),

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.store;
 
 import io.natrium.spi.store.Journal;
+import java.io.IOException;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -28,7 +29,7 @@ final class Scrub implements RecordScanner.Receiver {
     last = segment.last;
   }
 
-  Scrub run(StoreFiles files, long secret) {
+  Scrub run(StoreFiles files, long secret) throws IOException {
     new RecordScanner(files.of(segment), new Journal.Segment(segment.number, size), 0, secret, this)
         .run(0, segment.before, last);
     return this;

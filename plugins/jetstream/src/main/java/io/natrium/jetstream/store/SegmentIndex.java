@@ -3,7 +3,6 @@ package io.natrium.jetstream.store;
 import io.natrium.spi.store.Journal;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -56,8 +55,6 @@ final class SegmentIndex {
       blocks.flush();
       blocks.flush(); // the end
       isSound = blocks.isSound;
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
     }
     if (isSound) {
       Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -89,7 +86,7 @@ final class SegmentIndex {
     }
 
     @Override
-    public void record(long offset, byte[] bytes, int at, int length) {
+    public void record(long offset, byte[] bytes, int at, int length) throws IOException {
       if (!RecordFormat.isMessage(bytes, at)) {
         return;
       }
@@ -110,16 +107,12 @@ final class SegmentIndex {
       isSound = false;
     }
 
-    void flush() {
+    void flush() throws IOException {
       crc.reset();
       crc.update(block, 8, end - 8);
       RecordFormat.putInt(block, 0, end - 8);
       RecordFormat.putInt(block, 4, (int) crc.getValue());
-      try {
-        out.write(block, 0, end);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      out.write(block, 0, end);
       end = 8;
     }
   }
@@ -175,7 +168,7 @@ final class SegmentIndex {
 
   /** Overwrites and deletes an index, because a message in it is erased. */
   static void erase(Path file) throws IOException {
-    if (!Files.exists(file)) {
+    if (Files.notExists(file)) {
       return;
     }
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

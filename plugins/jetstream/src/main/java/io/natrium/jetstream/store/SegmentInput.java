@@ -6,13 +6,16 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/** Reads a segment from front to back, through a window. Belongs to one thread. */
+/**
+ * Reads a segment from front to back, through a window. A failed read is an exception and never
+ * passes for damage; what looks like damage is read a second time. Belongs to one thread.
+ */
 final class SegmentInput {
 
   private static final int WINDOW = 512 << 10;
 
-  /** What is given up around a place that the disk cannot read. */
-  private static final int PAGE = 4096;
+  /** Bytes that a journal usually keeps between two batches, at most. */
+  private static final int MAX_FRAMING = 16;
 
   private final Journal journal;
   private final int segment;
@@ -21,6 +24,9 @@ final class SegmentInput {
   private byte[] bytes = new byte[WINDOW];
   private long from;
   private int filled;
+
+  /** Whether the window was read twice, and no sound record has been found since. */
+  private boolean isReread;
 
   SegmentInput(Journal journal, int segment, long size) {
     this.journal = journal;
@@ -43,7 +49,7 @@ final class SegmentInput {
    *
    * @return their index in {@link #bytes}, or -1 if the segment ends before
    */
-  int at(long offset, int length) {
+  int at(long offset, int length) throws IOException {
     if (offset >= from && offset + length <= from + filled) {
       return (int) (offset - from);
     }
@@ -60,23 +66,50 @@ final class SegmentInput {
     }
     from = offset;
     filled = kept;
+    isReread = false;
     fill((int) Math.min(bytes.length, size - from));
     return 0;
   }
 
   /** Finds a number at a multiple of 4, from an offset on; -1 if there is none. */
-  long find(int value, long start) {
+  long find(int value, long start) throws IOException {
     long offset = start;
     int at;
     while ((at = at(offset, 4)) >= 0) {
-      for (int i = at; i + 4 <= filled; i += 4) {
-        if (RecordFormat.getInt(bytes, i) == value) {
-          return from + i;
-        }
+      int i = at;
+      while (i + 4 <= filled && RecordFormat.getInt(bytes, i) != value) {
+        i += 4;
+      }
+      if (i - at > MAX_FRAMING && reread(offset)) {
+        continue;
+      }
+      if (i + 4 <= filled) {
+        return from + i;
       }
       offset = from + (filled & ~3);
     }
     return -1;
+  }
+
+  /**
+   * Reads the window again from an offset on, because something is wrong there.
+   *
+   * @return false if that was done already
+   */
+  boolean reread(long offset) throws IOException {
+    if (isReread || offset < from || offset >= from + filled) {
+      return false;
+    }
+    int until = filled;
+    filled = (int) (offset - from);
+    fill(until);
+    isReread = true;
+    return true;
+  }
+
+  /** Says that sound data was found, so that the next damage is read twice again. */
+  void onSound() {
+    isReread = false;
   }
 
   /**
@@ -86,7 +119,16 @@ final class SegmentInput {
    * @return -1 if no record is there, and less if one may be there that is damaged: what its
    *     checksum has cost
    */
-  int recordLength(long offset, long end, int key) {
+  int recordLength(long offset, long end, int key) throws IOException {
+    int length = checkRecord(offset, end, key);
+    if (length < 0 && reread(offset)) {
+      length = checkRecord(offset, end, key);
+    }
+    isReread &= length < 0;
+    return length;
+  }
+
+  private int checkRecord(long offset, long end, int key) throws IOException {
     int at = at(offset, RecordFormat.HEADER);
     if (at < 0 || !RecordFormat.isPlausible(bytes, at)) {
       return -1;
@@ -102,30 +144,10 @@ final class SegmentInput {
     return RecordFormat.isSound(bytes, at, length, key, crc) ? length : -length;
   }
 
-  private void fill(int until) {
+  private void fill(int until) throws IOException {
     ByteBuffer into = ByteBuffer.wrap(bytes, filled, until - filled);
-    try {
-      journal.read(Journal.position(segment, from + filled), into);
-    } catch (IOException unreadable) {
-      readPages(until);
-      return;
-    }
+    journal.read(Journal.position(segment, from + filled), into);
     Arrays.fill(bytes, into.position(), until, (byte) 0); // if the file is shorter than it was
     filled = until;
-  }
-
-  /** Reads page by page, with zeros for those that cannot be read. */
-  private void readPages(int until) {
-    while (filled < until) {
-      int length = (int) Math.min(PAGE - (from + filled) % PAGE, until - filled);
-      ByteBuffer into = ByteBuffer.wrap(bytes, filled, length);
-      try {
-        journal.read(Journal.position(segment, from + filled), into);
-      } catch (IOException unreadable) {
-        into.position(filled); // damage like any other: the checksums find it
-      }
-      Arrays.fill(bytes, into.position(), filled + length, (byte) 0);
-      filled += length;
-    }
   }
 }

@@ -67,12 +67,14 @@ final class StoreBackup {
     Path pinned = to.resolve("pinned");
     List<Path> links = new ArrayList<>();
     for (String journal : new String[] {"journal", "compacted"}) {
-      if (Files.isDirectory(from.resolve(journal))) {
+      if (!Files.notExists(from.resolve(journal))) {
         Files.createDirectories(pinned.resolve(journal));
         Files.createDirectories(to.resolve(journal));
         try (Stream<Path> all = Files.list(from.resolve(journal))) {
           for (Path file :
-              all.filter(Files::isRegularFile).sorted(Comparator.reverseOrder()).toList()) {
+              all.filter(each -> !Files.isDirectory(each))
+                  .sorted(Comparator.reverseOrder())
+                  .toList()) {
             links.add(pin(file, pinned.resolve(journal).resolve(file.getFileName())));
           }
         }
@@ -93,7 +95,7 @@ final class StoreBackup {
 
   private void copyKeys() throws IOException {
     for (String name : KeyFiles.NAMES) {
-      if (Files.exists(from.resolve(name))) {
+      if (!Files.notExists(from.resolve(name))) {
         force(Files.copy(from.resolve(name), to.resolve(name)));
       }
     }

@@ -3,6 +3,7 @@ package io.natrium.jetstream.store;
 import io.natrium.jetstream.encryption.Encryption;
 import io.natrium.spi.plugin.OfflineCommand;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * {@code natrium store check|repair|stat|dump|backup}: looks at a store, mends it, or copies it.
@@ -18,6 +20,7 @@ public final class StoreCommand implements OfflineCommand {
 
   private static final int FAILED = 1;
   private static final int MISUSED = 2;
+  private static final String SKIP_UNREADABLE = "--skip-unreadable";
   private static final String USAGE =
       """
       usage: natrium store check DIRECTORY          read every record, name what is lost
@@ -26,6 +29,8 @@ public final class StoreCommand implements OfflineCommand {
              natrium store dump DIRECTORY [STREAM]  show the messages
              natrium store backup DIRECTORY TARGET  copy a store, also one that a server uses
       DIRECTORY is the store_dir of the server, or a copy that backup made.
+      A failed read ends a command. With --skip-unreadable, check and repair count the pages
+      that the disk cannot read as lost instead.
       To see names and messages of an encrypted store, put its key into NATRIUM_STORE_KEY.
       """;
 
@@ -33,14 +38,18 @@ public final class StoreCommand implements OfflineCommand {
   public StoreCommand() {}
 
   @Override
-  public int run(List<String> arguments, PrintStream out, PrintStream err) {
+  public int run(List<String> given, PrintStream out, PrintStream err) {
+    List<String> arguments = given.stream().filter(each -> !each.equals(SKIP_UNREADABLE)).toList();
+    boolean skips = arguments.size() < given.size();
+    UnaryOperator<JournalProvider> access = skips ? SkippingJournals::new : journals -> journals;
     String verb = arguments.isEmpty() ? "" : arguments.get(0);
     int count = arguments.size() - 1;
     boolean isRight =
         switch (verb) {
-          case "check", "repair", "stat" -> count == 1;
-          case "dump" -> count == 1 || count == 2;
-          case "backup" -> count == 2;
+          case "check", "repair" -> count == 1;
+          case "stat" -> count == 1 && !skips;
+          case "dump" -> (count == 1 || count == 2) && !skips;
+          case "backup" -> count == 2 && !skips;
           default -> false;
         };
     if (!isRight) {
@@ -53,8 +62,8 @@ public final class StoreCommand implements OfflineCommand {
         throw new IOException(directory + " is no store");
       }
       return switch (verb) {
-        case "check" -> check(directory, out);
-        case "repair" -> repair(directory, out);
+        case "check" -> check(directory, access, out);
+        case "repair" -> repair(directory, access, out);
         case "stat" -> stat(directory, out);
         case "dump" -> dump(directory, count == 2 ? arguments.get(2) : "", out);
         default -> backup(directory, Path.of(arguments.get(2)), out);
@@ -77,12 +86,18 @@ public final class StoreCommand implements OfflineCommand {
     return losses == 0 ? 0 : FAILED;
   }
 
-  private static StoreInventory read(Path directory) throws IOException {
-    return new StoreInventory(directory, Encryption.ofEnvironment(), (stream, record) -> {});
+  private static StoreInventory read(Path directory, UnaryOperator<JournalProvider> access)
+      throws IOException {
+    return new StoreInventory(
+        directory,
+        access.apply(new ReadOnlyJournals()),
+        Encryption.ofEnvironment(),
+        (stream, record) -> {});
   }
 
-  private static int check(Path directory, PrintStream out) throws IOException {
-    try (StoreInventory store = read(directory)) {
+  private static int check(Path directory, UnaryOperator<JournalProvider> access, PrintStream out)
+      throws IOException {
+    try (StoreInventory store = read(directory, access)) {
       List<Segment> damaged = store.damaged();
       damaged.forEach(segment -> out.println("DAMAGED segment " + segment));
       printLosses(store, out);
@@ -110,22 +125,23 @@ public final class StoreCommand implements OfflineCommand {
     }
   }
 
-  private static int repair(Path directory, PrintStream out) throws IOException {
-    if (check(directory, out) == 0) {
+  private static int repair(Path directory, UnaryOperator<JournalProvider> access, PrintStream out)
+      throws IOException {
+    if (check(directory, access, out) == 0) {
       out.println("nothing to repair");
       return 0;
     }
     try (StoreFiles files =
-        new StoreFiles(directory, new FileJournals(), 1 << 20, Encryption.NONE)) {
+        new StoreFiles(directory, access.apply(new FileJournals()), 1 << 20, Encryption.NONE)) {
       StoreRewrite.repair(files);
     }
     out.println(
         "repaired; what was left of damaged segments is in " + directory.resolve("quarantine"));
-    return check(directory, out);
+    return check(directory, access, out);
   }
 
   private static int stat(Path directory, PrintStream out) throws IOException {
-    try (StoreInventory store = read(directory)) {
+    try (StoreInventory store = read(directory, journals -> journals)) {
       return stat(store, out);
     }
   }

@@ -39,7 +39,7 @@ final class StoreFiles implements AutoCloseable {
       indexes = directory.directory("index");
       reserve = new Reserve(directory.path().resolve("RESERVE"), segmentSize / 8);
       opened = provider.open(directory.directory("journal"), segmentSize);
-      if (Files.isDirectory(directory.path().resolve(COMPACTED))) {
+      if (!Files.notExists(directory.path().resolve(COMPACTED))) { // "cannot tell" is not "absent"
         compacted();
       }
     } catch (IOException | RuntimeException e) {
@@ -158,7 +158,7 @@ final class StoreFiles implements AutoCloseable {
   }
 
   void delete(boolean isCompacted, int number) throws IOException {
-    if (!(provider instanceof ReadOnlyJournals)) {
+    if (!provider.kind().equals(ReadOnlyJournals.KIND)) {
       Files.deleteIfExists(index(isCompacted, number));
     }
     (isCompacted ? compacted : journal).delete(number);

@@ -7,8 +7,11 @@ import io.natrium.jetstream.encryption.KeyFiles;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -69,11 +72,17 @@ final class StoreInventory implements Recovery.Receiver, AutoCloseable {
   /**
    * Reads every record of a store.
    *
-   * @throws IOException if it is in use, is none, or has another key
+   * @throws IOException if it is in use, is none, has another key, or a read fails
    */
   StoreInventory(Path directory, Encryption encryption, Visitor visitor) throws IOException {
+    this(directory, new ReadOnlyJournals(), encryption, visitor);
+  }
+
+  /** Reads likewise, through journals that must not change the files. */
+  StoreInventory(Path directory, JournalProvider journals, Encryption encryption, Visitor visitor)
+      throws IOException {
     this.visitor = visitor;
-    files = new StoreFiles(directory, new ReadOnlyJournals(), 1 << 20, encryption);
+    files = new StoreFiles(directory, journals, 1 << 20, encryption);
     try {
       keys = new KeyFiles(directory).ids();
       decoder = new RecordDecoder(files.keys());
@@ -82,6 +91,9 @@ final class StoreInventory implements Recovery.Receiver, AutoCloseable {
       secret = recovery.secret();
       reader = new RecordReader(files, segments, secret);
       recovery.apply(this);
+    } catch (UncheckedIOException e) {
+      files.close();
+      throw e.getCause();
     } catch (IOException | RuntimeException e) {
       files.close();
       throw e;
@@ -97,10 +109,14 @@ final class StoreInventory implements Recovery.Receiver, AutoCloseable {
   }
 
   /** The segments with damage, also in records that nobody needs. Reads all of them. */
-  List<Segment> damaged() {
-    return segments().stream()
-        .filter(one -> one.isDamaged || new Scrub(one).run(files, secret).places() > 0)
-        .toList();
+  List<Segment> damaged() throws IOException {
+    List<Segment> damaged = new ArrayList<>();
+    for (Segment one : segments()) {
+      if (one.isDamaged || new Scrub(one).run(files, secret).places() > 0) {
+        damaged.add(one);
+      }
+    }
+    return damaged;
   }
 
   /** Places where damage took records. */
@@ -138,12 +154,14 @@ final class StoreInventory implements Recovery.Receiver, AutoCloseable {
       } else {
         lacksKeys |= !keys.contains(Envelope.keyId(record));
       }
-    } catch (IOException damaged) {
+    } catch (CorruptRecordException damaged) {
       losses++;
       if (stored.type() == RecordType.MESSAGE) {
         lost(stored.stream(), stored.sequence());
       }
       return;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
     Contents stream = stream(record.stream());
     if (record.type() == RecordType.MESSAGE) {

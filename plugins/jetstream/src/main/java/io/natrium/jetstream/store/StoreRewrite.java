@@ -137,13 +137,9 @@ final class StoreRewrite {
     RecordScanner.Receiver copier =
         new RecordScanner.Receiver() {
           @Override
-          public void record(long offset, byte[] bytes, int at, int length) {
-            try {
-              if (RecordFormat.isMessage(bytes, at) && !segment.dead.contains(offset)) {
-                target.add(recoding.of(RecordFormat.read(bytes, at, length, record)));
-              }
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
+          public void record(long offset, byte[] bytes, int at, int length) throws IOException {
+            if (RecordFormat.isMessage(bytes, at) && !segment.dead.contains(offset)) {
+              target.add(recoding.of(RecordFormat.read(bytes, at, length, record)));
             }
           }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.store.Record;
 import io.natrium.spi.json.JsonException;
@@ -106,6 +107,8 @@ final class Counters {
       return null;
     } catch (JsonException | NumberFormatException broken) {
       return ErrorCode.MESSAGE_COUNTER_BROKEN.with();
+    } catch (ApiException unreadable) {
+      return unreadable.error();
     }
   }
 
@@ -137,7 +140,7 @@ final class Counters {
     if (total != null) {
       return total;
     }
-    if (!messages.read(sequence, record)) {
+    if (!messages.readOrFail(sequence, record)) {
       throw new JsonException("message " + sequence + " is damaged");
     }
     Message message = record.message();

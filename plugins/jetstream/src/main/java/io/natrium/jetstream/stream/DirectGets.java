@@ -2,6 +2,7 @@ package io.natrium.jetstream.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.store.Record;
 import io.natrium.spi.json.JsonException;
@@ -27,6 +28,9 @@ final class DirectGets implements Receiver {
 
   /** Messages that are sent before others have their turn. */
   private static final int AT_ONCE = 500;
+
+  /** Not 404 and not 503, which clients take for "no such message" and "no such stream". */
+  private static final String UNREADABLE = "500 Message Cannot Be Read At The Moment";
 
   private final Stream stream;
   private final StreamMessages messages;
@@ -60,10 +64,15 @@ final class DirectGets implements Receiver {
       return;
     }
     byte[] reply = DirectAnswer.reply(request);
-    String problem =
-        Versions.suffice(HeaderBlock.of(request))
-            ? answer(request, reply)
-            : "412 Required Api Level";
+    String problem;
+    try {
+      problem =
+          Versions.suffice(HeaderBlock.of(request))
+              ? answer(request, reply)
+              : "412 Required Api Level";
+    } catch (ApiException unreadable) {
+      problem = UNREADABLE;
+    }
     if (problem != null && mayAnswer()) { // "not found" may come from damage to this replica
       stream.outbox().send(answer.status(reply, problem));
     }
@@ -94,7 +103,7 @@ final class DirectGets implements Receiver {
   }
 
   private boolean sendPlain(long sequence, Message request) {
-    if (sequence == 0 || !messages.read(sequence, record)) {
+    if (sequence == 0 || messages.read(sequence, record) != ReadResult.FOUND) {
       return false;
     }
     stream.outbox().send(answer.message(request, name, record));
@@ -177,7 +186,7 @@ final class DirectGets implements Receiver {
   }
 
   private String send(long sequence, DirectRequest request, byte[] reply) {
-    if (sequence == 0 || !messages.read(sequence, record)) {
+    if (sequence == 0 || !messages.readOrFail(sequence, record)) {
       return "404 Message Not Found";
     }
     stream
@@ -217,9 +226,13 @@ final class DirectGets implements Receiver {
           shard.execute(() -> send(rest));
           return;
         }
-        if (messages.read(next, record)) {
+        ReadResult read = messages.read(next, record);
+        if (read == ReadResult.FOUND) {
           send(record);
         } else if (messages.awaitsRepair()) {
+          return;
+        } else if (read == ReadResult.FAILED) {
+          stream.outbox().send(answer.status(reply, UNREADABLE));
           return;
         }
         next = messages.next(next + 1, filter);
@@ -280,7 +293,7 @@ final class DirectGets implements Receiver {
     int sent = 0;
     for (long sequence : lasts) {
       pending--;
-      if (sequence < request.sequence() || !messages.read(sequence, record)) {
+      if (sequence < request.sequence() || !messages.readOrFail(sequence, record)) {
         if (messages.awaitsRepair()) {
           return;
         }

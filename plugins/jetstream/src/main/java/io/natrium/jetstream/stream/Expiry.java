@@ -32,6 +32,9 @@ final class Expiry {
   /** Messages that expire with one record at most. */
   private static final int EXPIRED_AT_ONCE = 10_000;
 
+  /** The ns after which a failed read is repeated. */
+  private static final long RETRY_DELAY = 1_000_000_000;
+
   private final long number;
   private final RecordLog log;
   private final StreamMessages messages;
@@ -61,6 +64,9 @@ final class Expiry {
 
   /** Messages before this one are gone, or will be, or do not expire by their age. */
   private long aged;
+
+  /** No message expires by its age before this time, because a read has failed. */
+  private long retryAt;
 
   /** Expired messages whose record is in flight. */
   private long[] ending = {};
@@ -140,8 +146,11 @@ final class Expiry {
     while (expiries.due() <= now && left > 0) {
       long sequence = expiries.poll();
       if (messages.find(sequence, entry)) {
-        leave(sequence, entry.subject, now);
-        expired.add(sequence);
+        if (leave(sequence, entry.subject, now)) {
+          expired.add(sequence);
+        } else {
+          expiries.add(sequence, now + RETRY_DELAY);
+        }
         left--;
       }
     }
@@ -153,12 +162,15 @@ final class Expiry {
     aged = Math.max(aged, messages.firstSequence());
     while (maxAge > 0 && left > 0 && messages.next(aged, entry) && isOlder(entry, now - maxAge)) {
       long sequence = entry.sequence;
-      aged = sequence + 1;
       if (!lasting.contains(sequence)) {
-        leave(sequence, entry.subject, now);
+        if (!leave(sequence, entry.subject, now)) {
+          retryAt = now + RETRY_DELAY;
+          break;
+        }
         expired.add(sequence);
         left--;
       }
+      aged = sequence + 1;
     }
     return left == 0;
   }
@@ -168,17 +180,25 @@ final class Expiry {
     return message.time() + MILLISECOND <= than;
   }
 
-  /** Stores a marker behind the last message of a subject, if the stream wants one. */
-  private void leave(long sequence, int subject, long now) {
+  /**
+   * Stores a marker behind the last message of a subject, if the stream wants one.
+   *
+   * @return false if the message has to stay, because it cannot be read at the moment
+   */
+  private boolean leave(long sequence, int subject, long now) {
     SubjectIndex subjects = messages.subjects();
     if (config.subjectDeleteMarkerTtl().isZero()
         || leaving.merge(subject, 1, Integer::sum) < subjects.count(subject)
         || subjects.flights(subject) > 0) {
-      return;
+      return true;
     }
     String name = new String(subjects.subject(subject), UTF_8);
-    if (messages.read(sequence, record) && headers.read(record.message()).isMarker()) {
-      return;
+    ReadResult read = messages.read(sequence, record);
+    if (read == ReadResult.FAILED) {
+      return false;
+    }
+    if (read == ReadResult.FOUND && headers.read(record.message()).isMarker()) {
+      return true;
     }
     String block =
         "NATS/1.0\r\nNats-Marker-Reason: MaxAge\r\nNats-TTL: "
@@ -189,13 +209,14 @@ final class Expiry {
     if (publishing.decide(marker, headers, now, record, new Answer()) == Outcome.STORE) {
       log.add(record);
     }
+    return true;
   }
 
   /** When something is too old, in ns since 1970. */
   long due() {
     long due = expiries.due();
     if (maxAge > 0 && messages.next(Math.max(aged, messages.firstSequence()), entry)) {
-      due = Math.min(due, entry.time() + MILLISECOND + maxAge);
+      due = Math.min(due, Math.max(retryAt, entry.time() + MILLISECOND + maxAge));
     }
     if (ids.count() > 0) {
       due = Math.min(due, ids.oldest() + 2 * window);

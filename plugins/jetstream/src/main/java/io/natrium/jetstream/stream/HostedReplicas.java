@@ -37,6 +37,7 @@ final class HostedReplicas implements Replicas {
   ShardReplicas of(Shard shard, RecordLog journal, GroupHost.Limits limits) {
     GroupHost host =
         new GroupHost(exchange, shard, () -> System.nanoTime() - started, new Random(), limits);
+    host.uncleanElections(streams.uncleanElections());
     return new ShardReplicas(shard, journal, host, listener);
   }
 

@@ -101,7 +101,11 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public String offline(String name) {
-    return find(name).map(Stream::offline).orElse("");
+    Place place = places.get(name);
+    if (place == null) {
+      return "";
+    }
+    return place.shard().failure().isEmpty() ? place.stream().offline() : place.shard().failure();
   }
 
   @Override
@@ -122,6 +126,7 @@ final class LocalStreams implements AccountStreams {
     }
     bytes.heap().require(weight(config));
     Shard shard = shards.of(config);
+    ErrorCode.STREAM_OFFLINE_REASON.when(!shard.failure().isEmpty(), shard.failure());
     CompletableFuture<Long> created = new CompletableFuture<>();
     // Before the task, so that the thread of the shard reads the state.
     CompletionStage<StreamInfo> info =
@@ -150,6 +155,10 @@ final class LocalStreams implements AccountStreams {
     }
     CompletableFuture<T> result = new CompletableFuture<>();
     Shard shard = place.shard();
+    if (!shard.failure().isEmpty()) {
+      return CompletableFuture.failedStage(
+          ErrorCode.STREAM_OFFLINE_REASON.exception(shard.failure()));
+    }
     Runnable request =
         () -> {
           try {
@@ -297,7 +306,11 @@ final class LocalStreams implements AccountStreams {
           Record record = new Record();
           StreamMessages messages = place.stream().messages();
           long sequence = find(messages, get);
-          if (sequence == 0 || !messages.read(sequence, record)) {
+          ReadResult read = sequence == 0 ? ReadResult.DELETED : messages.read(sequence, record);
+          if (read == ReadResult.FAILED && place.stream().isLatest()) {
+            throw ReadResult.failure(sequence);
+          }
+          if (read != ReadResult.FOUND) {
             // A replica that meets damage stops leading, and the next leader has the message.
             throw (place.stream().isLatest()
                     ? ErrorCode.NO_MESSAGE_FOUND

@@ -270,8 +270,12 @@ final class PublishCheck {
     if (subjects.flights(subject) > 0) {
       return LATER;
     }
+    ReadResult read = messages.read(subjects.last(subject), record);
+    if (read == ReadResult.FAILED) {
+      return ReadResult.failure(subjects.last(subject)).error();
+    }
     boolean isSchedule =
-        messages.read(subjects.last(subject), record)
+        read == ReadResult.FOUND
             && HeaderBlock.value(HeaderBlock.of(record.message()), "Nats-Schedule") != null;
     return isSchedule ? null : ErrorCode.MESSAGE_SCHEDULES_SCHEDULER_INVALID.with();
   }

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The messages of a stream that have a schedule: when it is due, a copy is stored on the subject
@@ -111,14 +112,21 @@ final class Schedules {
     }
     long sequence = messages.subjects().last(subject);
     if (due.containsKey(sequence)) {
-      try {
-        Instant time = Instant.parse(next);
-        long nanos = Timestamp.nanos(time);
-        repeated.put(sequence, nanos);
-        set(sequence, nanos);
-      } catch (DateTimeException impossible) {
-        throw new IllegalArgumentException(impossible);
-      }
+      // The header of a copied or restored message has passed no check.
+      time(next)
+          .ifPresent(
+              nanos -> {
+                repeated.put(sequence, nanos);
+                set(sequence, nanos);
+              });
+    }
+  }
+
+  private static OptionalLong time(String text) {
+    try {
+      return OptionalLong.of(Timestamp.nanos(Instant.parse(text)));
+    } catch (DateTimeException invalid) {
+      return OptionalLong.empty();
     }
   }
 
@@ -132,19 +140,17 @@ final class Schedules {
         continue;
       }
       // A later message on the subject, without a schedule, ends the schedule.
-      if (messages.find(sequence, entry)
-          && messages.subjects().last(entry.subject) == sequence
-          && messages.read(sequence, found)) {
-        if (messages.subjects().flights(entry.subject) > 0) {
-          set(
-              sequence,
-              now + SECOND); // what takes its place is on the way, and must not go with it
-        } else {
-          fire(sequence, time, now);
-        }
-      } else {
+      boolean isLast =
+          messages.find(sequence, entry) && messages.subjects().last(entry.subject) == sequence;
+      ReadResult read = isLast ? messages.read(sequence, found) : ReadResult.DELETED;
+      if (read == ReadResult.DELETED || read == ReadResult.CORRUPT) {
         due.remove(sequence);
         repeated.remove(sequence);
+      } else if (read == ReadResult.FAILED || messages.subjects().flights(entry.subject) > 0) {
+        // A message in flight replaces the schedule, and must not be removed with it.
+        set(sequence, now + SECOND);
+      } else {
+        fire(sequence, time, now);
       }
     }
     return queue.due();
@@ -157,7 +163,11 @@ final class Schedules {
       return;
     }
     long next = schedule.get().repeats() ? schedule.get().next(time, now) : 0;
-    Message copy = copy(scheduled, next);
+    Message copy = copy(scheduled, sequence, next);
+    if (copy == null) {
+      set(sequence, now + SECOND);
+      return;
+    }
     Outcome outcome = publishing.accept(copy, headers.read(copy), now, record, new Answer());
     if (outcome == Outcome.STORE) {
       log.add(record);
@@ -166,16 +176,24 @@ final class Schedules {
     }
   }
 
-  /** What is stored for a schedule: the message itself, or the last one of the subject it names. */
-  private Message copy(Message scheduled, long next) {
+  /**
+   * What is stored for a schedule: the message itself, or the last one of the subject it names.
+   *
+   * @return null if that cannot be read at the moment
+   */
+  private Message copy(Message scheduled, long sequence, long next) {
     String target = headers.text(PublishHeader.SCHEDULE_TARGET);
     String source = headers.text(PublishHeader.SCHEDULE_SOURCE);
     byte[] ttl = headers.text(PublishHeader.SCHEDULE_TTL).getBytes(UTF_8);
     byte[] rollup = headers.text(PublishHeader.SCHEDULE_ROLLUP).getBytes(UTF_8);
     byte[] scheduler = scheduled.subject().getBytes(UTF_8);
     long last = source.isEmpty() ? 0 : messages.last(source);
-    if (last > 0) {
-      messages.read(last, found);
+    ReadResult read = last > 0 ? messages.read(last, found) : ReadResult.FOUND;
+    if (read == ReadResult.CORRUPT) {
+      read = messages.read(sequence, found); // as if the source had no message
+    }
+    if (read != ReadResult.FOUND) {
+      return null;
     }
     Message content = found.message();
     lines.begin(content, false).add(SCHEDULER, scheduler, 0, scheduler.length);

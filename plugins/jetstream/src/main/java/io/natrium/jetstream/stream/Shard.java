@@ -1,5 +1,6 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.store.ApplyError;
 import io.natrium.jetstream.store.RecordLog;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -115,6 +116,11 @@ public final class Shard implements Executor {
   private long settledBy = NEVER;
   private long now;
 
+  /** Why the shard has stopped, empty while it runs. */
+  private volatile String failure = "";
+
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
   /**
    * Makes a shard. The log is opened with {@link #open}.
    *
@@ -144,6 +150,9 @@ public final class Shard implements Executor {
     } catch (IOException | RuntimeException e) {
       log.close();
       throw e;
+    } catch (ApplyError e) {
+      log.abort();
+      throw new IOException("JetStream " + e.getMessage(), e);
     }
     now = clock.getAsLong();
     table.recovered(now);
@@ -280,9 +289,22 @@ public final class Shard implements Executor {
     return inbox.entrance(receiver, wake, mostMessages, mostBytes);
   }
 
-  /** Runs a task on the shard's own thread. Thread: any. */
+  /** Why the shard has stopped, empty while it runs. Thread: any. */
+  String failure() {
+    return failure;
+  }
+
+  /** Completes when the shard is closed or has stopped. Thread: any. */
+  CompletionStage<Void> whenEnded() {
+    return closed;
+  }
+
+  /** Runs a task on the shard's own thread, unless the shard has stopped. Thread: any. */
   @Override
   public void execute(Runnable task) {
+    if (!failure.isEmpty()) {
+      return;
+    }
     tasks.add(task);
     if (turn.ask()) {
       turn.hand();
@@ -357,6 +379,9 @@ public final class Shard implements Executor {
         // A thread that failed would keep the turn, and all streams would stand still.
         LOG.error("JetStream failed and goes on", e);
         return false;
+      } catch (Error e) {
+        stop(e);
+        return false;
       }
     }
 
@@ -368,6 +393,24 @@ public final class Shard implements Executor {
     @Override
     public long delay() {
       return Shard.this.delay();
+    }
+  }
+
+  /**
+   * Stops for good, because the state may differ from the log. Nothing more is acknowledged, served
+   * or written, so a restart recovers from what is stored.
+   */
+  private void stop(Error cause) {
+    LOG.error("JetStream stops serving the streams of this shard; restart the server", cause);
+    failure = cause instanceof ApplyError ? cause.getMessage() : cause.toString();
+    turn.close();
+    try {
+      log.abort();
+    } catch (IOException | RuntimeException e) {
+      LOG.error("The log of the stopped shard was not closed in order", e);
+    } finally {
+      allOutboxes.forEach(Outbox::close);
+      closed.complete(null);
     }
   }
 
@@ -498,7 +541,6 @@ public final class Shard implements Executor {
    * @return completes when the log is closed
    */
   CompletionStage<Void> close() {
-    CompletableFuture<Void> closed = new CompletableFuture<>();
     execute(
         () -> {
           turn.close();

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.store.Record;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -47,7 +48,11 @@ public interface StoredMessages {
   /** Number of chosen messages from a sequence on. */
   long count(long from, Filter filter);
 
-  /** Sequence of the first message that is not older than a time in ns since 1970; 0 if none is. */
+  /**
+   * Sequence of the first message that is not older than a time in ns since 1970; 0 if none is.
+   *
+   * @throws ApiException if a message that decides it cannot be read at the moment
+   */
   long firstSince(long time);
 
   /**
@@ -68,9 +73,30 @@ public interface StoredMessages {
    * Reads a message.
    *
    * @param into points at it until the next read on this thread
-   * @return false if it is not there any more, or is damaged
    */
-  boolean read(long sequence, Record into);
+  ReadResult read(long sequence, Record into);
+
+  /**
+   * Reads a message for a request that has no way to wait for it.
+   *
+   * @return false if the message is deleted or lost
+   * @throws ApiException if it cannot be read at the moment
+   */
+  default boolean readOrFail(long sequence, Record into) {
+    ReadResult result = read(sequence, into);
+    if (result == ReadResult.FAILED) {
+      throw ReadResult.failure(sequence);
+    }
+    return result == ReadResult.FOUND;
+  }
+
+  /**
+   * Looks up the subject of a message in the index, without I/O.
+   *
+   * @param into has only the subject and the sequence, until the stream changes
+   * @return false if the stream does not have the message
+   */
+  boolean describe(long sequence, Record into);
 
   /**
    * Whether this is a damaged replica. A reader must not skip a message then, because the next

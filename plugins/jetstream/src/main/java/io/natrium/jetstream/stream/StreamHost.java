@@ -5,11 +5,14 @@ import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consensus.GroupHost;
 import io.natrium.jetstream.consensus.LocalPeer;
+import io.natrium.jetstream.consensus.UncleanElection;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.store.FileJournals;
 import io.natrium.jetstream.store.JournalLog;
 import io.natrium.jetstream.store.MemoryLog;
 import io.natrium.jetstream.store.RecordLog;
+import io.natrium.spi.monitor.HealthCheck;
+import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.session.InternalClient;
@@ -28,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -39,7 +43,7 @@ import java.util.function.Supplier;
  * The streams of the server: one shard for those in files, several for those in memory. A shard
  * begins with its first stream. Thread: any.
  */
-public final class StreamHost {
+public final class StreamHost implements HealthCheck {
 
   /** Up to how many bytes of its account on this server a stream takes messages; -1 for any. */
   @FunctionalInterface
@@ -72,6 +76,11 @@ public final class StreamHost {
 
   /** Null unless the server is in a cluster. */
   private HostedReplicas replicas;
+
+  private UncleanElection.Policy uncleanElections = UncleanElection.Policy.SILENT;
+
+  /** The shards that are open, for threads that must not wait for one to be opened. */
+  private final List<Shard> shards = new CopyOnWriteArrayList<>();
 
   private boolean isClosed;
 
@@ -113,6 +122,7 @@ public final class StreamHost {
       CompletableFuture<Void> changed = new CompletableFuture<>();
       JournalLog open = journal;
       files.execute(() -> open.use(provider).thenAccept(changed::complete));
+      files.whenEnded().thenAccept(changed::complete);
       changed.join();
     }
   }
@@ -127,7 +137,7 @@ public final class StreamHost {
     } catch (IOException e) {
       throw new IOException("could not create storage directory: " + e, e);
     }
-    if (replicas != null || Files.isDirectory(directory)) {
+    if (replicas != null || !Files.notExists(directory)) {
       files = openFiles();
     }
   }
@@ -136,6 +146,15 @@ public final class StreamHost {
   public synchronized Replicas replicate(LocalPeer peer, Replicas.Listener listener) {
     replicas = new HostedReplicas(this, peer, listener);
     return replicas;
+  }
+
+  /** Sets who decides on unclean elections. Call it before {@link #open}. */
+  public synchronized void uncleanElections(UncleanElection.Policy policy) {
+    uncleanElections = policy;
+  }
+
+  synchronized UncleanElection.Policy uncleanElections() {
+    return uncleanElections;
   }
 
   /** The shard of the store, which a server in a cluster always has. */
@@ -151,12 +170,14 @@ public final class StreamHost {
   private Shard openFiles() throws IOException {
     Shard shard = new Shard(new FileSetting(), false, named("files"));
     shard.open();
+    shards.add(shard);
     return shard;
   }
 
   private void openMemory(int at, MemoryLog log) throws IOException {
     Shard shard = new Shard(new MemorySetting(log), true, named("memory-" + (at + 1)));
     shard.open();
+    shards.add(shard);
     memory[at] = shard;
     memoryLogs[at] = log;
   }
@@ -227,6 +248,18 @@ public final class StreamHost {
     return usage.get(kind);
   }
 
+  /** Only a restart ends these failures, so they count for every request. */
+  @Override
+  public Optional<Problem> problem(MonitorRequest request) {
+    return shards.stream()
+        .map(shard -> shard.failure().isEmpty() ? shard.table().logFailure() : shard.failure())
+        .filter(failure -> !failure.isEmpty())
+        .findFirst()
+        .map(
+            failure ->
+                new Problem("JetStream " + failure).remedy("see the log, and restart the server"));
+  }
+
   /** Replaces the limits of accounts by this server's share of them. */
   public void allow(Allowance share) {
     allowance = share;
@@ -290,10 +323,10 @@ public final class StreamHost {
 
     @Override
     public ShardReplicas replicas(Shard shard, RecordLog journal) {
-      int shards = journal instanceof MemoryLog ? MEMORY_SHARDS : 1;
+      int sharing = journal instanceof MemoryLog ? MEMORY_SHARDS : 1;
       return replicas == null
           ? null
-          : replicas.of(shard, journal, GroupHost.Limits.of(options.get().cluster(), shards));
+          : replicas.of(shard, journal, GroupHost.Limits.of(options.get().cluster(), sharing));
     }
 
     @Override

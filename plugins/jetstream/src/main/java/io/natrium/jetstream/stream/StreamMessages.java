@@ -9,7 +9,6 @@ import io.natrium.jetstream.store.RecordType;
 import io.natrium.jetstream.stream.MessageIndex.Entry;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,13 +16,10 @@ import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.LongStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The messages of a stream that are in effect. Owner: the shard. */
 final class StreamMessages implements StoredMessages {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StreamMessages.class);
   private static final int MOST_DELETED = 1_000_000;
   private static final int MOST_ERASED_RANGES = 1024;
 
@@ -42,6 +38,7 @@ final class StreamMessages implements StoredMessages {
   private final Entry removed = new Entry();
   private final Record told = new Record();
   private final LostMessages losses = new LostMessages();
+  private final MessageReader reader;
   private StreamListener listener = StreamListener.NOBODY;
   private Settlement settlement = sequence -> {};
   private Ranges erased = new Ranges();
@@ -51,8 +48,7 @@ final class StreamMessages implements StoredMessages {
   private long last;
   private long lastTime;
   private long lost;
-  private long timedFirst;
-  private long firstTime;
+
   private boolean isPurging;
 
   /** Messages that consumers are kept from, null while there are none. */
@@ -69,6 +65,7 @@ final class StreamMessages implements StoredMessages {
     this.log = log;
     this.stream = stream;
     this.isFile = storage == Storage.FILE;
+    reader = new MessageReader(log, stream, index, losses);
   }
 
   void listener(StreamListener newListener) {
@@ -116,6 +113,10 @@ final class StreamMessages implements StoredMessages {
   /** Whether messages are too long to be stored as a whole, by their number and their sizes. */
   boolean isTooLong(int number, long sizes) {
     return sizes + 2L * FRAMED * number > log.largestBatch(stream);
+  }
+
+  MessageReader reader() {
+    return reader;
   }
 
   /** The sequences that damage is known to have taken. */
@@ -262,9 +263,7 @@ final class StreamMessages implements StoredMessages {
       subjects.last(subject, entry.sequence);
     }
     if (listener != StreamListener.NOBODY && !isPurging) {
-      told.set(RecordType.MESSAGE, stream, sequence, removed.time());
-      told.message().wrap(subjects.text()).headers(0, 0).payload(0, 0);
-      told.message().subject(subjects.offset(subject), subjects.length(subject));
+      describe(removed, told);
     }
     subjects.removed(subject, sequence);
     if (sequence == first) {
@@ -279,6 +278,21 @@ final class StreamMessages implements StoredMessages {
       listener.onRemoved(told);
     }
     return position;
+  }
+
+  @Override
+  public boolean describe(long sequence, Record into) {
+    boolean isThere = index.get(sequence, entry);
+    if (isThere) {
+      describe(entry, into);
+    }
+    return isThere;
+  }
+
+  private void describe(Entry message, Record into) {
+    into.set(RecordType.MESSAGE, stream, message.sequence, message.time());
+    into.message().wrap(subjects.text()).headers(0, 0).payload(0, 0);
+    into.message().subject(subjects.offset(message.subject), subjects.length(message.subject));
   }
 
   private void advance() {
@@ -409,14 +423,7 @@ final class StreamMessages implements StoredMessages {
 
   /** Time of the first message in ns since 1970, 0 if there is none. */
   long firstTime() {
-    if (count == 0) {
-      return 0;
-    }
-    if (timedFirst != first) {
-      firstTime = read(first, told) ? told.time() : lastTime;
-      timedFirst = first;
-    }
-    return firstTime;
+    return count == 0 ? 0 : reader.time(first);
   }
 
   @Override
@@ -462,18 +469,7 @@ final class StreamMessages implements StoredMessages {
 
   @Override
   public long firstSince(long time) {
-    if (!index.since(time, entry)) {
-      return 0;
-    }
-    long sequence = entry.sequence;
-    // The index knows times to a millisecond.
-    while (entry.time() < time && read(sequence, told) && told.time() < time) {
-      if (!index.next(sequence + 1, entry)) {
-        return 0;
-      }
-      sequence = entry.sequence;
-    }
-    return sequence;
+    return reader.firstSince(time);
   }
 
   @Override
@@ -532,19 +528,8 @@ final class StreamMessages implements StoredMessages {
   }
 
   @Override
-  public boolean read(long sequence, Record into) {
-    if (!index.get(sequence, entry)) {
-      return false;
-    }
-    try {
-      log.read(entry.position, into);
-      return true;
-    } catch (IOException e) {
-      if (losses.add(sequence, sequence)) {
-        LOG.error("Message {} of stream {} cannot be read: {}", sequence, stream, e.getMessage());
-      }
-      return false;
-    }
+  public ReadResult read(long sequence, Record into) {
+    return reader.read(sequence, into);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.natrium.jetstream.consensus.Group;
 import io.natrium.jetstream.consensus.GroupStatus;
 import io.natrium.jetstream.consensus.Records;
 import io.natrium.jetstream.consensus.ReplicatedState;
+import io.natrium.jetstream.consensus.UncleanElection;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordType;
 import io.natrium.spi.session.Message;
@@ -301,9 +302,19 @@ final class StreamReplica implements ReplicatedState {
   }
 
   @Override
+  public boolean isUnreadable() {
+    return stream.messages().reader().isFailing();
+  }
+
+  @Override
+  public UncleanElection describe(UncleanElection election) {
+    return election.of(stream.account(), stream.name(), stream.messages().losses().listed());
+  }
+
+  @Override
   public void acceptLoss() {
     stream.restored();
-    snapshot.dropUnreadable();
+    snapshot.dropCorrupt();
     StreamMessages messages = stream.messages();
     messages.restored(0, messages.lastSequence(), messages.lastTime(), 0);
     stream.count();
@@ -315,8 +326,8 @@ final class StreamReplica implements ReplicatedState {
   }
 
   @Override
-  public void supply(byte[] losses, Records parts) {
-    snapshot.supply(losses, parts, pieceBytes);
+  public boolean supply(byte[] losses, Records parts) {
+    return snapshot.supply(losses, parts, pieceBytes);
   }
 
   @Override
@@ -325,8 +336,8 @@ final class StreamReplica implements ReplicatedState {
   }
 
   @Override
-  public void serve(byte[] wish, Records piece) {
-    snapshot.serve(wish, piece, pieceBytes);
+  public boolean serve(byte[] wish, Records piece) {
+    return snapshot.serve(wish, piece, pieceBytes);
   }
 
   @Override

@@ -17,6 +17,13 @@ import io.natrium.jetstream.store.RecordType;
  */
 final class StreamSnapshot {
 
+  /** How adding messages to a piece has ended. */
+  private enum Added {
+    ALL,
+    PIECE_FULL,
+    UNREADABLE
+  }
+
   private final Stream stream;
   private final StreamMessages messages;
   private final StreamTable table;
@@ -46,7 +53,7 @@ final class StreamSnapshot {
 
   /** The sequences that this replica asks for. */
   byte[] wish() {
-    dropUnreadable();
+    dropCorrupt();
     Ranges wanted = missing.without(new Ranges());
     return wanted.add(messages.lastSequence() + 1, Long.MAX_VALUE).write().toArray();
   }
@@ -61,14 +68,32 @@ final class StreamSnapshot {
     return lost.write().toArray();
   }
 
-  /** Adds the readable ones of the messages that another replica has lost. */
-  void supply(byte[] losses, Records parts, int full) {
-    addMessages(losses, parts, full);
+  /**
+   * Adds the intact ones of the messages that another replica has lost.
+   *
+   * @return false if a read has failed
+   */
+  boolean supply(byte[] losses, Records parts, int full) {
+    return addMessages(losses, parts, full) != Added.UNREADABLE;
   }
 
-  /** Removes the messages that damage has taken and the index still has. */
-  void dropUnreadable() {
-    messages.losses().forEach((first, last) -> remove(first, last, false));
+  /** Removes the lost messages that the index still has, if one more read proves them corrupt. */
+  void dropCorrupt() {
+    Ranges suspects = new Ranges();
+    messages.losses().forEach(suspects::add);
+    for (int range = 0; range < suspects.count(); range++) {
+      long from = suspects.first(range);
+      while (messages.next(from, entry) && entry.sequence <= suspects.last(range)) {
+        long sequence = entry.sequence;
+        ReadResult read = messages.reader().readOwnCopy(sequence, record);
+        if (read == ReadResult.CORRUPT) {
+          messages.remove(sequence, false);
+        } else if (read == ReadResult.FOUND) {
+          messages.losses().remove(sequence);
+        }
+        from = sequence + 1;
+      }
+    }
   }
 
   private void remove(Ranges gone, boolean erase) {
@@ -83,35 +108,43 @@ final class StreamSnapshot {
     }
   }
 
-  /** Adds the piece for a wish; it takes no more messages once it has {@code full} bytes. */
-  void serve(byte[] wish, Records piece, int full) {
+  /**
+   * Adds the piece for a wish; it takes no more messages once it has {@code full} bytes.
+   *
+   * @return false if a read has failed, so that the piece is not to be sent
+   */
+  boolean serve(byte[] wish, Records piece, int full) {
     piece.add(
         StreamState.of(stream.account(), stream.created(), stream.config()).write(record, 0, 0, 0));
-    if (addMessages(wish, piece, piece.size() + full)) {
+    Added added = addMessages(wish, piece, piece.size() + full);
+    if (added == Added.ALL) {
       piece.add(Ranges.of(messages).write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
       piece.add(stream.state(record));
       consumers.write(piece::add);
     }
+    return added != Added.UNREADABLE;
   }
 
-  /**
-   * Returns false if the piece is full before the last message. A failed read marks the replica.
-   */
-  private boolean addMessages(byte[] sequences, Records piece, int full) {
+  /** Leaves out corrupt messages; reading one marks the replica as damaged. */
+  private Added addMessages(byte[] sequences, Records piece, int full) {
     Ranges wanted = Ranges.read(sequences);
     for (int range = 0; range < wanted.count(); range++) {
       long from = wanted.first(range);
       while (messages.next(from, entry) && entry.sequence <= wanted.last(range)) {
         if (piece.size() >= full) {
-          return false;
+          return Added.PIECE_FULL;
         }
-        if (messages.read(entry.sequence, record)) {
+        ReadResult read = messages.reader().readOwnCopy(entry.sequence, record);
+        if (read == ReadResult.FAILED) {
+          return Added.UNREADABLE;
+        }
+        if (read == ReadResult.FOUND) {
           piece.add(record);
         }
         from = entry.sequence + 1;
       }
     }
-    return true;
+    return Added.ALL;
   }
 
   /** Takes a record of a piece. */

@@ -3,6 +3,7 @@ package io.natrium.jetstream.stream;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.store.ApplyError;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordLog;
 import io.natrium.jetstream.store.RecordType;
@@ -73,6 +74,9 @@ final class StreamTable implements RecordLog.Applier {
 
   private boolean isRecovering = true;
 
+  /** Why the log stores nothing any more, empty while it does. */
+  private volatile String logFailure = "";
+
   StreamTable(RecordLog log, Answers answers, Listener listener) {
     this.log = log;
     this.answers = answers;
@@ -90,6 +94,11 @@ final class StreamTable implements RecordLog.Applier {
   /** Sets who is told of a new stream before the listener is. */
   void onAdded(Consumer<Stream> newListener) {
     onAdded = newListener;
+  }
+
+  /** Why the log stores nothing any more, empty while it does. Thread: any. */
+  String logFailure() {
+    return logFailure;
   }
 
   /** All streams. */
@@ -243,13 +252,8 @@ final class StreamTable implements RecordLog.Applier {
     try {
       put(stored, position);
     } catch (RuntimeException e) {
-      // One record that a fault makes fail must not keep all others from taking effect.
-      LOG.error(
-          "JetStream cannot apply {} {} of stream {}",
-          stored.type(),
-          stored.sequence(),
-          stored.stream(),
-          e);
+      throw new ApplyError(
+          stored.type() + " " + stored.sequence() + " of stream " + stored.stream(), e);
     }
   }
 
@@ -326,6 +330,9 @@ final class StreamTable implements RecordLog.Applier {
 
   @Override
   public void rejected(IOException cause, boolean lost) {
+    if (lost) {
+      logFailure = "cannot store anything any more: " + cause.getMessage();
+    }
     if (System.nanoTime() - silentUntil >= 0) {
       silentUntil = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
       LOG.error(

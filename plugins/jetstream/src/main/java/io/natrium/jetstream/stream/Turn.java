@@ -72,7 +72,7 @@ final class Turn {
   /** Runs one round only: other publishers could keep a guest from its connections without end. */
   void workAsGuest() {
     int seen = asked.get();
-    if (work.round(true) || work.needsOwnThread()) {
+    if (work.round(true) || work.needsOwnThread() || !isOpen) {
       hand();
       return;
     }
@@ -84,9 +84,10 @@ final class Turn {
     }
   }
 
-  /** Ends the shard's own thread, which calls this. Nobody gets the turn any more. */
+  /** Ends the shard's own thread. Called by who has the turn; nobody gets it any more. */
   void close() {
     isOpen = false;
+    LockSupport.unpark(thread);
   }
 
   boolean isOpen() {

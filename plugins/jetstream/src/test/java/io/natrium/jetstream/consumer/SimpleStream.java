@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordType;
+import io.natrium.jetstream.stream.ReadResult;
 import io.natrium.jetstream.stream.StoredMessages;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
@@ -125,7 +126,13 @@ final class SimpleStream implements StoredMessages {
   }
 
   @Override
-  public boolean read(long sequence, Record into) {
+  public ReadResult read(long sequence, Record into) {
+
+    return describe(sequence, into) ? ReadResult.FOUND : ReadResult.DELETED;
+  }
+
+  @Override
+  public boolean describe(long sequence, Record into) {
     Stored stored = messages.get(sequence);
     if (stored != null) {
       point(sequence, stored, into);

@@ -3,8 +3,10 @@ package io.natrium.jetstream.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,10 +43,19 @@ class FaultTest {
   }
 
   private ModelStreams open() throws IOException {
+    return open(disk);
+  }
+
+  private ModelStreams open(JournalProvider journals) throws IOException {
     ModelStreams opened = new ModelStreams();
     opened.log =
-        new JournalLog(directory, disk, new JournalLog.Settings(SEGMENT, 0), owner, workers);
-    opened.log.recover(opened);
+        new JournalLog(directory, journals, new JournalLog.Settings(SEGMENT, 0), owner, workers);
+    try {
+      opened.log.recover(opened);
+    } catch (IOException e) {
+      opened.log.close();
+      throw e;
+    }
     return opened;
   }
 
@@ -116,12 +127,13 @@ class FaultTest {
   }
 
   @Test
-  void servesAllButWhatTheDiskCannotRead() throws Exception {
+  void opensAStoreWithABadPageOnlyIfItIsToldToSkipIt() throws Exception {
     publish(200);
     int all = streams.streams.get(1L).positions.size();
     streams.log.close();
     disk.badPage = 8192;
-    streams = open();
+    assertThrows(IOException.class, this::open);
+    streams = open(new SkippingJournals(disk));
     assertTrue(streams.losses > 0);
     int left = streams.streams.get(1L).positions.size();
     assertTrue(left < all && left > all - 100, "left: " + left);

@@ -73,6 +73,10 @@ final class ModelStreams implements RecordLog.Applier {
     add(RecordType.REMOVED, stream, sequence, "", new byte[0]);
   }
 
+  void erase(long stream, long sequence) {
+    add(RecordType.REMOVED, stream, sequence, "erase", new byte[0]);
+  }
+
   void purge(long stream, long upTo) {
     add(RecordType.PURGED, stream, upTo, "", new byte[0]);
   }
@@ -126,7 +130,9 @@ final class ModelStreams implements RecordLog.Applier {
       }
       case REMOVED -> {
         Long removed = stream.positions.remove(record.sequence());
-        if (removed != null) {
+        if (removed != null && record.message().subjectLength() > 0) {
+          log.erase(removed);
+        } else if (removed != null) {
           log.release(removed);
         }
       }

@@ -49,6 +49,8 @@ final class ReplicationSimulation {
   private final SimulatedCluster cluster;
   private final SimulatedClients clients;
 
+  private boolean failsReads;
+
   /** When the last fault ends. */
   private long calm;
 
@@ -77,6 +79,25 @@ final class ReplicationSimulation {
     clients = new SimulatedClients(world);
   }
 
+  /**
+   * Lets the reads of some or all servers fail for a while, along with half of the other faults.
+   */
+  ReplicationSimulation withFailingReads() {
+    failsReads = true;
+    return this;
+  }
+
+  private void failReads() {
+    boolean isEverywhere = random.nextBoolean();
+    for (SimulatedServer each : cluster.members()) {
+      if (isEverywhere || random.nextBoolean()) {
+        world.note("reads fail at " + each.name());
+        each.journal.isUnreadable = true;
+        later(() -> each.journal.isUnreadable = false);
+      }
+    }
+  }
+
   /** Runs and checks; returns how many messages were stored. */
   int run() {
     world.note(kind.name());
@@ -95,6 +116,9 @@ final class ReplicationSimulation {
       inject(
           world.any(List.of(Fault.values())),
           random.nextBoolean() ? any : cluster.leader().orElse(any));
+      if (failsReads && random.nextBoolean()) {
+        failReads();
+      }
       traffic();
     }
     awaitCalm();

@@ -24,6 +24,12 @@ class ReplicationSimulationTest {
   }
 
   @Test
+  void losesNothingWhileReadsFail() {
+    long stored = LongStream.range(FIRST, FIRST + SEEDS / 3).map(seed -> run(seed, true)).sum();
+    assertTrue(stored > SEEDS / 3 * 20L, "too little happened: " + stored);
+  }
+
+  @Test
   @Tag("long")
   void losesNothingInTenThousandRuns() {
     LongStream.rangeClosed(1, 10_000).forEach(ReplicationSimulationTest::run);
@@ -46,9 +52,14 @@ class ReplicationSimulationTest {
   }
 
   private static long run(long seed) {
+    return run(seed, false);
+  }
+
+  private static long run(long seed, boolean failsReads) {
     SimulatedWorld world = new SimulatedWorld(seed);
     try {
-      return new ReplicationSimulation(world, seed % 2 == 0).run();
+      ReplicationSimulation simulation = new ReplicationSimulation(world, seed % 2 == 0);
+      return (failsReads ? simulation.withFailingReads() : simulation).run();
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("seed " + seed + "\n" + world.history(), e);
     }

@@ -77,7 +77,7 @@ class SchedulesTest {
     it.pass(7 * SECOND);
     Stream restored = it.make(2, StreamState.read(it.stream.state(new Record())));
     Record record = new Record();
-    for (long sequence = 1; it.stream.messages().read(sequence, record); sequence++) {
+    for (long sequence = 1; it.stream.messages().readOrFail(sequence, record); sequence++) {
       restored.restore(record, 0);
     }
     restored.recovered();

@@ -2,10 +2,13 @@ package io.natrium.jetstream.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.store.MemoryLog;
+import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordLog;
+import io.natrium.jetstream.store.RecordType;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
@@ -181,6 +184,26 @@ class ShardTest {
     sink.onMessage(Message.of("a", null, null, new byte[1]));
     sink.onBatchEnd();
     assertTrue(taken.join() > 0);
+  }
+
+  @Test
+  void shouldStopWhenARecordCannotBeApplied() {
+    Record damaged = new Record().set(RecordType.STREAM, 1, 0, 0);
+    damaged.message().wrap(new byte[] {-1}).payload(0, 1);
+    CompletableFuture<Long> result = new CompletableFuture<>();
+
+    shard.execute(
+        () -> {
+          shard.log().add(damaged);
+          shard
+              .table()
+              .create(StreamState.of("A", 0, SimulatedCluster.stream().build()), result, 0);
+        });
+    shard.whenEnded().toCompletableFuture().join();
+
+    assertTrue(shard.failure().startsWith("cannot apply STREAM 0 of stream 1"), shard.failure());
+    assertEquals(List.of(), shard.table().all(), "no later record takes effect");
+    assertFalse(result.isDone());
   }
 
   @Test

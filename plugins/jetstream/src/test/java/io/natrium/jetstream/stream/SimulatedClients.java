@@ -153,6 +153,9 @@ final class SimulatedClients implements SimulatedWorld.Node {
         "",
         "",
         answer -> {
+          if (HeaderBlock.of(answer).startsWith("NATS/1.0 500")) {
+            return; // the disk has failed, and the answer says nothing about the key
+          }
           String sequence = HeaderBlock.value(HeaderBlock.of(answer), "Nats-Sequence");
           assertTrue((sequence == null ? 0 : Long.parseLong(sequence)) >= least, "a stale read");
         });

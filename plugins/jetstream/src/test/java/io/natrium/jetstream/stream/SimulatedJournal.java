@@ -3,6 +3,7 @@ package io.natrium.jetstream.stream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.jetstream.store.CorruptRecordException;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordLog;
 import io.natrium.jetstream.store.RecordType;
@@ -47,6 +48,8 @@ final class SimulatedJournal implements RecordLog {
 
   boolean isFull;
   boolean isLowOnSpace;
+  boolean isUnreadable;
+  int reads;
 
   /** The sequences of the messages that were overwritten. */
   final List<Long> erased = new ArrayList<>();
@@ -69,6 +72,7 @@ final class SimulatedJournal implements RecordLog {
   /** Opens the journal for a new process. A batch that was in flight may have been stored. */
   RecordLog open(Consumer<Runnable> newOwner) {
     owner = newOwner;
+    isUnreadable = false; // a server starts only once it can read its store
     if (!isFull && world.random.nextBoolean()) {
       tail.addAll(flight);
     }
@@ -199,8 +203,12 @@ final class SimulatedJournal implements RecordLog {
   @Override
   public void read(long position, Record into) throws IOException {
     assertTrue(live.containsKey(position), "a released message is read");
+    reads++;
+    if (isUnreadable) {
+      throw new IOException("Input/output error");
+    }
     if (live.get(position).isDamaged) {
-      throw new IOException("the message is damaged");
+      throw new CorruptRecordException("the message is damaged");
     }
     live.get(position).into(into);
   }

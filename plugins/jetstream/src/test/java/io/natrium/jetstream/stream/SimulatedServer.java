@@ -9,6 +9,7 @@ import io.natrium.jetstream.consensus.GroupSpec;
 import io.natrium.jetstream.consensus.GroupStatus;
 import io.natrium.jetstream.consensus.LocalPeer;
 import io.natrium.jetstream.consensus.PeerExchange;
+import io.natrium.jetstream.consensus.UncleanElection;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.ConsumerRequests;
@@ -19,6 +20,8 @@ import io.natrium.jetstream.store.RecordLog;
 import io.natrium.spi.session.InternalClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -43,6 +46,24 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
 
   /** The ns by which the wall clock is ahead. */
   long ahead;
+
+  /** Whether this server may lead from a damaged replica. */
+  boolean allowsUncleanElection = true;
+
+  final List<UncleanElection> heldElections = new ArrayList<>();
+
+  private final UncleanElection.Policy uncleanElections =
+      new UncleanElection.Policy() {
+        @Override
+        public boolean isAllowed() {
+          return allowsUncleanElection;
+        }
+
+        @Override
+        public void held(UncleanElection election) {
+          heldElections.add(election);
+        }
+      };
 
   private final SimulatedWorld world;
   private final String name;
@@ -165,7 +186,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     StreamMessages messages = stream().orElseThrow().messages();
     Record record = new Record();
     for (long sequence = 1; sequence <= messages.lastSequence(); sequence++) {
-      if (messages.read(sequence, record)) {
+      if (messages.read(sequence, record) == ReadResult.FOUND) {
         all.put(sequence, new String(record.message().payload(), UTF_8));
       }
     }
@@ -200,6 +221,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     PeerExchange exchange =
         new PeerExchange(new LocalPeer(name, world.client(this), PREFIX, LocalPeer.HEARTBEAT));
     GroupHost host = new GroupHost(exchange, of, () -> world.now() - started, world.random, limits);
+    host.uncleanElections(uncleanElections);
     return new ShardReplicas(of, log, host, (account, stream, status) -> listener.accept(status));
   }
 
