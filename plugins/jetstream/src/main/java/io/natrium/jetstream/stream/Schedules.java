@@ -16,6 +16,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,6 +34,15 @@ final class Schedules {
   private static final byte[] ROLLUP = "Nats-Rollup: ".getBytes(US_ASCII);
   private static final byte[] PURGE = ScheduleCheck.PURGE.getBytes(US_ASCII);
   private static final long SECOND = 1_000_000_000;
+  private static final long RETRY_DELAY = SECOND / 10;
+  private static final int READS_AT_ONCE = 4096;
+
+  private enum Standing {
+    ACTIVE,
+    ENDED,
+    /** Later messages on its subject are still to be read. */
+    UNKNOWN
+  }
 
   private final RecordLog log;
   private final StreamMessages messages;
@@ -50,6 +60,9 @@ final class Schedules {
 
   /** Of those that repeat when they are due next, once they have been due. */
   private final Map<Long, Long> repeated = new HashMap<>();
+
+  /** For schedules that others send copies to: up to which sequence there are only such copies. */
+  private final Map<Long, Long> checked = new HashMap<>();
 
   private StreamConfig config;
 
@@ -95,6 +108,7 @@ final class Schedules {
     if (due.size() > 1_000 + 2 * messages.count()) {
       due.keySet().removeIf(each -> !messages.contains(each));
       repeated.keySet().retainAll(due.keySet());
+      checked.keySet().retainAll(due.keySet());
     }
   }
 
@@ -110,7 +124,9 @@ final class Schedules {
       messages.keep(subject, 0);
       return;
     }
-    long sequence = messages.subjects().last(subject);
+    // A schedule rolls its subject up, so it is the first one where others have sent copies.
+    long last = messages.subjects().last(subject);
+    long sequence = due.containsKey(last) ? last : messages.subjects().first(subject);
     if (due.containsKey(sequence)) {
       // The header of a copied or restored message has passed no check.
       time(next)
@@ -139,13 +155,17 @@ final class Schedules {
       if (wanted == null || wanted != time) {
         continue;
       }
-      // A later message on the subject, without a schedule, ends the schedule.
-      boolean isLast =
-          messages.find(sequence, entry) && messages.subjects().last(entry.subject) == sequence;
-      ReadResult read = isLast ? messages.read(sequence, found) : ReadResult.DELETED;
+      Standing standing = messages.find(sequence, entry) ? standing(sequence) : Standing.ENDED;
+      if (standing == Standing.UNKNOWN) {
+        set(sequence, now + RETRY_DELAY);
+        continue;
+      }
+      ReadResult read =
+          standing == Standing.ACTIVE ? messages.read(sequence, found) : ReadResult.DELETED;
       if (read == ReadResult.DELETED || read == ReadResult.CORRUPT) {
         due.remove(sequence);
         repeated.remove(sequence);
+        checked.remove(sequence);
       } else if (read == ReadResult.FAILED || messages.subjects().flights(entry.subject) > 0) {
         // A message in flight replaces the schedule, and must not be removed with it.
         set(sequence, now + SECOND);
@@ -154,6 +174,37 @@ final class Schedules {
       }
     }
     return queue.due();
+  }
+
+  /**
+   * A later message on its subject ends the schedule in {@link #entry}, unless another schedule has
+   * sent it.
+   */
+  private Standing standing(long sequence) {
+    long last = messages.subjects().last(entry.subject);
+    long at = checked.getOrDefault(sequence, sequence);
+    if (last <= at) {
+      return Standing.ACTIVE;
+    }
+    String subject = new String(messages.subjects().subject(entry.subject), UTF_8);
+    StoredMessages.Filter filter = messages.choice(List.of(subject));
+    for (int left = READS_AT_ONCE; left > 0 && at < last; left--) {
+      long next = messages.next(at + 1, filter);
+      ReadResult read = messages.read(next, found);
+      if (read == ReadResult.FAILED) {
+        break;
+      }
+      if (next == 0 || read == ReadResult.FOUND && !isCopy(headers.read(found.message()))) {
+        return Standing.ENDED;
+      }
+      at = next;
+    }
+    checked.put(sequence, at);
+    return at < last ? Standing.UNKNOWN : Standing.ACTIVE;
+  }
+
+  private static boolean isCopy(PublishHeaders of) {
+    return of.has(PublishHeader.SCHEDULER) && !of.has(PublishHeader.SCHEDULE);
   }
 
   private void fire(long sequence, long time, long now) {

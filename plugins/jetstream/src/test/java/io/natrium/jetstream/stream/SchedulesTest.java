@@ -71,6 +71,20 @@ class SchedulesTest {
   }
 
   @Test
+  void shouldGoOnWithAScheduleThatAnotherOneSendsTo() {
+    it.store("s.late", "Nats-Schedule", "@every 10s", "Nats-Schedule-Target", "s.out");
+    it.store(
+        "s.early", "Nats-Schedule", "@at 2023-11-14T22:13:25Z", "Nats-Schedule-Target", "s.late");
+    it.pass(5 * SECOND);
+    it.pass(5 * SECOND);
+    it.pass(10 * SECOND);
+    assertEquals("1 3 4 5", it.messages());
+    it.store("s.late");
+    it.pass(10 * SECOND);
+    assertEquals("1 3 4 5 6", it.messages());
+  }
+
+  @Test
   void shouldRememberWhenAScheduleIsDueAgain() {
     it.store("s.1", "Nats-Schedule", "@every 7s", "Nats-Schedule-Target", "s.target");
     it.pass(7 * SECOND);
