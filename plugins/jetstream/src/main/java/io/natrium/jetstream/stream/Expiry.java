@@ -143,7 +143,7 @@ final class Expiry {
   /** Those that say when. */
   private boolean expireByTime(long now, LongStream.Builder expired) {
     int left = EXPIRED_AT_ONCE;
-    while (expiries.due() <= now && left > 0) {
+    while (dueByTtl() <= now && left > 0) {
       long sequence = expiries.poll();
       if (messages.find(sequence, entry)) {
         if (leave(sequence, entry.subject, now)) {
@@ -162,7 +162,7 @@ final class Expiry {
     aged = Math.max(aged, messages.firstSequence());
     while (maxAge > 0 && left > 0 && messages.next(aged, entry) && isOlder(entry, now - maxAge)) {
       long sequence = entry.sequence;
-      if (!lasting.contains(sequence)) {
+      if (!config.allowMsgTtl() || !lasting.contains(sequence)) {
         if (!leave(sequence, entry.subject, now)) {
           retryAt = now + RETRY_DELAY;
           break;
@@ -212,9 +212,13 @@ final class Expiry {
     return true;
   }
 
+  private long dueByTtl() {
+    return config.allowMsgTtl() ? expiries.due() : NEVER;
+  }
+
   /** When something is too old, in ns since 1970. */
   long due() {
-    long due = expiries.due();
+    long due = dueByTtl();
     if (maxAge > 0 && messages.next(Math.max(aged, messages.firstSequence()), entry)) {
       due = Math.min(due, Math.max(retryAt, entry.time() + MILLISECOND + maxAge));
     }
@@ -238,13 +242,16 @@ final class Expiry {
     }
   }
 
-  /** Takes a message that may say how long it lives. */
+  /**
+   * Takes a message that may say how long it lives. A mirror or source has such messages also while
+   * it does not allow that; they are noted for the update that does.
+   */
   void noteLife(Record stored, PublishHeaders of) {
-    long ttl = config.allowMsgTtl() ? of.ttl() : 0;
+    long ttl = of.ttl();
     if (ttl > 0) {
       long end = stored.time() + Timestamp.span(TimeUnit.SECONDS.toNanos(ttl));
       expiries.add(stored.sequence(), end);
-      wanted = Math.min(wanted, end);
+      wanted = config.allowMsgTtl() ? Math.min(wanted, end) : wanted;
       expiries.tidy(messages);
     } else if (ttl == PublishHeaders.NEVER) {
       lasting.add(stored.sequence());
@@ -275,8 +282,10 @@ final class Expiry {
   /** The record of expired messages was not stored. */
   void rejected() {
     aged = 0;
-    for (long sequence : ending) {
-      expiries.add(sequence, 0);
+    if (config.allowMsgTtl()) {
+      for (long sequence : ending) {
+        expiries.add(sequence, 0);
+      }
     }
     ending = new long[0];
     want(looked + TimeUnit.SECONDS.toNanos(1)); // the disk may still be full at once
