@@ -68,7 +68,12 @@ final class AccountOutlet implements Outlet {
   }
 
   @Override
-  public boolean hasSubscriber(byte[] subject) {
-    return outbox().hasSpecificInterest(subject);
+  public boolean hasInterest(String other, byte[] subject) {
+    return outbox().hasInterest(other, subject);
+  }
+
+  @Override
+  public boolean hasSubscriber(byte[] subject, byte[] queue) {
+    return outbox().hasSubscriber(subject, queue);
   }
 }

@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.DeliverPolicy;
+import io.natrium.jetstream.config.PriorityPolicy;
 import io.natrium.jetstream.config.ReplayPolicy;
 import io.natrium.jetstream.consumer.Progress.Step;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.stream.ReadResult;
+import io.natrium.jetstream.stream.Requester;
 import io.natrium.jetstream.stream.StoredMessages;
 import io.natrium.jetstream.stream.Timestamp;
 import io.natrium.spi.session.Message;
@@ -55,6 +57,7 @@ final class Consumer {
   private final Pacing pacing;
   private final AckSubject ackSubject;
   private final PriorityGroup pinned;
+  private final DeliveryGate gate;
   private final PullRequests requests;
   private final PushSubscribers subscribers;
   private final Receivers receivers;
@@ -89,12 +92,10 @@ final class Consumer {
     pacing = new Pacing(context.largest(), replays ? messages.lastSequence() : 0);
     pinned = new PriorityGroup(this, context);
     boolean pull = config.deliverSubject().isEmpty();
-    requests = pull ? new PullRequests(config, context.outlet(), state, pinned, now) : null;
+    gate = new DeliveryGate(context.outlet(), pull);
+    requests = pull ? new PullRequests(config, gate, state, pinned, now) : null;
     subscribers =
-        pull
-            ? null
-            : new PushSubscribers(
-                config, context.outlet(), state, context.flowPrefix() + place, now);
+        pull ? null : new PushSubscribers(config, gate, state, context.flowPrefix() + place, now);
     receivers = pull ? requests : subscribers;
     configure(config, now);
   }
@@ -128,6 +129,24 @@ final class Consumer {
   /** The subscribers of a push consumer, null for a pull consumer. */
   PushSubscribers subscribers() {
     return subscribers;
+  }
+
+  DeliveryGate gate() {
+    return gate;
+  }
+
+  /** Whether something has happened that the next record is to have. */
+  boolean hasUnrecordedChanges() {
+    return !state.progress().isEmpty()
+        || state.pulls().hasChanges()
+        || requests != null && requests.recorder().hasEnded();
+  }
+
+  /** Notes in the state which pull requests wait now. Call it before the state is written. */
+  void recordPulls() {
+    if (requests != null) {
+      requests.recorder().update(state.pulls());
+    }
   }
 
   PriorityGroup pinned() {
@@ -165,7 +184,7 @@ final class Consumer {
         receivers.onEnd(now); // a paused consumer looks empty
         return Outcome.BLOCKED;
       }
-      if (!receivers.isReady()) {
+      if (!receivers.isReady() || !gate.hasRoom()) {
         return Outcome.BLOCKED;
       }
       Turn turn = deliver(now);
@@ -174,6 +193,8 @@ final class Consumer {
       } else if (turn == Turn.NO_MESSAGE) {
         receivers.onEnd(now);
         return receivers.isReady() ? Outcome.HUNGRY : Outcome.BLOCKED;
+      } else if (turn == Turn.HELD && config.priorityPolicy() == PriorityPolicy.OVERFLOW) {
+        return Outcome.HUNGRY; // the next message may pass the min_pending of a request
       } else if (turn != Turn.SKIPPED) {
         return turn == Turn.FULL ? Outcome.FULL : Outcome.BLOCKED;
       }
@@ -280,12 +301,13 @@ final class Consumer {
    * Takes a request for messages.
    *
    * @param reply becomes its own
+   * @param requester who has sent it through a service import, else null
    */
-  void pull(byte[] reply, String body, long now) {
+  void pull(byte[] reply, Requester requester, String body, long now) {
     if (requests == null) {
       Status.send(context.outlet(), reply, Status.PUSH_BASED);
     } else {
-      requests.add(reply, body, upcoming.size() + redeliveries.size(), now);
+      requests.add(reply, requester, body, upcoming.size() + redeliveries.size(), now);
     }
   }
 
@@ -337,6 +359,11 @@ final class Consumer {
 
   /** Forgets messages that are gone from the stream without having been acknowledged. */
   void dropGone(long now) {
+    dropGone(true, now);
+  }
+
+  /** Likewise, and with an advisory for each only if {@code tells}. */
+  void dropGone(boolean tells, long now) {
     long first = messages.firstSequence();
     int slot = pending.slots();
     while (slot > 0) {
@@ -344,8 +371,11 @@ final class Consumer {
       slot = Math.min(slot, pending.slots()) - 1;
       if (slot >= 0 && !pending.isHole(slot)) {
         long sequence = pending.sequence(slot);
-        if (sequence < first || !messages.contains(sequence)) {
+        boolean isGone = sequence < first || !messages.contains(sequence);
+        if (isGone && tells) {
           settlement.drop(slot, now);
+        } else if (isGone) {
+          state.take(Step.ACKNOWLEDGED, sequence, now);
         }
       }
     }
@@ -391,7 +421,7 @@ final class Consumer {
     return Math.min(due, settlement.due());
   }
 
-  /** When it is deleted if nobody uses it, in ns since 1970. */
+  /** When it is deleted if nobody uses it, or has to be asked again; in ns since 1970. */
   long abandonedAt(long now) {
     long threshold = Timestamp.span(config.inactiveThreshold());
     if (threshold <= 0) {
@@ -404,7 +434,10 @@ final class Consumer {
       return subscribers.isActive() ? NEVER : subscribers.inactiveSince() + threshold;
     }
     if (requests.size() > 0) {
-      return now + threshold;
+      long again = requests.pollClients(PushSubscribers.pollInterval(threshold), now);
+      if (requests.size() > 0) {
+        return again;
+      }
     }
     long busy = requests.activeAt();
     for (int slot = 0; slot < pending.slots() && busy + threshold <= now; slot++) {

@@ -34,11 +34,15 @@ final class ConsumerLog {
   /** For so long deliveries and acknowledgements are only in memory. */
   private static final long DELAY = 100_000_000;
 
+  /** For so long a waiting pull request is only in memory; most get their messages before. */
+  private static final long PULL_DELAY = 10_000_000;
+
   private record Waiting(long number, List<Waiter> waiters) {}
 
   private record Deletion(long number, ScheduledConsumer consumer) {}
 
   private final RecordLog log;
+  private final HeldSends held;
   private final Record record = new Record();
   private final Packed packed = new Packed();
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -57,7 +61,25 @@ final class ConsumerLog {
   private Runnable onDue = () -> {};
 
   ConsumerLog(RecordLog log) {
+    this(log, null);
+  }
+
+  /** Makes the log of a replicated stream, whose deliveries can wait for their records. */
+  ConsumerLog(RecordLog log, HeldSends held) {
     this.log = log;
+    this.held = held;
+  }
+
+  /** Null unless the log is that of a group's leader. */
+  HeldSends held() {
+    return held;
+  }
+
+  /** Sends nothing that waits for a record, and ends its pull requests with a status. */
+  void discardHeld(String status) {
+    if (held != null) {
+      held.discard(status);
+    }
   }
 
   /** Begins behind the last record that there is. */
@@ -81,12 +103,27 @@ final class ConsumerLog {
   void onChanged(ScheduledConsumer consumer, long now) {
     if (!consumer.isStored()) {
       consumer.consumer().state().progress().clear();
-    } else if (!consumer.changed && !consumer.consumer().state().progress().isEmpty()) {
-      consumer.changed = true;
-      changed.add(consumer);
-      due = Math.min(due, now + DELAY);
+    } else if (!consumer.changed && consumer.consumer().hasUnrecordedChanges()) {
+      writeBy(consumer, now + DELAY);
+    }
+    if (held != null && held.awaitsRecord() && due != 0) {
+      due = 0;
       onDue.run();
     }
+  }
+
+  /** A pull request that no record has is still waiting after its consumer has run. */
+  void onPullWaiting(ScheduledConsumer consumer, long now) {
+    writeBy(consumer, now + PULL_DELAY);
+  }
+
+  private void writeBy(ScheduledConsumer consumer, long time) {
+    if (!consumer.changed) {
+      consumer.changed = true;
+      changed.add(consumer);
+    }
+    due = Math.min(due, time);
+    onDue.run();
   }
 
   /** Tells somebody when all that has happened until now is stored. */
@@ -106,6 +143,7 @@ final class ConsumerLog {
   void abandon(IOException cause) {
     waiting.add(new Waiting(expected, waiters));
     waiters = new ArrayList<>();
+    discardHeld(Status.LEADERSHIP_CHANGE);
     onRejected(List.of(), cause);
   }
 
@@ -122,6 +160,10 @@ final class ConsumerLog {
     lastWrite = now;
     due = NEVER;
     writeProgress(now);
+    if (held != null) {
+      held.onWritten(expected);
+      held.onCommitted(applied);
+    }
     if (waiters.isEmpty()) {
       return;
     }
@@ -143,7 +185,11 @@ final class ConsumerLog {
         writeAll(each, now);
       } else {
         // Even if a checkpoint has it all already: somebody may wait for this record.
-        add(RecordType.CONSUMER_PROGRESS, each, progress.finish(), now);
+        each.consumer().recordPulls();
+        Packed pulls = each.consumer().state().pulls().takeChanges();
+        record.set(RecordType.CONSUMER_PROGRESS, each.stream(), ++written, now);
+        expected = written;
+        log.add(ConsumerRecord.fill(record, each.name(), pulls, progress.finish()));
         progress.clear();
       }
     }
@@ -174,6 +220,7 @@ final class ConsumerLog {
       writeLostDeletions(now);
       each.incomplete = false;
       Consumer consumer = each.consumer();
+      consumer.recordPulls();
       packed.clear();
       ConsumerRecord.write(each.json(), consumer.created(), consumer.state(), packed);
       add(RecordType.CONSUMER, each, packed, now);
@@ -217,6 +264,9 @@ final class ConsumerLog {
   /** A record is stored. */
   void onApplied(long number) {
     applied = Math.max(applied, number);
+    if (held != null) {
+      held.onCommitted(applied);
+    }
     while (!deletions.isEmpty() && deletions.peek().number() <= applied) {
       deletions.poll();
     }

@@ -58,10 +58,21 @@ record ConsumerRecord(
 
   /** Gives a record of a consumer its subject and payload. */
   static Record fill(Record record, String consumer, Packed payload) {
+    return fill(record, consumer, null, payload);
+  }
+
+  /** Likewise, with headers unless they are null. */
+  static Record fill(Record record, String consumer, Packed headers, Packed payload) {
     byte[] name = consumer.getBytes(UTF_8);
-    byte[] all = Arrays.copyOf(name, name.length + payload.position());
-    System.arraycopy(payload.bytes(), 0, all, name.length, payload.position());
-    record.message().wrap(all).subject(0, name.length).payload(name.length, payload.position());
+    int headerLength = headers == null ? 0 : headers.position();
+    int start = name.length + headerLength;
+    byte[] all = Arrays.copyOf(name, start + payload.position());
+    if (headers != null) {
+      System.arraycopy(headers.bytes(), 0, all, name.length, headerLength);
+    }
+    System.arraycopy(payload.bytes(), 0, all, start, payload.position());
+    record.message().wrap(all).subject(0, name.length).headers(name.length, headerLength);
+    record.message().payload(start, payload.position());
     return record;
   }
 

@@ -20,6 +20,7 @@ final class ConsumerState implements Progress.Player {
   private final PendingMessages pending = new PendingMessages();
   private final SequenceSet givenUp = new SequenceSet();
   private final Progress progress = new Progress();
+  private final WaitingPulls pulls = new WaitingPulls();
   private Map<Long, String> dead = Map.of();
   private long deliveredNumber;
   private long deliveredSequence;
@@ -98,6 +99,9 @@ final class ConsumerState implements Progress.Player {
     }
     // Records of earlier releases end here. Every change of the filter has written a whole record.
     deliveredFrom = from.hasMore() ? from.get() : Math.max(next, resume + 1);
+    if (from.hasMore()) {
+      pulls.read(from);
+    }
   }
 
   /** Writes everything. What was recorded as progress until now is part of it, and is forgotten. */
@@ -141,6 +145,7 @@ final class ConsumerState implements Progress.Player {
       sequence = each.getKey();
     }
     into.put(deliveredFrom);
+    pulls.write(into);
   }
 
   /** Takes a step and records it. */
@@ -353,6 +358,10 @@ final class ConsumerState implements Progress.Player {
    */
   Map<Long, String> dead() {
     return dead;
+  }
+
+  WaitingPulls pulls() {
+    return pulls;
   }
 
   /** What was not written yet. */

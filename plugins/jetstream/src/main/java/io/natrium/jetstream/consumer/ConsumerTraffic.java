@@ -3,6 +3,7 @@ package io.natrium.jetstream.consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.Versions;
+import io.natrium.jetstream.stream.Requester;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ final class ConsumerTraffic {
             .acknowledge(what, argument, sequence, address.number(), address.deliveries(), now);
     if (message.replyLength() > 0) {
       if (what == Acknowledgement.NEXT) {
-        to.consumer().pull(reply(message), argument, now);
+        to.consumer().pull(reply(message), Requester.of(message), argument, now);
       } else if (known) {
         to.confirm(reply(message));
       }
@@ -68,7 +69,7 @@ final class ConsumerTraffic {
       }
       String body =
           new String(message.buffer(), message.payloadOffset(), message.payloadLength(), UTF_8);
-      to.consumer().pull(reply(message), body, now);
+      to.consumer().pull(reply(message), Requester.of(message), body, now);
       to.onMessage(now);
     }
   }
@@ -79,6 +80,7 @@ final class ConsumerTraffic {
     for (ScheduledConsumer each : consumers.all()) {
       if (each.consumer().requests() != null) {
         each.consumer().requests().drain(parked::add);
+        consumers.onChanged(each, consumers.latest()); // else the successor would answer them too
       }
     }
   }

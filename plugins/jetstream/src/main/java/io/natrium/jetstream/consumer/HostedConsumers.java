@@ -33,6 +33,7 @@ public final class HostedConsumers implements ShardConsumers {
   private final boolean longAcks;
   private final ConsumerSchedule schedule = new ConsumerSchedule();
   private final ConsumerLog log;
+  private final HeldSends.Pool heldSends = new HeldSends.Pool();
   private final Record record = new Record();
   private final AddedHeader added = new AddedHeader();
   private final Map<Long, Hosted> streams = new ConcurrentHashMap<>();
@@ -115,7 +116,8 @@ public final class HostedConsumers implements ShardConsumers {
     StreamConsumers consumers = hosted.consumers();
     RecoveredConsumers committed = found == null ? store(consumers) : found.split(stream);
     ReplicatedConsumers replica =
-        new ReplicatedConsumers(shard, consumers, hosted.subscriptions(), dueLogs, committed);
+        new ReplicatedConsumers(
+            shard, consumers, hosted.subscriptions(), dueLogs, heldSends, committed);
     replicas.put(stream, replica);
     directory
         .streams()

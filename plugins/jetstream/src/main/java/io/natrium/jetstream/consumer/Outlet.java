@@ -27,8 +27,17 @@ interface Outlet {
   /** Whether anybody is subscribed to a subject. */
   boolean hasInterest(byte[] subject);
 
-  /** Whether a deliver subject has a subscriber. One that watches all subjects does not count. */
-  default boolean hasSubscriber(byte[] subject) {
+  /** Whether anybody is subscribed to a subject in another account. */
+  default boolean hasInterest(String account, byte[] subject) {
+    return false;
+  }
+
+  /**
+   * Whether a deliver subject has a subscriber. A wildcard does not count.
+   *
+   * @param queue the group that the subscriber is in, null for none
+   */
+  default boolean hasSubscriber(byte[] subject, byte[] queue) {
     return hasInterest(subject);
   }
 }

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.stream.Requester;
 import io.natrium.jetstream.stream.Timestamp;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonException;
@@ -9,6 +10,16 @@ import java.util.Map;
 
 /** A request for messages that waits. Owned by its consumer. */
 final class PullRequest {
+
+  /** What the records of a replicated consumer say of a request. */
+  enum Recording {
+    NONE,
+    /** It waits, and the next record will say so. */
+    BEGUN,
+    RECORDED,
+    /** It has ended, and the next record will say so. */
+    ENDED
+  }
 
   static final long NEVER = Long.MAX_VALUE;
 
@@ -37,6 +48,14 @@ final class PullRequest {
 
   /** When it gets a heartbeat if nothing else comes. */
   long heartbeatAt;
+
+  Recording recording = Recording.NONE;
+
+  /** Who has sent it through a service import, else null. */
+  Requester requester;
+
+  /** Whether this server has seen the subscription of the {@link #requester}. */
+  boolean isRequesterSeen;
 
   /** The next in the queue. */
   PullRequest next;

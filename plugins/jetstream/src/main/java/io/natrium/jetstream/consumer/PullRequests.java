@@ -2,6 +2,7 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.PriorityPolicy;
+import io.natrium.jetstream.stream.Requester;
 import io.natrium.jetstream.stream.Timestamp;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.session.Message;
@@ -16,7 +17,8 @@ final class PullRequests implements Receivers {
   private static final long LOOK_AGAIN = 1_000_000_000L;
   private static final long NEVER = PullRequest.NEVER;
 
-  private final Outlet outlet;
+  private final DeliveryGate gate;
+  private final PullRecorder recorder = new PullRecorder();
   private final ConsumerState state;
   private final PriorityGroup pinned;
   private ConsumerConfig config;
@@ -29,9 +31,13 @@ final class PullRequests implements Receivers {
   private long activeAt;
 
   PullRequests(
-      ConsumerConfig config, Outlet outlet, ConsumerState state, PriorityGroup pinned, long now) {
+      ConsumerConfig config,
+      DeliveryGate gate,
+      ConsumerState state,
+      PriorityGroup pinned,
+      long now) {
     this.config = config;
-    this.outlet = outlet;
+    this.gate = gate;
     this.state = state;
     this.pinned = pinned;
     activeAt = now;
@@ -39,6 +45,10 @@ final class PullRequests implements Receivers {
 
   void configure(ConsumerConfig changed) {
     config = changed;
+  }
+
+  PullRecorder recorder() {
+    return recorder;
   }
 
   /** How many requests wait. */
@@ -58,15 +68,17 @@ final class PullRequests implements Receivers {
   /**
    * Takes a request, or answers why not.
    *
+   * @param requester who has sent it through a service import, else null
    * @param pending how many messages could be delivered now
    */
-  void add(byte[] reply, String body, long pending, long now) {
+  void add(byte[] reply, Requester requester, String body, long pending, long now) {
     activeAt = now;
     PullRequest request;
     try {
       request = PullRequest.read(reply, body, now);
     } catch (JsonException e) {
-      Status.send(outlet, reply, "400 Bad Request - " + e.getMessage().replaceAll("\\s+", " "));
+      Status.send(
+          gate.direct(), reply, "400 Bad Request - " + e.getMessage().replaceAll("\\s+", " "));
       return;
     }
     String problem = problem(request, now);
@@ -80,9 +92,12 @@ final class PullRequests implements Receivers {
       problem = Status.EXCEEDED_MAX_WAITING;
     }
     if (!problem.isEmpty()) {
-      Status.send(outlet, reply, problem);
+      Status.send(gate.direct(), reply, problem);
       return;
     }
+    request.requester = requester;
+    hasRequester(request);
+    recorder.onBegun(request);
     enqueue(request);
     size++;
     impatient += request.noWait ? 1 : 0;
@@ -150,7 +165,7 @@ final class PullRequests implements Receivers {
   void dropGone() {
     PullRequest before = null;
     for (PullRequest request = first; request != null; request = request.next) {
-      if (outlet.hasInterest(request.reply)) {
+      if (hasClient(request)) {
         before = request;
       } else {
         remove(before, request);
@@ -158,14 +173,56 @@ final class PullRequests implements Receivers {
     }
   }
 
+  /**
+   * Drops the requests of clients that are gone, if an interval has passed since the last activity.
+   * The consumer was in use until now.
+   *
+   * @return when to call it again
+   */
+  long pollClients(long interval, long now) {
+    if (now >= activeAt + interval) {
+      dropGone();
+      activeAt = now;
+    }
+    return activeAt + interval;
+  }
+
+  private boolean hasClient(PullRequest request) {
+    return gate.hasInterest(request.reply) && hasRequester(request);
+  }
+
+  /**
+   * False once the client behind a service import has unsubscribed. The import may be on another
+   * server, where the subject that it made stays subscribed. A requester that was never seen may be
+   * behind a leaf node, in an account of another name.
+   */
+  private boolean hasRequester(PullRequest request) {
+    Requester requester = request.requester;
+    if (requester == null) {
+      return true;
+    }
+    boolean isSubscribed = gate.hasInterest(requester.account(), requester.reply());
+    request.isRequesterSeen |= isSubscribed;
+    return isSubscribed || !request.isRequesterSeen;
+  }
+
+  /** Only a request that has got messages needs its statuses behind those that are held. */
+  private Outlet outlet(PullRequest request) {
+    return request.served ? gate : gate.direct();
+  }
+
   /** Ends all requests. */
   void end(String status) {
-    drain(reply -> Status.send(outlet, reply, status));
+    for (PullRequest request = first; request != null; request = request.next) {
+      Status.send(outlet(request), request.reply, status);
+    }
+    drain(reply -> {});
   }
 
   /** Forgets all requests and passes their reply subjects on. */
   void drain(java.util.function.Consumer<byte[]> replies) {
     for (PullRequest request = first; request != null; request = request.next) {
+      recorder.onEnded(request);
       replies.accept(request.reply);
     }
     first = null;
@@ -210,6 +267,7 @@ final class PullRequests implements Receivers {
 
   private void remove(PullRequest before, PullRequest request) {
     unlink(before, request);
+    recorder.onEnded(request);
     size--;
     impatient -= request.noWait ? 1 : 0;
   }
@@ -230,14 +288,15 @@ final class PullRequests implements Receivers {
     PullRequest request = first;
     while (request != null) {
       if (request.expires <= now) {
-        end(before, request, Status.REQUEST_TIMEOUT);
+        expire(before, request, now);
       } else if (pinned.isOutdated(request)) {
         end(before, request, Status.WRONG_PIN);
       } else if (!pinned.admits(request) || !isOverflowing(request, pending)) {
         before = request;
       } else if (request.bytes > 0 && length > request.bytes) {
         end(before, request, Status.TOO_LARGE);
-      } else if (outlet.send(request.reply, pinned.mark(message, request), reply, replyLength)) {
+      } else if (hasRequester(request)
+          && gate.deliver(request.reply, pinned.mark(message, request), reply, replyLength)) {
         pinned.served(request, now);
         served(before, request, length, now);
         return true;
@@ -249,8 +308,14 @@ final class PullRequests implements Receivers {
     return false;
   }
 
+  /** The inactive threshold counts from here, so that the client has time to pull again. */
+  private void expire(PullRequest before, PullRequest request, long now) {
+    activeAt = now;
+    end(before, request, Status.REQUEST_TIMEOUT);
+  }
+
   private void end(PullRequest before, PullRequest request, String status) {
-    Status.send(outlet, request.reply, status, request.left, request.bytes);
+    Status.send(outlet(request), request.reply, status, request.left, request.bytes);
     remove(before, request);
   }
 
@@ -276,7 +341,7 @@ final class PullRequests implements Receivers {
     if (request.left <= 0) {
       remove(before, request);
       if (request.bytes > 0) {
-        Status.send(outlet, request.reply, Status.BATCH_COMPLETED, 0, request.bytes);
+        Status.send(outlet(request), request.reply, Status.BATCH_COMPLETED, 0, request.bytes);
       }
       return;
     }
@@ -302,7 +367,7 @@ final class PullRequests implements Receivers {
     PullRequest before = null;
     for (PullRequest request = first; request != null; request = request.next) {
       if (isDone(request)) {
-        Status.send(outlet, request.reply, Status.NO_MESSAGES);
+        Status.send(outlet(request), request.reply, Status.NO_MESSAGES);
         remove(before, request);
       } else {
         before = request;
@@ -319,20 +384,21 @@ final class PullRequests implements Receivers {
     PullRequest before = null;
     for (PullRequest request = first; request != null; request = request.next) {
       if (request.expires <= now) {
-        end(before, request, Status.REQUEST_TIMEOUT);
+        expire(before, request, now);
         continue;
       }
       if (isDone(request)) { // unacknowledged messages keep it from more
-        Status.send(outlet, request.reply, Status.NO_MESSAGES);
+        Status.send(outlet(request), request.reply, Status.NO_MESSAGES);
         remove(before, request);
         continue;
       }
       if (request.heartbeatAt <= now) {
-        if (!outlet.hasInterest(request.reply)) {
+        if (!hasClient(request)) {
           remove(before, request);
           continue;
         }
-        Status.heartbeat(outlet, request.reply, state.deliveredNumber(), state.next() - 1, "");
+        Status.heartbeat(
+            outlet(request), request.reply, state.deliveredNumber(), state.next() - 1, "");
         request.heartbeatAt = now + request.heartbeat;
       }
       before = request;

@@ -29,11 +29,15 @@ final class PushSubscribers implements Receivers {
   private static final String DIGITS =
       "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
-  private final Outlet outlet;
+  private final DeliveryGate outlet;
   private final ConsumerState state;
   private final String answerPrefix;
   private ConsumerConfig config;
   private byte[] subject;
+
+  /** The queue group of the subscribers, null for none. */
+  private byte[] queue;
+
   private boolean active;
   private long inactiveSince;
   private long heartbeatAt = NEVER;
@@ -51,7 +55,11 @@ final class PushSubscribers implements Receivers {
    * @param answerPrefix where they answer flow control, with a dot at the end
    */
   PushSubscribers(
-      ConsumerConfig config, Outlet outlet, ConsumerState state, String answerPrefix, long now) {
+      ConsumerConfig config,
+      DeliveryGate outlet,
+      ConsumerState state,
+      String answerPrefix,
+      long now) {
     this.outlet = outlet;
     this.state = state;
     this.answerPrefix = answerPrefix;
@@ -62,6 +70,7 @@ final class PushSubscribers implements Receivers {
   void configure(ConsumerConfig changed, long now) {
     config = changed;
     subject = changed.deliverSubject().getBytes(UTF_8);
+    queue = changed.deliverGroup().isEmpty() ? null : changed.deliverGroup().getBytes(UTF_8);
     checkInterest(now);
   }
 
@@ -70,9 +79,9 @@ final class PushSubscribers implements Receivers {
     slowdown = 1 + consumers / CROWD;
   }
 
-  /** Looks whether anybody is subscribed. */
-  void checkInterest(long now) {
-    boolean interest = outlet.hasSubscriber(subject);
+  /** Looks whether anybody is subscribed, and says so. */
+  boolean checkInterest(long now) {
+    boolean interest = outlet.hasSubscriber(subject, queue);
     if (interest != active) {
       active = interest;
       inactiveSince = now;
@@ -82,6 +91,7 @@ final class PushSubscribers implements Receivers {
       restartHeartbeat(now);
     }
     looksAt = now + untilNextLook(now);
+    return active;
   }
 
   /** Subscribers come and go without a word; asking whether there are any costs next to nothing. */
@@ -90,9 +100,12 @@ final class PushSubscribers implements Receivers {
       return slowdown * Math.max(SHORTEST_LOOK, Math.min(LONGEST_LOOK, (now - inactiveSince) / 16));
     }
     long threshold = Timestamp.span(config.inactiveThreshold());
-    return threshold == 0
-        ? NEVER - now
-        : slowdown * Math.max(LONGEST_LOOK, Math.min(LONGEST_LOOK_WHILE_ACTIVE, threshold / 4));
+    return threshold == 0 ? NEVER - now : slowdown * pollInterval(threshold);
+  }
+
+  /** How often a consumer with an inactive threshold checks that its clients are still there. */
+  static long pollInterval(long threshold) {
+    return Math.max(SHORTEST_LOOK, Math.min(LONGEST_LOOK_WHILE_ACTIVE, threshold / 4));
   }
 
   /** Whether anybody is subscribed. */
@@ -112,7 +125,7 @@ final class PushSubscribers implements Receivers {
 
   @Override
   public boolean send(Message message, byte[] reply, int replyLength, long pending, long now) {
-    if (!outlet.send(subject, message, reply, replyLength)) {
+    if (!outlet.deliver(subject, message, reply, replyLength)) {
       checkInterest(now);
       return false;
     }
@@ -205,7 +218,8 @@ final class PushSubscribers implements Receivers {
   @Override
   public String waitsFor() {
     if (!active) {
-      return "a subscriber of " + config.deliverSubject();
+      String group = queue == null ? "" : " in the queue group " + config.deliverGroup();
+      return "a subscriber of " + config.deliverSubject() + group;
     }
     return isReady() ? "" : "an answer to flow control";
   }

@@ -56,6 +56,13 @@ final class RecoveredConsumers {
           Packed steps =
               new Packed(message.buffer(), message.payloadOffset(), message.payloadLength());
           Progress.play(steps, known.consumer.state());
+          if (message.headerLength() > 0) {
+            known
+                .consumer
+                .state()
+                .pulls()
+                .play(new Packed(message.buffer(), message.headerOffset(), message.headerLength()));
+          }
           known.number = record.sequence();
         }
       }

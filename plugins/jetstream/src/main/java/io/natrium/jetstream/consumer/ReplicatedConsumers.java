@@ -23,6 +23,7 @@ final class ReplicatedConsumers implements ConsumerReplica {
   /** The logs of the shard that have something to write. */
   private final Set<ConsumerLog> dueLogs;
 
+  private final HeldSends.Pool pool;
   private RecoveredConsumers committed;
   private ConsumerLog log;
   private boolean leads;
@@ -34,11 +35,13 @@ final class ReplicatedConsumers implements ConsumerReplica {
       StreamConsumers running,
       ConsumerSubscriptions subscriptions,
       Set<ConsumerLog> dueLogs,
+      HeldSends.Pool pool,
       RecoveredConsumers committed) {
     this.shard = shard;
     this.running = running;
     this.subscriptions = subscriptions;
     this.dueLogs = dueLogs;
+    this.pool = pool;
     this.committed = committed;
     log = new ConsumerLog(shard.log());
     subscriptions.park(); // a stream that gets a group may have been running
@@ -70,12 +73,12 @@ final class ReplicatedConsumers implements ConsumerReplica {
     return committed.obstacle(running.number());
   }
 
-  /** The consumers as they are committed, while they do not run. */
+  /** The consumers as they are committed, while they do not run. Publishes nothing. */
   List<ConsumerInfo> list(long now) {
     ConsumerLog own = log;
     running.replicate(new ConsumerLog(shard.log())); // nothing writes it
     try {
-      write(record -> running.restore(ConsumerRecord.read(record), now));
+      write(record -> running.restore(ConsumerRecord.read(record), false, now));
       return running.list(now);
     } finally {
       running.release();
@@ -103,7 +106,7 @@ final class ReplicatedConsumers implements ConsumerReplica {
 
   @Override
   public void leadOffline() {
-    ConsumerLog own = new ConsumerLog(shard.log());
+    ConsumerLog own = new ConsumerLog(shard.log(), new HeldSends(pool));
     own.begin(committed.written());
     own.onDue(() -> dueLogs.add(own));
     log = own;
@@ -124,6 +127,31 @@ final class ReplicatedConsumers implements ConsumerReplica {
     }
     isRunning = true;
     redirect();
+    running.all().forEach(this::redirectLostPulls);
+  }
+
+  /**
+   * Has the clients pull again that were waiting at the former leader. The commit in between gives
+   * the subscription to pull requests time to reach the other servers.
+   */
+  private void redirectLostPulls(ScheduledConsumer each) {
+    List<byte[]> replies = each.consumer().state().pulls().takeAll();
+    if (replies.isEmpty()) {
+      return;
+    }
+    Outlet outlet = each.consumer().gate().direct();
+    running.onChanged(each, shard.now());
+    log.whenStored(
+        problem -> {
+          if (problem == null) { // else the next leader has them
+            replies.forEach(reply -> Status.send(outlet, reply, Status.LEADERSHIP_CHANGE));
+          }
+        });
+  }
+
+  @Override
+  public void flush() {
+    log.flush(shard.now());
   }
 
   @Override
@@ -133,8 +161,8 @@ final class ReplicatedConsumers implements ConsumerReplica {
 
   @Override
   public void finish() {
-    log.flush(shard.now());
     subscriptions.park();
+    log.flush(shard.now());
     stop();
   }
 

@@ -44,6 +44,10 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   ScheduledConsumer(StreamConsumers home, Consumer consumer) {
     this.home = home;
     this.consumer = consumer;
+    consumer.gate().onRoom(() -> home.schedule().wake(this));
+    if (home.isReplicated() && isStored() && consumer.requests() != null) {
+      consumer.requests().recorder().enable();
+    }
   }
 
   /** Bytes of heap that a consumer with a configuration takes. */
@@ -99,6 +103,16 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     return home.onDurableChange != null && !config().durableName().isEmpty();
   }
 
+  /**
+   * Whether a delivery waits for its record in a replicated stream: {@code ack_wait} and {@code
+   * max_deliver} must hold under the next leader. Ordered consumers and watchers, which have {@code
+   * max_deliver} too, check the sequences by themselves.
+   */
+  private boolean commitsDeliveries() {
+    return isStored()
+        && (consumer.expectsAcks() || config().maxDeliver() > 0 && !config().memStorage());
+  }
+
   /** A client sent something that it has taken. */
   void onMessage(long now) {
     home.onChanged(this, now);
@@ -124,9 +138,13 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     if (consumer.subscribers() != null) {
       consumer.subscribers().among(home.count());
     }
+    consumer.gate().holdIn(commitsDeliveries() ? home.log().held() : null);
     Outcome outcome = consumer.run(now, TURN);
-    home.onChanged(this, now);
     long abandoned = consumer.abandonedAt(now);
+    home.onChanged(this, now);
+    if (consumer.requests() != null && consumer.requests().recorder().hasBegun()) {
+      home.log().onPullWaiting(this, now);
+    }
     if (abandoned <= now) {
       home.abandon(this, now);
       return;

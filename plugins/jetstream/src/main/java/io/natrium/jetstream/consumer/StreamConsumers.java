@@ -2,11 +2,9 @@ package io.natrium.jetstream.consumer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
-import io.natrium.jetstream.config.DeliverPolicy;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.Storage;
@@ -17,7 +15,6 @@ import io.natrium.jetstream.stream.ByteKey;
 import io.natrium.jetstream.stream.StoredMessages;
 import io.natrium.jetstream.stream.StreamListener;
 import io.natrium.spi.subject.AccountHash;
-import io.natrium.spi.subject.Subjects;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -49,6 +46,7 @@ final class StreamConsumers implements StreamListener {
   private final RetentionCheck retention;
   private final Map<String, ScheduledConsumer> consumers = new TreeMap<>();
   private final Map<ByteKey, ScheduledConsumer> byName = new HashMap<>();
+  private final WorkQueueRules workQueue = new WorkQueueRules(this);
   private StreamConfig config;
   private long latest;
   private int shown;
@@ -221,7 +219,7 @@ final class StreamConsumers implements StreamListener {
         && consumers.values().stream().filter(this::counts).count() >= most) {
       throw ErrorCode.MAXIMUM_CONSUMERS_LIMIT.exception();
     }
-    checkWorkQueue(name, complete);
+    workQueue.check(name, complete);
     requireRoom(complete, 0);
     FilterGroup group = index.group(filters(complete));
     boolean onePerSubject = config.maxMsgsPerSubject() == 1;
@@ -259,7 +257,7 @@ final class StreamConsumers implements StreamListener {
   }
 
   /** Whether a consumer counts for limits, and has its subjects of a work queue for itself. */
-  private boolean counts(ScheduledConsumer each) {
+  boolean counts(ScheduledConsumer each) {
     return !each.config().direct() && !each.config().sourcing();
   }
 
@@ -289,12 +287,18 @@ final class StreamConsumers implements StreamListener {
 
   /** Adds a consumer that was found in the log. */
   void restore(ConsumerRecord record, long now) {
+    // Without a group, the removal of an acknowledged message may be stored before the ack is.
+    restore(record, isReplicated || config.retention() == Retention.LIMITS, now);
+  }
+
+  /** Likewise; {@code tells} is whether pending messages that are gone get an advisory. */
+  void restore(ConsumerRecord record, boolean tells, long now) {
     latest = now;
     record.state().rollBack(Math.max(messages.lastSequence(), record.config().optStartSeq() - 1));
     record.state().followClock(now);
     ScheduledConsumer restored =
         add(record.name(), record.config(), record.created(), record.state(), now);
-    restored.consumer().dropGone(now);
+    restored.consumer().dropGone(tells, now);
     log.onChanged(restored, now);
   }
 
@@ -315,14 +319,14 @@ final class StreamConsumers implements StreamListener {
     List<String> filters = filters(changed);
     if (config.retention() == Retention.WORKQUEUE
         && counts(known)
-        && !isUnique(known.name(), filters)) {
+        && !workQueue.isUnique(known.name(), filters)) {
       throw ErrorCode.WORKQUEUE_CONSUMER_NOT_UNIQUE.exception();
     }
     ConsumerRules.change(old, changed);
     Consumer consumer = known.consumer();
     if (!changed.sourcing()
         && !changed.deliverSubject().equals(old.deliverSubject())
-        && consumer.subscribers().isActive()) {
+        && consumer.subscribers().checkInterest(now)) {
       throw ErrorCode.CONSUMER_NAME_IN_USE.exception();
     }
     if (!old.priorityGroups().isEmpty() && changed.priorityGroups().isEmpty()) {
@@ -350,46 +354,6 @@ final class StreamConsumers implements StreamListener {
 
   private void requireRoom(ConsumerConfig wanted, long freed) {
     context.heap().require(ScheduledConsumer.weight(ConsumerRecord.json(wanted)) - freed);
-  }
-
-  private void checkWorkQueue(String name, ConsumerConfig wanted) {
-    if (config.retention() != Retention.WORKQUEUE || wanted.direct() || wanted.sourcing()) {
-      return;
-    }
-    if (wanted.ackPolicy() != AckPolicy.EXPLICIT && wanted.ackPolicy() != AckPolicy.FLOW_CONTROL) {
-      throw ErrorCode.WORKQUEUE_REQUIRES_EXPLICIT_ACK.exception();
-    }
-    if (wanted.deliverPolicy() != DeliverPolicy.ALL) {
-      throw ErrorCode.WORKQUEUE_CONSUMER_NOT_DELIVER_ALL.exception();
-    }
-    List<String> filters = filters(wanted);
-    if (consumers.values().stream().anyMatch(this::counts)) {
-      if (filters.isEmpty()) {
-        throw ErrorCode.WORKQUEUE_MULTIPLE_UNFILTERED.exception();
-      }
-      if (!isUnique(name, filters)) {
-        throw ErrorCode.WORKQUEUE_CONSUMER_NOT_UNIQUE.exception();
-      }
-    }
-  }
-
-  /** Whether no other consumer may get a message that matches a filter. */
-  private boolean isUnique(String name, List<String> filters) {
-    return consumers.values().stream()
-        .filter(each -> counts(each) && !each.name().equals(name))
-        .map(each -> filters(each.config()))
-        .noneMatch(others -> overlap(filters, others));
-  }
-
-  private static boolean overlap(List<String> some, List<String> others) {
-    return some.isEmpty()
-        || others.isEmpty()
-        || some.stream()
-            .anyMatch(
-                one ->
-                    others.stream()
-                        .anyMatch(
-                            other -> Subjects.overlap(one.getBytes(UTF_8), other.getBytes(UTF_8))));
   }
 
   private ScheduledConsumer existing(String name) {
@@ -457,6 +421,7 @@ final class StreamConsumers implements StreamListener {
         context.events().abandoned(each.consumer());
       }
     }
+    log.discardHeld(status);
   }
 
   /** A consumer at this moment. */
@@ -532,7 +497,7 @@ final class StreamConsumers implements StreamListener {
     for (ConsumerSnapshot each : snapshots) {
       ConsumerConfig complete = complete(each.config());
       ErrorCode.CONSUMER_NAME_IN_USE.when(consumers.containsKey(complete.name()));
-      checkWorkQueue(complete.name(), complete);
+      workQueue.check(complete.name(), complete);
       requireRoom(complete, 0);
       restore(new ConsumerRecord(complete.name(), complete, now, new ConsumerState(each)), now);
       log.writeAll(existing(complete.name()), now);

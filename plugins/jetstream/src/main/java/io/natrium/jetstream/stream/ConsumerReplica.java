@@ -27,6 +27,9 @@ public interface ConsumerReplica {
   /** Runs the consumers. */
   void lead();
 
+  /** Adds the records of all that the consumers have done until now. */
+  void flush();
+
   /** Delivers no more messages, and still takes the acknowledgements that are on their way. */
   void withdraw();
 

@@ -61,9 +61,14 @@ public final class Outbox {
     return publisher.hasInterest(subject);
   }
 
-  /** Whether anybody is subscribed to a subject other than by a wildcard in the first token. */
-  public boolean hasSpecificInterest(byte[] subject) {
-    return publisher.hasSpecificInterest(subject);
+  /** Whether anybody is subscribed to a subject in some account. */
+  public boolean hasInterest(String account, byte[] subject) {
+    return publisher.hasInterest(account, subject);
+  }
+
+  /** See {@link MessagePublisher#hasSubscriber}. */
+  public boolean hasSubscriber(byte[] subject, byte[] queue) {
+    return publisher.hasSubscriber(subject, queue);
   }
 
   void flush() {

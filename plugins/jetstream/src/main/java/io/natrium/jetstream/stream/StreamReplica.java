@@ -163,6 +163,7 @@ final class StreamReplica implements ReplicatedState {
       lead();
     }
     if (!settled.isEmpty()) {
+      consumers.flush(); // an ack is committed with the removal that it causes
       Removal removal = new Removal().begin();
       settled.forEach(sequence -> removal.add(sequence, sequence));
       settled.clear();

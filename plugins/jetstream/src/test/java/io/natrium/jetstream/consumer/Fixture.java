@@ -106,7 +106,7 @@ final class Fixture implements ConsumerEvents {
   String pull(String body) {
     String inbox = "_INBOX." + ++inboxNumber;
     inboxes.open(inbox);
-    consumer.pull(inbox.getBytes(UTF_8), body, now);
+    consumer.pull(inbox.getBytes(UTF_8), null, body, now);
     run();
     return inbox;
   }

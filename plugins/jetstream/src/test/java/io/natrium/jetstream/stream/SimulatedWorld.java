@@ -12,6 +12,7 @@ import io.natrium.spi.session.Subscription;
 import io.natrium.spi.subject.Subjects;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -59,6 +60,9 @@ final class SimulatedWorld {
   private final StringBuilder history = new StringBuilder();
   private long now;
   private long numbered;
+
+  /** The subjects of the advisories that servers would have published. */
+  final List<String> advisories = new ArrayList<>();
 
   SimulatedWorld(long seed) {
     random = new Random(new java.util.SplittableRandom(seed).nextLong());
@@ -158,7 +162,9 @@ final class SimulatedWorld {
               case "publisher" -> proxy;
               case "subscribe" -> subscribe(node, (String) given[0], (MessageSink) given[2]);
               case "unsubscribe" -> interests.remove((Interest) given[0]);
-              case "hasInterest" -> given[0] instanceof byte[]; // nobody wants advisories
+              // Nobody wants advisories.
+              case "hasInterest" ->
+                  given[0] instanceof byte[] || !advisories.add((String) given[0]);
               case "publish" -> publish(node, given);
               default -> true;
             };
