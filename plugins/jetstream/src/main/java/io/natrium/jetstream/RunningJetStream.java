@@ -11,6 +11,7 @@ import io.natrium.jetstream.consumer.HostedConsumers;
 import io.natrium.jetstream.migration.ImportCommand;
 import io.natrium.jetstream.options.EntitledAccounts;
 import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.source.HostedSources;
 import io.natrium.jetstream.store.JournalMeter;
 import io.natrium.jetstream.stream.AccountStreams;
@@ -92,7 +93,7 @@ final class RunningJetStream {
     streams.uncleanElections(new UncleanElections(context, options));
     streams.use(meter.around(journals));
     try {
-      streams.open();
+      streams.open(Peer.idOf(context.server().name()));
       streams.takeOver(kernel.handover());
     } catch (IOException | RuntimeException e) {
       services.forEach(Registration::close);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.migration.ImportCommand;
 import io.natrium.spi.json.JsonObject;
 import java.io.ByteArrayOutputStream;
@@ -122,6 +123,16 @@ class FixtureStoresTest {
     unpack(fixture);
     server.start(keys);
     assertRecorded();
+  }
+
+  /** Its stream went to three replicas and back, and it has an orphan. Then it started alone. */
+  @Test
+  void opensTheStoreOfAServerThatHasLeftItsCluster() throws IOException {
+    unpack("natrium-2-left-cluster");
+    server.start("");
+    assertRecorded();
+    JsonObject offline = server.api("STREAM.LIST", "").object("offline");
+    assertEquals(List.of(OrphanConfig.REASON), List.copyOf(offline.members().values()));
   }
 
   @ParameterizedTest

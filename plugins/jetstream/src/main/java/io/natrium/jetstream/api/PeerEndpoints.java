@@ -13,6 +13,7 @@ import io.natrium.spi.json.JsonOut;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -68,6 +69,9 @@ final class PeerEndpoints {
             0,
             "meta_server_evacuate",
             call -> success(ask(Decision.EVACUATE_SERVER, Map.of("peer", server(call))))),
+        Endpoint.info("ORPHAN.LIST", 0, "orphan_list", this::listOrphans),
+        Endpoint.request("ORPHAN.DELETE", 0, "orphan_delete", ofOrphan(cluster.orphans()::delete)),
+        Endpoint.request("ORPHAN.ADOPT", 0, "orphan_adopt", ofOrphan(cluster.orphans()::adopt)),
         Endpoint.request("ACCOUNT.PURGE", 1, "account_purge", this::purge),
         Endpoint.request("ACCOUNT.STREAM.MOVE", 2, "stream_update", this::move),
         Endpoint.request(
@@ -75,6 +79,30 @@ final class PeerEndpoints {
             2,
             "stream_update",
             call -> relocate(Decision.CANCEL, named(call), Map.of())));
+  }
+
+  private CompletionStage<Consumer<JsonOut>> listOrphans(ApiCall call) {
+    call.requireBody();
+    return cluster
+        .orphans()
+        .list(call.read(fields -> fields.text("server")))
+        .thenApply(
+            list -> out -> list.members().forEach((name, value) -> out.name(name).tree(value)));
+  }
+
+  private static Endpoint.Handler ofOrphan(
+      BiFunction<String, StreamId, CompletionStage<?>> action) {
+    record Named(String server, StreamId orphan) {}
+    return call -> {
+      call.requireBody();
+      Named named =
+          call.read(
+              fields ->
+                  new Named(
+                      fields.text("server"),
+                      new StreamId(fields.text("account"), fields.text("stream"))));
+      return success(action.apply(named.server(), named.orphan()));
+    };
   }
 
   private Endpoint.Handler ofConsumer(Endpoint.Handler ofStream) {

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * Tells whether this server is current in the meta group and in the groups of its streams (MON-10).
  * Thread: any.
  */
-record ClusterHealth(Node node, MetaMembership membership, Reconciler reconciler)
+record ClusterHealth(
+    Node node, MetaMembership membership, Reconciler reconciler, Admission admission)
     implements HealthCheck {
 
   @Override
@@ -53,6 +54,7 @@ record ClusterHealth(Node node, MetaMembership membership, Reconciler reconciler
     }
     boolean isCurrent =
         meta.hasSynced()
+            && admission.isOpen()
             && node.state().server(node.self()).isPresent()
             && meta.group().filter(group -> !group.status().isCatchingUp()).isPresent();
     return isCurrent ? Optional.empty() : problem("is not current with the meta leader", "");
@@ -92,11 +94,17 @@ record ClusterHealth(Node node, MetaMembership membership, Reconciler reconciler
     if (replica.isEmpty()) {
       return assigned.map(stream -> reconciler.failure(id).orElse("stream not found"));
     }
-    if (assigned.filter(stream -> stream.created() == replica.get().created()).isEmpty()) {
+    Optional<String> stale = new Ownership(node).whyStale(id, replica.get());
+    if (stale.isPresent() || node.state().stream(id).isEmpty()) {
       return Optional.of(
-          "the store has a stream that the cluster has not assigned to this server"
+          "the store has a stream that "
+              + stale.orElse("the cluster has not adopted")
               + reconciler.failure(id).map(why -> " (" + why + ")").orElse(""));
     }
+    if (assigned.isEmpty()) {
+      return Optional.empty(); // it waits for the removal of this server's former name
+    }
+
     if (node.isBlank(assigned.get())) {
       return Optional.of(reconciler.failure(id).orElse("stream catching up"));
     }

@@ -2,6 +2,7 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.stream.AccountStreams;
@@ -11,25 +12,19 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * What the streams of an account take on all servers (JSC-20). A server asks the others when a
- * client wants to know, and once a second while an account with limits publishes. Thread: any.
+ * client wants to know. Thread: any.
  */
 public final class ClusterUsage {
 
-  private static final String USAGE = "usage";
+  static final String USAGE = "usage";
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-  /** What an account took here and, by tier, everywhere. */
-  private record Sample(AccountStreams.Usage here, Map<String, AccountStreams.Usage> tiers) {}
-
   private final Node node;
-  private final Map<String, Sample> samples = new ConcurrentHashMap<>();
-  private final Set<String> publishing = ConcurrentHashMap.newKeySet();
 
   ClusterUsage(Node node) {
     this.node = node;
@@ -38,16 +33,21 @@ public final class ClusterUsage {
 
   private CompletionStage<Map<String, Object>> here(String account) {
     AccountStreams streams = node.local().streams(account);
-    return Stages.successes(streams.names().stream().map(streams::info).toList())
+    return Stages.successes(
+            streams.names().stream()
+                .map(name -> streams.info(name).thenCompose(info -> usage(account, info)))
+                .toList())
         .thenApply(
-            infos -> {
+            parts -> {
               Map<String, AccountStreams.Usage> tiers = new HashMap<>();
-              infos.forEach(
-                  info ->
-                      tiers.merge(
-                          AccountLimits.tierName(info.config().numReplicas()),
-                          usage(account, info),
-                          AccountStreams.Usage::plus));
+              parts.forEach(
+                  part ->
+                      part.forEach(
+                          (replicas, usage) ->
+                              tiers.merge(
+                                  AccountLimits.tierName(replicas),
+                                  usage,
+                                  AccountStreams.Usage::plus)));
               Map<String, Object> result = new HashMap<>();
               tiers.forEach(
                   (tier, sum) ->
@@ -64,12 +64,30 @@ public final class ClusterUsage {
             });
   }
 
-  /** The bytes of each replica count, the consumers only those of the leader. */
-  private AccountStreams.Usage usage(String account, StreamInfo info) {
-    long inMemory = info.config().storage() == Storage.MEMORY ? info.state().bytes() : 0;
-    boolean leads = node.leads(new StreamId(account, info.config().name()));
-    return new AccountStreams.Usage(
-        inMemory, info.state().bytes() - inMemory, leads ? info.state().consumers() : 0);
+  /** By number of replicas. The bytes of each replica count, the consumers only at the leader. */
+  private CompletionStage<Map<Integer, AccountStreams.Usage>> usage(
+      String account, StreamInfo info) {
+    StreamConfig config = info.config();
+    long inMemory = config.storage() == Storage.MEMORY ? info.state().bytes() : 0;
+    AccountStreams.Usage bytes =
+        new AccountStreams.Usage(inMemory, info.state().bytes() - inMemory, 0);
+    CompletionStage<Map<Integer, Integer>> consumers =
+        node.leads(new StreamId(account, config.name()))
+            ? node.local()
+                .consumers(account)
+                .countByReplicas(config.name())
+                .exceptionally(deposed -> Map.of())
+            : CompletableFuture.completedStage(Map.of());
+    return consumers.thenApply(
+        counts -> {
+          Map<Integer, AccountStreams.Usage> tiers =
+              new HashMap<>(Map.of(config.numReplicas(), bytes));
+          counts.forEach(
+              (replicas, count) ->
+                  tiers.merge(
+                      replicas, new AccountStreams.Usage(0, 0, count), AccountStreams.Usage::plus));
+          return tiers;
+        });
   }
 
   /** The usage by the name of the tier, on the servers that answer in time. */
@@ -106,47 +124,5 @@ public final class ClusterUsage {
       }
     }
     return tiers;
-  }
-
-  /** Measures the accounts that have published since the last call. */
-  void sample() {
-    for (String account : List.copyOf(publishing)) {
-      publishing.remove(account);
-      AccountStreams.Usage here = node.local().streams(account).usage();
-      of(account).thenAccept(tiers -> samples.put(account, new Sample(here, tiers)));
-    }
-  }
-
-  /** The streams of an account have changed, so its sample is out of date. */
-  void changed(String account) {
-    if (samples.containsKey(account)) {
-      publishing.add(account);
-    }
-  }
-
-  /**
-   * Up to how many bytes of the account on this server a stream takes messages; -1 for any number.
-   */
-  public long allowance(String account, Storage kind, int replicas) {
-    AccountLimits limits = node.local().limits(account).orElse(AccountLimits.NONE);
-    long most = limits.tier(replicas).orElse(AccountLimits.NONE).max(kind);
-    if (most < 0 || most > Long.MAX_VALUE / 2) {
-      return -1;
-    }
-    publishing.add(account);
-    Sample sample =
-        samples.computeIfAbsent(
-            account, name -> new Sample(node.local().streams(name).usage(), Map.of()));
-    long left =
-        limits.tiers().isEmpty()
-            ? (most - sample.tiers().values().stream().mapToLong(tier -> tier.bytes(kind)).sum())
-                / replicas
-            : most
-                - sample
-                        .tiers()
-                        .getOrDefault(AccountLimits.tierName(replicas), AccountStreams.Usage.NONE)
-                        .bytes(kind)
-                    / replicas;
-    return Math.max(0, sample.here().bytes(kind) + left);
   }
 }

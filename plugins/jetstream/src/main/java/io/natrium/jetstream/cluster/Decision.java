@@ -24,6 +24,10 @@ public enum Decision {
   ADOPT,
   /** Gives a stream a new identity, because its only server has lost it at {@code revision}. */
   RENEW,
+  /**
+   * Gives the stream at {@code revision} to the {@code peer} that has the store of its only server.
+   */
+  CLAIM,
   /** Ends the change of servers that the stream had at {@code revision}. */
   SETTLE,
   /** Gives the replica of a {@code peer} to another server. */

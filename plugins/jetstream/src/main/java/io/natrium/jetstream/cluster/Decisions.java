@@ -76,6 +76,11 @@ final class Decisions {
       case RENEW -> unchanged(id, arguments).map(streams::renew).map(change::put).orElse(change);
       case SETTLE ->
           unchanged(id, arguments).map(Assignment::settled).map(change::put).orElse(change);
+      case CLAIM ->
+          unchanged(id, arguments)
+              .map(stream -> streams.claim(stream, peer))
+              .map(change::put)
+              .orElse(change);
       case REPLACE_PEER -> change.put(peers.replace(supported(id), peer));
       case MOVE -> change.put(peers.move(supported(id), peer, arguments.texts("tags")));
       case CANCEL -> change.put(PeerPlanner.cancel(supported(id)));

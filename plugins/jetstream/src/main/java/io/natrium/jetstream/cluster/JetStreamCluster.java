@@ -64,6 +64,9 @@ public final class JetStreamCluster {
   private final StreamLeaders leaders;
   private final Leadership leadership;
   private final ClusterUsage usage;
+  private final AccountQuotas quotas;
+  private final Admission admission;
+  private final OrphanRequests orphans;
   private final ClusterEvents events;
   private final OwnerTraffic traffic;
   private Deadline nextBeat = Deadline.in(Duration.ZERO);
@@ -122,14 +125,22 @@ public final class JetStreamCluster {
     decisions = new Decisions(node, membership);
     durables = new DurableRecorder(node, decisions);
     reconciler = new Reconciler(node, decisions, durables);
-    leaders = new StreamLeaders(node);
+    admission = new Admission(node, reconciler, host);
+    leaders = new StreamLeaders(node, admission::isOpen);
     leadership = new Leadership(node);
     usage = new ClusterUsage(node);
     events = new ClusterEvents(node, system, account);
     traffic = new OwnerTraffic(node);
-    host.allow(usage::allowance);
+    quotas = new AccountQuotas(node, host);
+    host.allow(quotas);
+    orphans = new OrphanRequests(node, reconciler);
     ClusterStreams.serve(node, leaders);
     calls.serve(DISCARD, this::discard);
+    node.state()
+        .watch(
+            peers.self(),
+            (id, created) ->
+                node.replica(id).filter(replica -> replica.created() == created).isPresent());
     node.state().onChange(id -> control.execute(() -> review(id)));
   }
 
@@ -140,6 +151,7 @@ public final class JetStreamCluster {
               isStarted = true;
               node.calls().start();
               node.peers().start(this::describe, control);
+              admission.start();
               node.replicas()
                   .all()
                   .forEach(replica -> review(new StreamId(replica.account(), replica.stream())));
@@ -153,7 +165,8 @@ public final class JetStreamCluster {
   public List<Registration> describeIn(Monitoring monitoring) {
     return List.of(
         monitoring.register(json()),
-        monitoring.health("jetstream cluster", new ClusterHealth(node, membership, reconciler)));
+        monitoring.health(
+            "jetstream cluster", new ClusterHealth(node, membership, reconciler, admission)));
   }
 
   private Peer describe() {
@@ -184,7 +197,7 @@ public final class JetStreamCluster {
       reconciler.review(id);
       events.review(id);
       durables.changed(id.account(), id.name());
-      usage.changed(id.account());
+
       if (node.state().stream(id).isEmpty()) {
         leaders.forget(id);
       }
@@ -199,7 +212,7 @@ public final class JetStreamCluster {
     if (nextBeat.isOver()) {
       nextBeat = Deadline.in(isJoining ? EAGER_BEAT : BEAT);
       node.peers().beat();
-      usage.sample();
+
       traffic.review();
       decisions.replenish();
       handOverIfLeaving(); // it may have been elected again
@@ -209,6 +222,8 @@ public final class JetStreamCluster {
     }
     membership.tick();
     reconciler.tick();
+    admission.tick();
+    quotas.tick();
     events.tick();
   }
 
@@ -312,6 +327,10 @@ public final class JetStreamCluster {
 
   public DurableRecorder durables() {
     return durables;
+  }
+
+  public OrphanRequests orphans() {
+    return orphans;
   }
 
   public ClusterUsage usage() {

@@ -2,6 +2,8 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.DurableConsumer;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consensus.ConsensusGroup;
@@ -44,14 +46,17 @@ final class Reconciler {
 
   private final Node node;
   private final Decisions decisions;
+  private final Ownership ownership;
   private final DurableRecorder durables;
   private final Set<StreamId> waiting = new HashSet<>();
   private final Set<StreamId> busy = new HashSet<>();
   private final Map<StreamId, String> failures = new ConcurrentHashMap<>();
+  private final Set<StreamId> unassigned = new HashSet<>();
   private long discarded;
 
   Reconciler(Node node, Decisions decisions, DurableRecorder durables) {
     this.node = node;
+    this.ownership = new Ownership(node);
     this.durables = durables;
     this.decisions = decisions;
   }
@@ -81,6 +86,16 @@ final class Reconciler {
         .isPresent();
   }
 
+  /** Whether this server has a replica that it has yet to delete or set aside. */
+  boolean hasStaleReplicas() {
+    return node.replicas().all().stream()
+        .anyMatch(
+            replica -> {
+              StreamId id = new StreamId(replica.account(), replica.stream());
+              return isBuried(id) || ownership.whyStale(id, replica).isPresent();
+            });
+  }
+
   /** Looks again at the streams that wait for something. */
   void tick() {
     if (node.meta().hasSynced()) {
@@ -96,7 +111,7 @@ final class Reconciler {
     }
     if (next(id).isEmpty()) {
       failures.remove(id);
-      if (assignment(id).flatMap(Assignment::change).isEmpty()) {
+      if (!isUnassigned(id) && assignment(id).flatMap(Assignment::change).isEmpty()) {
         waiting.remove(id);
       }
       return;
@@ -107,6 +122,45 @@ final class Reconciler {
         .sync(Deadline.ofRequest())
         .thenCompose(current -> next(id).map(Step::take).orElseGet(Reconciler::done))
         .whenCompleteAsync((result, failure) -> ended(id, revision, failure), node.control());
+  }
+
+  /** Whether a replica waits to become this server's or stale, which depends on who is online. */
+  private boolean isUnassigned(StreamId id) {
+    if (node.replica(id).isEmpty()
+        || node.state().stream(id).isEmpty()
+        || assignment(id).isPresent()) {
+      unassigned.remove(id);
+      return false;
+    }
+    if (unassigned.add(id)) {
+      LOG.warn(
+          "JetStream stream {} is in the store and assigned to a server that is offline. If that was this server's name, remove it with 'nats server cluster peer-remove'",
+          id);
+    }
+    return true;
+  }
+
+  /** Makes an orphan a stream of the cluster again, under its former name. */
+  CompletionStage<?> adopt(String account, String orphan) {
+    StreamId id = new StreamId(account, OrphanConfig.formerName(orphan));
+    ErrorCode.STREAM_NAME_IN_USE.when(node.state().stream(id).isPresent() || !busy.add(id));
+    return node.control()
+        .begin(() -> node.replicas().reinstate(account, orphan).thenRun(() -> {}))
+        .thenCompose(served -> offer(id, node.replica(id).orElseThrow()))
+        .whenCompleteAsync(
+            (adopted, failure) -> {
+              if (failure == null
+                  || node.replica(id).isEmpty()
+                  || node.state().stream(id).isPresent()) {
+                busy.remove(id);
+                review(id);
+              } else {
+                node.replicas()
+                    .setAside(account, id.name())
+                    .whenCompleteAsync((kept, problem) -> ended(id, 0, problem), node.control());
+              }
+            },
+            node.control());
   }
 
   private static CompletionStage<?> done() {
@@ -141,12 +195,24 @@ final class Reconciler {
     if (replica.isEmpty()) {
       return assigned.map(stream -> () -> open(stream));
     }
+    Optional<String> stale = ownership.whyStale(id, replica.get());
+    if (stale.isPresent()) {
+      return Optional.of(() -> setAside(id, stale.get()));
+    }
+    Optional<Assignment> claimed =
+        node.state().stream(id).filter(stream -> ownership.mayClaim(stream, replica.get()));
+    if (claimed.isPresent()) {
+      return Optional.of(() -> ask(Decision.CLAIM, claimed.get()));
+    }
     if (node.state().stream(id).isEmpty()) {
       return replica.filter(orphan -> node.leads(id)).map(orphan -> () -> offer(id, orphan));
     }
-    return assigned
-        .filter(stream -> stream.created() == replica.get().created())
-        .flatMap(this::adjust);
+    return assigned.flatMap(this::adjust);
+  }
+
+  private CompletionStage<?> setAside(StreamId id, String why) {
+    LOG.warn("JetStream stops serving stream {} of its store, which {}", id, why);
+    return node.replicas().setAside(id.account(), id.name());
   }
 
   private CompletionStage<?> open(Assignment stream) {
@@ -252,6 +318,9 @@ final class Reconciler {
   private boolean isLastVoter(Assignment stream, GroupStatus status) {
     List<String> target = stream.target().peers();
     List<String> others = new ArrayList<>(voters(status));
+    if (stream.change().isEmpty() && target.size() == 1 && !target.containsAll(others)) {
+      return status.leader().isEmpty(); // the store is older than the scale, or than the name
+    }
     return others.remove(node.self())
         && !others.isEmpty()
         && target.contains(node.self())
@@ -306,6 +375,7 @@ final class Reconciler {
   private CompletionStage<?> ask(Decision decision, Assignment stream) {
     Map<String, Object> arguments = stream.id().fields();
     arguments.put("revision", stream.revision());
+    arguments.put("peer", node.self());
     return decisions.ask(decision, arguments, Deadline.ofRequest());
   }
 }

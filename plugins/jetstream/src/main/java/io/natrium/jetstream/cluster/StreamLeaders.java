@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Takes calls to the leader of a stream. A caller tries the servers of the stream in turn and
@@ -40,10 +41,12 @@ public final class StreamLeaders {
   }
 
   private final Node node;
+  private final BooleanSupplier isAdmitted;
   private final Map<StreamId, String> guesses = new ConcurrentHashMap<>();
 
-  StreamLeaders(Node node) {
+  StreamLeaders(Node node, BooleanSupplier isAdmitted) {
     this.node = node;
+    this.isAdmitted = isAdmitted;
   }
 
   /** Adds a service that runs only where a majority has just confirmed the leader. */
@@ -74,7 +77,8 @@ public final class StreamLeaders {
                         stream.revision() >= arguments.number(REVISION)
                             && node.isConfigured(stream))
                 .isEmpty());
-    ErrorCode.CLUSTER_NOT_LEADER.when(assigned.filter(node::isBlank).isPresent());
+    ErrorCode.CLUSTER_NOT_LEADER.when(
+        !isAdmitted.getAsBoolean() || assigned.filter(node::isBlank).isPresent());
     Optional<ConsensusGroup> group = node.group(id);
     if (group.isEmpty() || arguments.flag(ANY_REPLICA)) {
       return CompletableFuture.completedStage(null);

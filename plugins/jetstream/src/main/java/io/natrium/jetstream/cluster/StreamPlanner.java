@@ -94,6 +94,10 @@ final class StreamPlanner {
     return found(lost.id(), lost.requireSupported().config(), lost.holders());
   }
 
+  Assignment claim(Assignment stream, String peer) {
+    return stream.towards(members(List.of(peer)), false, now()).settled();
+  }
+
   private PeerSet members(List<String> peers) {
     return peers.stream()
         .flatMap(peer -> node.state().server(peer).stream())

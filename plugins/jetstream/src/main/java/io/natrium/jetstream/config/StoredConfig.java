@@ -34,7 +34,9 @@ public record StoredConfig<C>(C known, Unsupported unsupported) {
     // Transforms may call functions that this release lacks.
     StreamConfig.Builder known =
         stored.known.toBuilder().subjectTransform(Optional.empty()).republish(Optional.empty());
-    return new StoredConfig<>(known.build(), stored.unsupported);
+    boolean isOrphan = JsonObject.read(json).has(OrphanConfig.FIELD);
+    return new StoredConfig<>(
+        known.build(), isOrphan ? new Unsupported(json, OrphanConfig.REASON) : stored.unsupported);
   }
 
   /** Reads the configuration of a consumer. */

@@ -37,12 +37,14 @@ public final class ReplicatedLog implements RecordLog {
   /** Numbers with records of a group whose first records are lost. */
   private final Set<Long> orphans = new HashSet<>();
 
+  private final Dissolutions dissolutions = new Dissolutions();
   private Group[] groups = new Group[8];
   private Applier applier;
   private MachineState machine;
   private CompletableFuture<Void> metaDeleted = CompletableFuture.completedFuture(null);
   private volatile boolean hasMeta;
   private boolean isCheckpointing;
+  private boolean isAlone;
 
   /**
    * Puts groups in front of a journal.
@@ -136,6 +138,22 @@ public final class ReplicatedLog implements RecordLog {
     return metaDeleted;
   }
 
+  /** Ends the group of a stream on this server. The stream keeps what it has applied. */
+  public CompletionStage<Void> dissolve(Group group) {
+    return dissolutions.begin(group);
+  }
+
+  /**
+   * Has the recovery dissolve all groups, because the server has no cluster any more. It fails if a
+   * stream has other voters.
+   *
+   * @return completes when the streams run without their groups
+   */
+  public CompletionStage<Void> leaveCluster() {
+    isAlone = true;
+    return dissolutions.alone();
+  }
+
   /** Deals with timers and with the messages of peers; called at the beginning of each round. */
   public void run() {
     host.watchSpace(journal);
@@ -166,9 +184,12 @@ public final class ReplicatedLog implements RecordLog {
         LOG.warn(
             "Group {} is incomplete on this server and will fetch what it lacks", group.name());
       }
-      if (group.number() != META) {
+      if (group.number() != META && !isAlone) {
         group.start();
       }
+    }
+    if (isAlone) {
+      dissolutions.leaveCluster(all());
     }
   }
 
@@ -316,7 +337,10 @@ public final class ReplicatedLog implements RecordLog {
       if (group == null) {
         abandon(record.stream());
       } else if (kind == Kind.END) {
+        group.journal().take(kind, record, from);
         remove(group);
+        group.state().dissolved();
+        dissolutions.ended(group);
       } else {
         group.journal().take(kind, record, from);
         group.wake();
@@ -341,6 +365,7 @@ public final class ReplicatedLog implements RecordLog {
     public void rejected(IOException cause, boolean lost) {
       all().forEach(group -> group.rejected(cause));
       metaDeleted.completeExceptionally(cause);
+      dissolutions.fail(cause);
       applier.rejected(cause, lost);
     }
 

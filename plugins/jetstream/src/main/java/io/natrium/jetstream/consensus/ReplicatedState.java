@@ -55,6 +55,14 @@ public interface ReplicatedState {
   /** The leader or the members have changed, or this member has caught up. */
   default void changed(GroupStatus status) {}
 
+  /** The group has ended, and the state goes on without it. */
+  default void dissolved() {}
+
+  /** What an operator calls the state. */
+  default String title() {
+    return "";
+  }
+
   /** False if the recovery has found that parts of the state are missing. */
   default boolean isWhole() {
     return true;

@@ -140,6 +140,47 @@ public final class HostedConsumers implements ShardConsumers {
     return stored;
   }
 
+  @Override
+  public StreamListener rehost(HostedStream stream) {
+    long number = stream.number();
+    RecoveredConsumers kept = found == null ? new RecoveredConsumers() : found;
+    // A group numbers its records apart from the shard, whose next records must count as later.
+    java.util.function.Consumer<Record> keep =
+        each -> kept.take(each.set(RecordType.CONSUMER, number, 0, 0));
+    if (replicas.containsKey(number)) {
+      replicas.get(number).write(keep);
+    } else if (offline.containsKey(number)) {
+      offline.get(number).write(keep);
+    } else if (found == null) {
+      store(streams.get(number).consumers()).write(keep);
+    }
+    remove(number, false);
+    if (found == null) {
+      offline.put(number, kept);
+    }
+    return add(stream);
+  }
+
+  @Override
+  public String resume(long stream, String ofStream, long now) {
+    RecoveredConsumers kept = offline.remove(stream);
+    String reason = stopIfUnsupported(stream, ofStream, kept);
+    if (reason.isEmpty()) {
+      start(streams.get(stream).consumers(), kept, now);
+    }
+    return reason;
+  }
+
+  private void start(StreamConsumers consumers, RecoveredConsumers kept, long now) {
+    kept.give(consumers, now);
+    for (ScheduledConsumer each : consumers.all()) {
+      if (consumers.isStored() && !each.isStored()) {
+        // A cluster has stored it. No record would tell of its deletion, so it could come back.
+        log.writeDeleted(consumers.number(), each.name(), now);
+      }
+    }
+  }
+
   private void subscribe(long stream) {
     streams.get(stream).subscriptions().open();
   }
@@ -216,9 +257,13 @@ public final class HostedConsumers implements ShardConsumers {
     if (replica != null) {
       return ofStream.isEmpty() ? replica.obstacle() : ofStream;
     }
-    String reason = ofStream.isEmpty() ? found.obstacle(stream) : ofStream;
+    return stopIfUnsupported(stream, ofStream, found);
+  }
+
+  private String stopIfUnsupported(long stream, String ofStream, RecoveredConsumers kept) {
+    String reason = ofStream.isEmpty() ? kept.obstacle(stream) : ofStream;
     if (!reason.isEmpty()) {
-      OfflineConsumers stopped = new OfflineConsumers(stream, reason, found.split(stream));
+      OfflineConsumers stopped = new OfflineConsumers(stream, reason, kept.split(stream));
       offline.put(stream, stopped.kept());
       StreamConsumers none = streams.get(stream).consumers();
       directory
@@ -233,7 +278,7 @@ public final class HostedConsumers implements ShardConsumers {
     RecoveredConsumers all = found;
     found = null;
     log.begin(all.written());
-    unreplicated().forEach(each -> all.give(each, now));
+    unreplicated().forEach(each -> start(each, all, now));
   }
 
   private List<StreamConsumers> unreplicated() {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,7 @@ public final class MetaState {
   private final Map<String, KnownServer> servers = new TreeMap<>();
   private final Map<Tombstone, Long> tombstones = new LinkedHashMap<>();
   private final DurableCatalog durables = new DurableCatalog();
+  private final Dismissals dismissals = new Dismissals();
 
   /** The entries and snapshots since the fault. Snapshots keep them for a newer release. */
   private final List<Map<String, String>> unread = new ArrayList<>();
@@ -47,6 +49,20 @@ public final class MetaState {
   /** Sets who learns of each stream that changes. It runs under the lock and must not block. */
   public synchronized void onChange(Consumer<StreamId> changed) {
     listener = changed;
+  }
+
+  /**
+   * Names this server, before the first entry.
+   *
+   * @param hasReplica whether the server has a stream with a creation time; runs under the lock
+   */
+  public synchronized void watch(String self, BiPredicate<StreamId, Long> hasReplica) {
+    dismissals.watch(self, hasReplica);
+  }
+
+  /** Whether this server has seen its replica of a stream deleted, moved or replaced. */
+  public synchronized boolean isDismissed(StreamId id, long created) {
+    return dismissals.has(id, created);
   }
 
   /** Applies an entry. False if the entry was decided on another revision, or is unreadable. */
@@ -65,6 +81,7 @@ public final class MetaState {
 
   private void change(JsonObject change) {
     long next = revision + 1;
+    dismissals.prune();
     readServers(change);
     for (JsonObject fields : change.objects("streams")) {
       Assignment assignment = Assignment.read(fields, next);
@@ -72,6 +89,8 @@ public final class MetaState {
       stream(assignment.id())
           .filter(former -> former.created() == assignment.created())
           .ifPresent(former -> bury(former, next));
+      stream(assignment.id())
+          .ifPresent(former -> dismissals.replaced(former, Optional.of(assignment)));
       put(assignment);
       assignment.peers().forEach(peer -> tombstones.remove(tombstone(peer, assignment)));
     }
@@ -112,6 +131,7 @@ public final class MetaState {
   private void put(Assignment assignment) {
     StreamId id = assignment.id();
     accounts.computeIfAbsent(id.account(), name -> new TreeMap<>()).put(id.name(), assignment);
+    dismissals.assigned(assignment);
     isUsed = true;
     listener.accept(id);
   }
@@ -119,6 +139,7 @@ public final class MetaState {
   private void delete(Assignment former, long at) {
     bury(former, at);
     durables.remove(former.id());
+    dismissals.replaced(former, Optional.empty());
     accounts.get(former.id().account()).remove(former.id().name());
     accounts.remove(former.id().account(), Map.of());
     listener.accept(former.id());
@@ -140,6 +161,7 @@ public final class MetaState {
     out.name("streams").tree(streams().stream().map(Assignment::fields).toList());
     out.name("unread").tree(unread);
     durables.write(out);
+    dismissals.write(out);
     out.name("tombstones").beginArray();
     tombstones.forEach((tombstone, at) -> out.tree(tombstone.fields(at)));
     return out.endArray().endObject().bytes();
@@ -150,13 +172,21 @@ public final class MetaState {
         "snapshot",
         snapshot,
         all -> {
+          // An older snapshot comes from a group that has lost entries, and proves no deletion.
+          List<Assignment> former = all.number("revision") > revision ? streams() : List.of();
           clear();
+          dismissals.read(all);
           readServers(all);
           all.objects("streams")
               .forEach(each -> put(Assignment.read(each, each.number("revision"))));
           all.objects("tombstones")
               .forEach(each -> tombstones.put(Tombstone.read(each), each.number("revision")));
           tombstones.keySet().forEach(tombstone -> listener.accept(tombstone.stream()));
+          for (Assignment each : former) {
+            if (dismissals.replaced(each, stream(each.id()))) {
+              listener.accept(each.id());
+            }
+          }
           durables.read(all);
           isUsed = all.flag("used");
           revision = all.number("revision");

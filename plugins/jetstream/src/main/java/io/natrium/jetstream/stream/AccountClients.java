@@ -78,6 +78,10 @@ final class AccountClients {
     }
   }
 
+  synchronized List<String> accounts() {
+    return List.copyOf(byAccount.keySet());
+  }
+
   private synchronized List<AccountClient> of(String account) {
     return List.copyOf(byAccount.getOrDefault(account, List.of()));
   }

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consensus.ConsensusGroup;
 import io.natrium.jetstream.consensus.GroupHost;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Brings requests about replicas to their shards. Thread: any. */
@@ -112,7 +114,59 @@ final class HostedReplicas implements Replicas {
     for (String account : streams.accounts()) {
       streams.local(account).names().forEach(name -> find(account, name).ifPresent(all::add));
     }
+    all.removeIf(each -> OrphanConfig.isOrphan(each.stream()));
     return all;
+  }
+
+  @Override
+  public CompletionStage<List<Orphan>> orphans() {
+    CompletionStage<List<Orphan>> all = CompletableFuture.completedStage(List.of());
+    for (String account : streams.accounts()) {
+      for (String name : streams.local(account).names()) {
+        if (OrphanConfig.isOrphan(name)) {
+          all =
+              all.thenCombine(
+                  with(account, name, (shard, stream) -> describe(stream)), HostedReplicas::plus);
+        }
+      }
+    }
+    return all;
+  }
+
+  private static CompletionStage<Orphan> describe(Stream stream) {
+    StreamMessages messages = stream.messages();
+    return CompletableFuture.completedStage(
+        new Orphan(
+            stream.account(),
+            stream.name(),
+            stream.created(),
+            messages.count(),
+            messages.bytes(),
+            messages.lastSequence()));
+  }
+
+  private static List<Orphan> plus(List<Orphan> some, Orphan another) {
+    List<Orphan> all = new ArrayList<>(some);
+    all.add(another);
+    return all;
+  }
+
+  @Override
+  public CompletionStage<?> setAside(String account, String name) {
+    return with(
+        account, name, (shard, stream) -> new Orphans(shard).setAside(stream).thenRun(() -> {}));
+  }
+
+  @Override
+  public CompletionStage<?> reinstate(String account, String orphan) {
+    ErrorCode.STREAM_NAME_IN_USE.when(find(account, OrphanConfig.formerName(orphan)).isPresent());
+    return with(
+        account, orphan, (shard, stream) -> new Orphans(shard).reinstate(stream).thenRun(() -> {}));
+  }
+
+  private <T> CompletionStage<T> with(
+      String account, String name, BiFunction<Shard, Stream, CompletionStage<T>> call) {
+    return streams.local(account).onShard(name, call);
   }
 
   @Override

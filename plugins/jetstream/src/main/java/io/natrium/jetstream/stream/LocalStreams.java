@@ -179,6 +179,11 @@ final class LocalStreams implements AccountStreams {
     return result;
   }
 
+  /** Does something with a stream, also an offline one, on the thread of its shard. */
+  <T> CompletionStage<T> onShard(String name, BiFunction<Shard, Stream, CompletionStage<T>> body) {
+    return evenOffline(name, place -> body.apply(place.shard(), place.stream()));
+  }
+
   /** Adds a record to the log whose result is that of the request. */
   private CompletionStage<Long> change(String name, Change change) {
     return with(name, place -> write(place, change));

@@ -64,8 +64,25 @@ public interface Replicas {
   /** A stream, if this server has it. */
   Optional<Local> find(String account, String stream);
 
-  /** All streams of this server. */
+  /** All streams of this server, without the orphans. */
   List<Local> all();
+
+  /**
+   * A replica that this server keeps and does not serve.
+   *
+   * @param name its former name, a slash and a number
+   * @param created ns since 1970
+   */
+  record Orphan(
+      String account, String name, long created, long messages, long bytes, long lastSequence) {}
+
+  CompletionStage<List<Orphan>> orphans();
+
+  /** Stops serving a stream, and keeps its messages and consumers as an orphan. */
+  CompletionStage<?> setAside(String account, String stream);
+
+  /** Serves an orphan under its former name again, with one replica. */
+  CompletionStage<?> reinstate(String account, String orphan);
 
   /**
    * Lets the groups of an account replicate in that account (ACC-23).

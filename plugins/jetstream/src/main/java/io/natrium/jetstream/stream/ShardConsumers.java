@@ -22,6 +22,22 @@ public interface ShardConsumers {
   /** Takes the consumers of a stream out of the shard's records, because the stream has a group. */
   ConsumerReplica replicate(long stream);
 
+  /**
+   * Stops the consumers of a stream that has lost its group or has another name, and keeps them
+   * until {@link #resume} or the end of the recovery.
+   *
+   * @return follows its messages from now on
+   */
+  StreamListener rehost(HostedStream stream);
+
+  /**
+   * Runs the consumers after {@link #rehost}, unless the stream is offline.
+   *
+   * @param reason why the stream itself is offline, empty if it is not
+   * @return why the stream is offline, empty if it is not
+   */
+  String resume(long stream, String reason, long now);
+
   /** The configuration of a stream was changed. */
   void configure(long stream, StreamConfig changed);
 

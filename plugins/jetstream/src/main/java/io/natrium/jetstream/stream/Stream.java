@@ -72,6 +72,7 @@ final class Stream {
   /** Bytes that are counted as in use. */
   private long counted;
 
+  private int tier;
   private long countedHeap;
 
   /** Makes a stream from its state, behind which its messages are restored. */
@@ -342,7 +343,8 @@ final class Stream {
 
   /** Brings the usage of its account up to date. */
   void count() {
-    usage.add(config.storage(), messages.bytes() - counted);
+    tier = counted == 0 ? StorageUsage.tierOf(config) : tier;
+    usage.add(config.storage(), tier, messages.bytes() - counted);
     counted = messages.bytes();
     countedHeap =
         usage.heap().follow(countedHeap, isDeleted ? 0 : messages.memory() + ids.memory());
@@ -507,6 +509,9 @@ final class Stream {
     republisher = Republisher.of(changed);
     boolean isTighter = changed.maxMsgsPerSubject() != config.maxMsgsPerSubject();
     upcoming = changed.equals(upcoming) ? changed : upcoming; // so that they compare at once
+    acknowledgement = Answer.start(changed.name(), domain);
+    usage.add(config.storage(), tier, -counted);
+    counted = 0;
     config = changed;
     publishing.configure(changed);
     ingest.configure(changed);

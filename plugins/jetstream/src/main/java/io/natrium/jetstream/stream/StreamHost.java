@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -45,10 +46,16 @@ import java.util.function.Supplier;
  */
 public final class StreamHost implements HealthCheck {
 
-  /** Up to how many bytes of its account on this server a stream takes messages; -1 for any. */
-  @FunctionalInterface
+  /** The share of an account's limits that is left to this server. */
   public interface Allowance {
+    /**
+     * The max bytes for streams with a number of replicas, -1 for none. With tiers it is compared
+     * with the bytes of that tier here; without, with the bytes of each stream here times its
+     * replicas.
+     */
     long bytes(String account, Storage kind, int replicas);
+
+    boolean hasTiers(String account);
   }
 
   /** What the blocks of a shard in memory are left as, with the version of their format. */
@@ -61,7 +68,11 @@ public final class StreamHost implements HealthCheck {
   private final Path directory;
   private final AccountClients clients;
   private final PluginExecutors executors;
+  private final Function<String, Optional<AccountLimits>> limits;
+
+  /** Null unless the server is in a cluster. */
   private volatile Allowance allowance;
+
   private final Function<Shard, ShardConsumers> consumers;
   private final Function<Shard, ShardSources> sources;
   private final StorageUsage usage;
@@ -82,6 +93,11 @@ public final class StreamHost implements HealthCheck {
   /** The shards that are open, for threads that must not wait for one to be opened. */
   private final List<Shard> shards = new CopyOnWriteArrayList<>();
 
+  /** Null unless a server without a cluster opens the store of a cluster's member. */
+  private HostedReplicas leaving;
+
+  private CompletionStage<Void> leftCluster;
+  private volatile boolean isPaused;
   private boolean isClosed;
 
   /**
@@ -102,10 +118,11 @@ public final class StreamHost implements HealthCheck {
       Function<Shard, ShardSources> sources) {
     this.options = options;
     this.directory = directory;
-    clients = new AccountClients(sessions, account -> limits.apply(account).isPresent());
+    clients =
+        new AccountClients(sessions, account -> !isPaused && limits.apply(account).isPresent());
     this.executors = executors;
-    allowance =
-        (account, kind, copies) -> limits.apply(account).map(each -> each.max(kind)).orElse(-1L);
+    this.limits = limits;
+
     this.consumers = consumers;
     this.sources = sources;
     usage = new StorageUsage(null, (kind, copies) -> limit(kind));
@@ -130,16 +147,50 @@ public final class StreamHost implements HealthCheck {
   /**
    * Recovers the streams in files, if there are any. A server that could not keep any must not
    * start. Blocks.
+   *
+   * @param peer the id that this server has, or had, in a cluster
    */
-  public synchronized void open() throws IOException {
+  public synchronized void open(String peer) throws IOException {
     try {
       Files.createDirectories(directory.getParent());
     } catch (IOException e) {
       throw new IOException("could not create storage directory: " + e, e);
     }
-    if (replicas != null || !Files.notExists(directory)) {
-      files = openFiles();
+    try {
+      if (replicas != null || !Files.notExists(directory)) {
+        files = openFiles();
+      }
+    } catch (IOException | UncheckedIOException e) {
+      if (!StoreHasGroupsException.isCauseOf(e)) {
+        throw e;
+      }
+      leaveCluster(peer);
     }
+  }
+
+  /** Recovers the groups, whose client never connects, only to dissolve them. */
+  private void leaveCluster(String peer) throws IOException {
+    workers.shutdown();
+    LocalPeer alone = new LocalPeer(peer, new AccountClient(), "_", LocalPeer.HEARTBEAT);
+    leaving = new HostedReplicas(this, alone, (account, stream, status) -> {});
+    files = openFiles();
+    try {
+      leftCluster.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      files.close().toCompletableFuture().join();
+      throw new IOException("could not take the streams out of their groups", e.getCause());
+    }
+  }
+
+  /** Keeps all streams and consumers unsubscribed. Call it before {@link #open}. */
+  public void pauseClients() {
+    isPaused = true;
+  }
+
+  /** Ends {@link #pauseClients}. */
+  public void resumeClients() {
+    isPaused = false;
+    clients.accounts().forEach(clients::follow);
   }
 
   /** Lets the streams have Raft groups. Call it before {@link #open}, and use the result after. */
@@ -163,7 +214,7 @@ public final class StreamHost implements HealthCheck {
   }
 
   /** The accounts that may have streams. */
-  Set<String> accounts() {
+  public Set<String> accounts() {
     return accounts.keySet();
   }
 
@@ -222,12 +273,26 @@ public final class StreamHost implements HealthCheck {
 
   LocalStreams local(String account) {
     return accounts.computeIfAbsent(
-        account,
-        name ->
-            new LocalStreams(
-                name,
-                new StorageUsage(usage, (kind, copies) -> allowance.bytes(name, kind, copies)),
-                config -> shard(name, config)));
+        account, name -> new LocalStreams(name, usageOf(name), config -> shard(name, config)));
+  }
+
+  private StorageUsage usageOf(String account) {
+    Allowance share = allowance;
+    return share == null
+        ? new StorageUsage(
+            usage, (kind, copies) -> limits.apply(account).map(each -> each.max(kind)).orElse(-1L))
+        : new StorageUsage(
+            usage,
+            (kind, copies) -> share.bytes(account, kind, copies),
+            () ->
+                share.hasTiers(account)
+                    ? StorageUsage.Billing.BY_TIER
+                    : StorageUsage.Billing.EACH_REPLICA);
+  }
+
+  /** Bytes that an account has on this server in streams with a number of replicas. */
+  public long used(String account, Storage kind, int replicas) {
+    return local(account).bytes().get(kind, replicas);
   }
 
   /**
@@ -260,7 +325,7 @@ public final class StreamHost implements HealthCheck {
                 new Problem("JetStream " + failure).remedy("see the log, and restart the server"));
   }
 
-  /** Replaces the limits of accounts by this server's share of them. */
+  /** Replaces the limits of accounts by this server's share of them, before {@link #open}. */
   public void allow(Allowance share) {
     allowance = share;
   }
@@ -355,6 +420,16 @@ public final class StreamHost implements HealthCheck {
   }
 
   private final class FileSetting extends HostSetting {
+    @Override
+    public ShardReplicas replicas(Shard shard, RecordLog journal) {
+      if (leaving == null) {
+        return super.replicas(shard, journal);
+      }
+      ShardReplicas former =
+          leaving.of(shard, journal, GroupHost.Limits.of(options.get().cluster(), 1));
+      leftCluster = former.log().leaveCluster();
+      return former;
+    }
 
     @Override
     public RecordLog open(Executor owner) throws IOException {

@@ -281,6 +281,18 @@ final class StreamReplica implements ReplicatedState {
     failed.forEach(each -> each.completeExceptionally(ErrorCode.CLUSTER_NOT_AVAILABLE.exception()));
   }
 
+  @Override
+  public void dissolved() {
+    stream.replica(null);
+    stream.messages().losses().repairBy(null);
+    shard.table().rehost(stream, shard.now());
+  }
+
+  @Override
+  public String title() {
+    return "'" + stream.account() + " > " + stream.name() + "'";
+  }
+
   private void become(Role next) {
     role = next;
     shard.table().announce(stream);

@@ -2,6 +2,7 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.store.ApplyError;
 import io.natrium.jetstream.store.Record;
@@ -176,10 +177,13 @@ final class StreamTable implements RecordLog.Applier {
       return false;
     }
     LOG.warn(
-        "Stream '{} > {}' is offline: {}. Start the release that wrote it, or delete what is unsupported and restart",
+        "Stream '{} > {}' is offline: {}. {}",
         stream.account(),
         stream.name(),
-        stream.offline());
+        stream.offline(),
+        OrphanConfig.isOrphan(stream.name())
+            ? Orphans.REMEDY
+            : "Start the release that wrote it, or delete what is unsupported and restart");
     return true;
   }
 
@@ -193,15 +197,37 @@ final class StreamTable implements RecordLog.Applier {
     streams[at] = stream;
     stream.onSettled(settled::add);
     stream.onDue(time -> listener.alarm(stream, time));
-    stream.listener(
-        consumers.add(
-            new HostedStream(
-                stream.account(), number, stream.config(), stream.messages(), stream.heap())));
+    stream.listener(consumers.add(hosted(stream)));
     onAdded.accept(stream);
     if (!isRecovering) {
       stream.recovered();
       listener.changed(stream);
     }
+  }
+
+  private static HostedStream hosted(Stream stream) {
+    return new HostedStream(
+        stream.account(), stream.number(), stream.config(), stream.messages(), stream.heap());
+  }
+
+  /** Sets a stream up again that has lost its group or has another name. */
+  void rehost(Stream stream, long now) {
+    stream.listener(consumers.rehost(hosted(stream)));
+    if (!isRecovering) {
+      stream.follow();
+      stream.offline(consumers.resume(stream.number(), stream.offline(), now));
+      listener.changed(stream);
+      listener.alarm(stream, now);
+    }
+  }
+
+  private void rename(Stream stream, Record stored, long position) {
+    long now = stored.time();
+    if (!isRecovering) {
+      listener.removed(stream);
+    }
+    stream.apply(stored, position);
+    rehost(stream, now);
   }
 
   static boolean isOfConsumer(RecordType type) {
@@ -230,9 +256,7 @@ final class StreamTable implements RecordLog.Applier {
   /** Without their groups, entries that were never committed would take effect. */
   private static void refuseGroups(Record stored) {
     if (stored.type() == RecordType.GROUP) {
-      throw new UncheckedIOException(
-          new IOException(
-              "The store belongs to a member of a cluster. Start the server with its cluster block, or use another store_dir"));
+      throw new UncheckedIOException(new StoreHasGroupsException());
     }
   }
 
@@ -277,7 +301,9 @@ final class StreamTable implements RecordLog.Applier {
     }
     long ticket = stored.sequence();
     long result = at;
-    if (stream != null) {
+    if (stream != null && type == RecordType.STREAM && Orphans.isRenamed(stream, stored)) {
+      rename(stream, stored, position);
+    } else if (stream != null) {
       result = put(stream, stored, position);
     } else if (type == RecordType.STREAM) {
       add(at, StreamState.read(stored));

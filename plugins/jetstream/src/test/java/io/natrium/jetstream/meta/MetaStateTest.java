@@ -111,4 +111,35 @@ class MetaStateTest {
     assertEquals(Map.of(), copy().durables(ID));
     assertEquals(0, state.durableBytes());
   }
+
+  @Test
+  void shouldKnowFromASnapshotAloneThatItsReplicaWasMovedOrDeleted() {
+    commit(new MetaChange().put(stream(1, "{}", "a")));
+    byte[] oldDisk = state.snapshot();
+    for (MetaChange change :
+        List.of(new MetaChange().put(stream(1, "{}", "b")), new MetaChange().delete(ID))) {
+      commit(change);
+      commit(new MetaChange().discarded("a", state.revision()));
+      MetaState returning = new MetaState();
+      returning.watch("a", (id, created) -> true);
+      returning.restore(oldDisk);
+      assertFalse(returning.isDismissed(ID, 1));
+      returning.restore(state.snapshot());
+      MetaState restarted = new MetaState();
+      restarted.watch("a", (id, created) -> true);
+      restarted.restore(returning.snapshot());
+      assertTrue(restarted.isDismissed(ID, 1));
+      restarted.apply(new MetaChange().put(stream(1, "{}", "a")).entry(restarted.revision()));
+      assertFalse(restarted.isDismissed(ID, 1));
+    }
+  }
+
+  @Test
+  void shouldNotTakeLostEntriesForADeletion() {
+    byte[] earlier = state.snapshot();
+    state.watch("a", (id, created) -> true);
+    commit(new MetaChange().put(stream(1, "{}", "a")));
+    state.restore(earlier);
+    assertFalse(state.isDismissed(ID, 1));
+  }
 }

@@ -64,4 +64,14 @@ class NoConsumers implements ShardConsumers {
 
   @Override
   public void describe(long stream, Consumer<Record> states) {}
+
+  @Override
+  public StreamListener rehost(HostedStream stream) {
+    return StreamListener.NOBODY;
+  }
+
+  @Override
+  public String resume(long stream, String reason, long now) {
+    return reason;
+  }
 }

@@ -1,0 +1,71 @@
+package io.natrium.jetstream.cluster;
+
+import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.stream.Replicas;
+import io.natrium.jetstream.stream.StreamHost;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the streams of a starting server from clients until it knows that they are still its own. A
+ * stream with one replica needs no other server, so nothing else would stop a stale one. Owner: the
+ * control thread; any thread may ask.
+ */
+final class Admission {
+  private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+
+  /** Longer than an election. Without a meta leader, availability goes before the check. */
+  private static final Duration MAX_WITHOUT_LEADER = Duration.ofSeconds(5);
+
+  private static final Duration MAX_WAIT = Duration.ofSeconds(15);
+
+  private final Node node;
+  private final Reconciler reconciler;
+  private final StreamHost host;
+  private Deadline forLeader = Deadline.in(MAX_WITHOUT_LEADER);
+  private Deadline atLatest = Deadline.in(MAX_WAIT);
+  private volatile boolean isOpen;
+
+  /** Pauses the clients of a host that is not open yet. */
+  Admission(Node node, Reconciler reconciler, StreamHost host) {
+    this.node = node;
+    this.reconciler = reconciler;
+    this.host = host;
+    host.pauseClients();
+  }
+
+  boolean isOpen() {
+    return isOpen;
+  }
+
+  /** The store is open. */
+  void start() {
+    forLeader = Deadline.in(MAX_WITHOUT_LEADER);
+    atLatest = Deadline.in(MAX_WAIT);
+    if (node.replicas().all().stream().noneMatch(Admission::mayLeadAlone)) {
+      open();
+    }
+  }
+
+  private static boolean mayLeadAlone(Replicas.Local replica) {
+    return replica.group().filter(group -> Reconciler.voters(group.status()).size() > 1).isEmpty();
+  }
+
+  void tick() {
+    if (isOpen) {
+      return;
+    }
+    if (node.meta().hasSynced() && !reconciler.hasStaleReplicas()) {
+      open();
+    } else if (atLatest.isOver() || (forLeader.isOver() && node.meta().leader().isEmpty())) {
+      LOG.warn("JetStream serves its streams before the meta leader has confirmed them");
+      open();
+    }
+  }
+
+  private void open() {
+    host.resumeClients();
+    isOpen = true;
+  }
+}

@@ -1,0 +1,79 @@
+package io.natrium.jetstream.cluster;
+
+import io.natrium.jetstream.consensus.GroupStatus;
+import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.KnownServer;
+import io.natrium.jetstream.meta.Reconfiguration;
+import io.natrium.jetstream.meta.StreamId;
+import io.natrium.jetstream.stream.Replicas;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Judges whether a replica in the store is the one that the cluster means. It may not be after a
+ * start with an old copy of the disk, or with another {@code server_name}. Thread: any.
+ */
+record Ownership(Node node) {
+  /** Why a replica must not be served; empty if it may. */
+  Optional<String> whyStale(StreamId id, Replicas.Local replica) {
+    Optional<Assignment> assigned = node.state().stream(id);
+    if (node.state().isDismissed(id, replica.created())) {
+      return Optional.of(assigned.isEmpty() ? "was deleted" : "was moved or replaced");
+    }
+    if (assigned.isEmpty()) {
+      return Optional.empty();
+    }
+    Assignment stream = assigned.get();
+    if (stream.created() != replica.created()) {
+      return Optional.of("is not the stream of that name that the cluster has");
+    }
+    if (mayBeRenamed(stream)) {
+      return Optional.empty();
+    }
+    if (!stream.peers().contains(node.self())) {
+      return Optional.of("is on other servers");
+    }
+    return isOutgrown(stream, replica)
+        ? Optional.of("has got other replicas since this copy")
+        : Optional.empty();
+  }
+
+  /** The servers that had the stream when its servers last stopped changing. */
+  private static List<String> origin(Assignment stream) {
+    return stream.change().map(Reconfiguration::origin).orElse(stream.holders()).peers();
+  }
+
+  /** Whether the replica here may be that of an offline server, which this one was before. */
+  boolean mayBeRenamed(Assignment stream) {
+    List<String> origin = origin(stream);
+    return !origin.contains(node.self())
+        && !origin.stream().allMatch(node.peers()::isOnline)
+        && (origin.size() == 1 || !stream.peers().contains(node.self()));
+  }
+
+  /** Whether a replica that needs no other server would compete with a group that has several. */
+  private boolean isOutgrown(Assignment stream, Replicas.Local replica) {
+    if (replica.group().isEmpty()) {
+      return !origin(stream).equals(List.of(node.self()));
+    }
+    GroupStatus status = replica.group().get().status();
+    return status.isLeader()
+        && Reconciler.voters(status).size() == 1
+        && stream.change().isEmpty()
+        && stream.peers().size() > 1;
+  }
+
+  /** Whether an operator has given up the only server of a stream whose replica is here. */
+  boolean mayClaim(Assignment stream, Replicas.Local replica) {
+    List<String> origin = origin(stream);
+    String former = origin.get(0);
+    // A member that has just joined has no state, and names other voters.
+    boolean isOnlyReplica =
+        replica.group().map(group -> Reconciler.voters(group.status()).equals(origin)).orElse(true);
+    return origin.size() == 1
+        && isOnlyReplica
+        && mayBeRenamed(stream)
+        && (!stream.target().peers().contains(former)
+            || node.state().server(former).filter(KnownServer::isMember).isEmpty());
+  }
+}
