@@ -7,9 +7,11 @@ import io.natrium.jetstream.stream.Shard;
 import io.natrium.jetstream.stream.ShardSources;
 import io.natrium.jetstream.stream.SourceInfo;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -81,6 +83,18 @@ public final class HostedSources implements ShardSources {
       }
     }
     return new OriginConsumer(shard, stream, Origin.of(source, isMirror), domain, this::wake);
+  }
+
+  @Override
+  public Set<String> addedWithStart(StreamConfig former, StreamConfig changed) {
+    Set<String> names = new HashSet<>();
+    for (StreamSource source : changed.sources()) {
+      if (source.optStartSeq() > 0 || source.optStartTime().isPresent()) {
+        names.add(Origin.of(source, false).name());
+      }
+    }
+    former.sources().forEach(source -> names.remove(Origin.of(source, false).name()));
+    return names;
   }
 
   @Override

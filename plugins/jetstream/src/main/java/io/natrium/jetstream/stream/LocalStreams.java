@@ -209,6 +209,13 @@ final class LocalStreams implements AccountStreams {
             config.name(),
             (stream, ticket, now) -> {
               bytes.heap().require(weight(config) - weight(stream.config()));
+              SourceRewind.rewind(
+                  stream,
+                  places
+                      .get(stream.name())
+                      .shard()
+                      .sources()
+                      .addedWithStart(stream.config(), config));
               stream.update(config, ticket, now);
             })
         .thenCompose(changed -> info(config.name()));

@@ -1,6 +1,8 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.config.StreamConfig;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What the streams of a {@link Shard} copy from others, as the shard uses it. Owner: the shard's
@@ -29,6 +31,11 @@ public interface ShardSources {
 
   /** A stream can be used, or has another configuration. */
   void changed(CopyingStream stream);
+
+  /** The names of the sources that an update adds with a start sequence or time. */
+  default Set<String> addedWithStart(StreamConfig former, StreamConfig changed) {
+    return Set.of();
+  }
 
   /** A stream is gone. */
   void removed(CopyingStream stream);

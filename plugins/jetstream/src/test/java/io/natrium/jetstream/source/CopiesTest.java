@@ -152,4 +152,39 @@ class CopiesTest {
     setSources("UPDATE");
     awaitConsumersOf();
   }
+
+  private void readd(boolean purge, String start) {
+    server.api("STREAM.UPDATE.S", "{'name':'S','subjects':['s']}");
+    if (purge) {
+      server.api("STREAM.PURGE.S", "");
+    }
+    server.api(
+        "STREAM.UPDATE.S", "{'name':'S','subjects':['s'],'sources':[{'name':'O'" + start + "}]}");
+  }
+
+  /** Waits for a new message of the origin, and gives the number of copies then. */
+  private long copies() throws Exception {
+    String payload = "after " + server.state("O").number("last_seq");
+    server.ask("O", payload);
+    await(() -> server.payload("S", server.state("S").number("last_seq")).equals(payload));
+    return server.state("S").number("messages");
+  }
+
+  @Test
+  void sourceThatIsAddedAgainBeginsAtItsStartUnlessItsCopiesAreStillThere() throws Exception {
+    server.ask("O", "2");
+    server.api(
+        "STREAM.CREATE.S",
+        "{'name':'S','subjects':['s'],'sources':[{'name':'O','opt_start_seq':3}]}");
+    assertEquals(1, copies());
+    readd(false, ",'opt_start_seq':2");
+    assertEquals(2, copies());
+    readd(true, "");
+    assertEquals(1, copies());
+    readd(true, ",'opt_start_seq':2");
+    assertEquals(5, copies());
+    readd(true, ",'opt_start_time':'2020-01-01T00:00:00Z'");
+    server.start("");
+    assertEquals(7, copies());
+  }
 }
