@@ -56,4 +56,18 @@ class LostStateTest {
       assertKept(api, "DISK");
     }
   }
+
+  @Test
+  @Tag("long")
+  void shouldBeginAnewWithItsDurableConsumersWhenTheOnlyServerIsRemoved() {
+    try (ClusterApi api = ClusterApi.start(3)) {
+      ok(api.create(0, "LOST", ON_1));
+      ok(api.update(0, "LOST", "'retention':'interest'"));
+      define(api, "LOST", "'max_deliver':5");
+      api.cluster().server(1).stop();
+      ok(api.system(0, "SERVER.REMOVE", "{'peer':'test-1'}"));
+      assertKept(api, "LOST");
+      api.cluster().awaitHealthy();
+    }
+  }
 }

@@ -14,6 +14,8 @@ import java.util.Optional;
  * start with an old copy of the disk, or with another {@code server_name}. Thread: any.
  */
 record Ownership(Node node) {
+  private static final long CLAIM_MILLIS = 5_000;
+
   /** Why a replica must not be served; empty if it may. */
   Optional<String> whyStale(StreamId id, Replicas.Local replica) {
     Optional<Assignment> assigned = node.state().stream(id);
@@ -75,5 +77,25 @@ record Ownership(Node node) {
         && mayBeRenamed(stream)
         && (!stream.target().peers().contains(former)
             || node.state().server(former).filter(KnownServer::isMember).isEmpty());
+  }
+
+  /**
+   * Whether this server waits in vain for the only replica of a stream, whose server was removed
+   * while it was offline. A renamed server has had time to claim the stream by then.
+   */
+  boolean isLostForGood(Assignment stream) {
+    List<String> origin = origin(stream);
+    return origin.size() == 1
+        && stream.target().peers().equals(List.of(node.self()))
+        && node.isBlank(stream)
+        && !node.peers().isOnline(origin.get(0))
+        && node.state().durablesSince() > 0 // an older meta leader would keep the removed server
+        && node.state()
+            .server(origin.get(0))
+            .filter(
+                server ->
+                    !server.isMember()
+                        && System.currentTimeMillis() - server.removed() > CLAIM_MILLIS)
+            .isPresent();
   }
 }

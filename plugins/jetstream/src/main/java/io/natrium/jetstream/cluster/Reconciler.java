@@ -211,6 +211,9 @@ final class Reconciler {
   }
 
   private CompletionStage<?> setAside(StreamId id, String why) {
+    if (node.isClosed(id)) { // it has never had the state of its stream
+      return node.local().streams(id.account()).delete(id.name());
+    }
     LOG.warn("JetStream stops serving stream {} of its store, which {}", id, why);
     return node.replicas().setAside(id.account(), id.name());
   }
@@ -288,6 +291,13 @@ final class Reconciler {
 
   private Optional<Step> adjust(Assignment stream) {
     StreamId id = stream.id();
+    if (ownership.isLostForGood(stream)) {
+      return Optional.of(
+          () -> {
+            LOG.warn("JetStream stream {} has lost its only server and begins anew", id);
+            return ask(Decision.RENEW, stream);
+          });
+    }
     Optional<ConsensusGroup> group = node.group(id);
     if (!node.leads(id)) {
       return group

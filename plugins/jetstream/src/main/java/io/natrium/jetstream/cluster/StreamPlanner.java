@@ -91,7 +91,7 @@ final class StreamPlanner {
   }
 
   Assignment renew(Assignment lost) {
-    return found(lost.id(), lost.requireSupported().config(), lost.holders());
+    return found(lost.id(), lost.requireSupported().config(), lost.target());
   }
 
   Assignment claim(Assignment stream, String peer) {
