@@ -96,6 +96,22 @@ class StreamConsumersTest {
   }
 
   @Test
+  void reportsNoJobAsTerminatedWhoseAckACrashMayHaveLost() {
+    for (Retention retention : List.of(Retention.WORKQUEUE, Retention.LIMITS)) {
+      consumers = of(retention);
+      ConsumerConfig config = create("A", Action.ANY, each -> each).config();
+      consumers.delete("A", it.now);
+      long job = it.stream.store("a", "x", it.now);
+      ConsumerState state = new ConsumerState(AckPolicy.EXPLICIT, new Start(job, 0));
+      state.take(Progress.Step.DELIVERED, job, it.now);
+      it.stream.messages.remove(job);
+      consumers.restore(new ConsumerRecord("A", config, it.now, state), it.now);
+      assertEquals(0, consumers.info("A", it.now).ackPending());
+      assertEquals(retention == Retention.LIMITS ? 1 : 0, it.takeEvents().size());
+    }
+  }
+
+  @Test
   void letsNoTwoConsumersOfAWorkQueueHaveAMessage() {
     consumers = of(Retention.WORKQUEUE);
     UnaryOperator<ConsumerConfig.Builder> some = config -> config.filterSubject("a.*");

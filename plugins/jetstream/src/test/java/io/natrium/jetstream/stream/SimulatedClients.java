@@ -177,7 +177,8 @@ final class SimulatedClients implements SimulatedWorld.Node {
       assertFalse(
           confirmed.contains(sequence),
           "a message comes again after its acknowledgement was confirmed");
-      delivered.add(sequence);
+      boolean isFirst = message.reply().split("\\.", -1)[4].equals("1");
+      assertTrue(delivered.add(sequence) || !isFirst, "a second delivery counts as the first");
       request(message.reply(), "", "+ACK", answer -> confirmed.add(sequence));
     }
   }
