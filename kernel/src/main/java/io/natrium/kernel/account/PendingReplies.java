@@ -7,12 +7,12 @@ import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionIndex;
 import io.natrium.spi.account.AccountExport.ResponseType;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -24,6 +24,11 @@ import java.util.function.Predicate;
 public final class PendingReplies {
 
   private static final int MOST = 1 << 20;
+  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+  /** Bytes of heap that a route takes beside the reply subject of the requester. */
+  private static final int OVERHEAD = 240;
+
   private static final int RANDOM = 12;
   private static final char[] DIGITS =
       "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz".toCharArray();
@@ -60,6 +65,7 @@ public final class PendingReplies {
   /** The reply subject for the service, by the inbox whose subjects share it. */
   private final ConcurrentMap<Inbox, byte[]> byInbox = new ConcurrentHashMap<>();
 
+  private final AtomicLong held = new AtomicLong();
   private volatile boolean subscribed;
 
   PendingReplies(SubscriptionIndex index) {
@@ -106,7 +112,7 @@ public final class PendingReplies {
       long threshold,
       Object timing,
       boolean shared) {
-    if (byReply.size() >= MOST) {
+    if (byReply.size() >= MOST || held.get() > MAX_BYTES) {
       return null;
     }
     byte[] reply = (prefix + random(RANDOM)).getBytes(US_ASCII);
@@ -119,6 +125,7 @@ public final class PendingReplies {
             timing,
             shared,
             new long[] {System.nanoTime()});
+    held.addAndGet(OVERHEAD + subject.length);
     byReply.put(ByteKey.of(reply, 0, reply.length), route);
     return reply;
   }
@@ -197,7 +204,15 @@ public final class PendingReplies {
   }
 
   public Route forget(byte[] reply) {
-    return byReply.remove(ByteKey.of(reply, 0, reply.length));
+    return forget(ByteKey.of(reply, 0, reply.length));
+  }
+
+  private Route forget(ByteKey reply) {
+    Route route = byReply.remove(reply);
+    if (route != null) {
+      held.addAndGet(-OVERHEAD - route.subject().length);
+    }
+    return route;
   }
 
   /**
@@ -208,16 +223,14 @@ public final class PendingReplies {
     if (byReply.isEmpty()) {
       return;
     }
-    for (Iterator<Route> routes = byReply.values().iterator(); routes.hasNext(); ) {
-      Route route = routes.next();
-      if (now - route.touched()[0] > route.threshold()) {
-        routes.remove();
-        lost.accept(route, false);
-      } else if (route.timing() != null && abandoned.test(route)) {
-        routes.remove();
-        lost.accept(route, true);
-      }
-    }
+    byReply.forEach(
+        (reply, route) -> {
+          boolean isLate = now - route.touched()[0] > route.threshold();
+          if ((isLate || route.timing() != null && abandoned.test(route))
+              && forget(reply) != null) {
+            lost.accept(route, !isLate);
+          }
+        });
     byInbox.values().removeIf(reply -> find(reply, 0, reply.length) == null);
   }
 }

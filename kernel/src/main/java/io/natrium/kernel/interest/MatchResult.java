@@ -144,6 +144,17 @@ public final class MatchResult {
   }
 
   /** Another server gets a message once, however many of its subjects match. */
+  /** Bytes of heap that it takes, roughly: each receiver has the subject in its head. */
+  long weight() {
+    long receivers = plain.length;
+    for (QueueGroup group : named) {
+      for (QueueGroup part = group; part != null; part = part.fallback()) {
+        receivers += part.members().length;
+      }
+    }
+    return 128 + keyLength + receivers * (72L + keyLength);
+  }
+
   private static List<SubscriptionEntry> plainEntries(MatchCollector found) {
     List<SubscriptionEntry> entries = new ArrayList<>(found.count());
     Set<OutboundBuffer> links = null;

@@ -1,5 +1,7 @@
 package io.natrium.kernel.interest;
 
+import java.util.Arrays;
+
 /**
  * An open hash table of results by subject. It grows up to a bound, and then replaces results.
  * Owned by one loop.
@@ -17,11 +19,15 @@ final class MatchTable {
   /** Places that one {@link #sweep} looks at: a fraction of a millisecond. */
   private static final int SWEPT_AT_ONCE = 1 << 13;
 
+  /** Clients choose the length of subjects and the number of receivers, so a count is no bound. */
+  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 64;
+
   private final SubscriptionIndex index;
   private final int largest;
   private MatchResult[] results = new MatchResult[SMALLEST];
   private int[] hashes = new int[SMALLEST];
   private int count;
+  private long bytes;
   private int victim;
   private int swept;
 
@@ -32,13 +38,13 @@ final class MatchTable {
   }
 
   /** The result for a subject, which may be invalid; null if there is none. */
-  MatchResult find(byte[] bytes, int offset, int length, int hash) {
+  MatchResult find(byte[] subject, int offset, int length, int hash) {
     int mask = hashes.length - 1;
     for (int i = 0; i < REACH; i++) {
       int place = (hash + i) & mask;
       if (hashes[place] == hash) {
         MatchResult result = results[place];
-        if (result != null && result.isFor(bytes, offset, length)) {
+        if (result != null && result.isFor(subject, offset, length)) {
           return result;
         }
       }
@@ -47,6 +53,10 @@ final class MatchTable {
   }
 
   void put(MatchResult result) {
+    if (bytes > MAX_BYTES) {
+      Arrays.fill(results, null);
+      move(SMALLEST);
+    }
     if (count > results.length / 2 && results.length < largest) {
       grow();
     }
@@ -62,15 +72,18 @@ final class MatchTable {
       if (results[place] == null) {
         free = free < 0 ? place : free;
       } else if (hashes[place] == hash) {
+        bytes += result.weight() - results[place].weight();
         results[place] = result;
         return;
       }
     }
     if (free < 0) {
       free = (hash + (victim++ & (REACH - 1))) & mask;
+      bytes -= results[free].weight();
     } else {
       count++;
     }
+    bytes += result.weight();
     results[free] = result;
     hashes[free] = hash;
   }
@@ -93,6 +106,7 @@ final class MatchTable {
     results = new MatchResult[length];
     hashes = new int[length];
     count = 0;
+    bytes = 0;
     swept = 0;
     for (MatchResult result : former) {
       if (result != null) {
@@ -112,6 +126,7 @@ final class MatchTable {
       if (result != null && !result.holds(index)) {
         results[swept] = null;
         count--;
+        bytes -= result.weight();
       }
     }
     if (end == results.length) {

@@ -4,6 +4,7 @@ import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.MappingTable;
 import io.natrium.kernel.account.StreamImport;
 import io.natrium.kernel.interest.ByteKey;
+import io.natrium.kernel.interest.SubscriptionBudget;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.session.Session;
@@ -32,11 +33,14 @@ final class LeafAccount implements LinkAccount {
 
   private final Publication mapped = new Publication();
   private final ByteKey probe = ByteKey.probe();
-  private Shadows shadows = new Shadows();
+  private final SubscriptionBudget.Share heap;
+  private Shadows shadows;
   private List<StreamImport> imports;
 
   LeafAccount(Session session, LinkSession link, LeafTerms terms) {
     this.session = session;
+    heap = link.heap();
+    shadows = new Shadows(heap);
     this.solicited = terms.solicited();
     this.account = session.account();
     this.imports = account.streamImports();
@@ -58,7 +62,8 @@ final class LeafAccount implements LinkAccount {
 
   @Override
   public void interest(byte[] subject, byte[] queue, int weight) {
-    if (weight > 0 && session.subscriptionsLeft() <= 0 && !linked.has(subject, queue)) {
+    boolean isFull = session.subscriptionsLeft() <= 0 || !heap.admits(subject, queue);
+    if (weight > 0 && isFull && !linked.has(subject, queue)) {
       session.sendError("maximum subscriptions exceeded");
     } else {
       linked.interest(subject, queue, weight);
@@ -83,7 +88,7 @@ final class LeafAccount implements LinkAccount {
     if (!imports.equals(account.streamImports())) {
       imports = account.streamImports();
       Shadows former = shadows;
-      shadows = new Shadows();
+      shadows = new Shadows(heap);
       linked.entries().forEach(entry -> shadows.follow(entry, account));
       former.withdraw();
     }

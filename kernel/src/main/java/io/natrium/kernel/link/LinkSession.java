@@ -5,6 +5,7 @@ import io.natrium.kernel.interest.LeafOrigin;
 import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.kernel.interest.MatchCache;
 import io.natrium.kernel.interest.QueueFallback;
+import io.natrium.kernel.interest.SubscriptionBudget;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionOwner;
 import io.natrium.kernel.options.WriteTimeout;
@@ -48,6 +49,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   private static final Logger LOG = LoggerFactory.getLogger(LinkSession.class);
 
   private final SessionEnvironment environment;
+  private final SubscriptionBudget.Share heap;
   private final ServerLinks links;
   private final StreamChannel channel;
   private final long id;
@@ -84,6 +86,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
       long id,
       OutboundBuffer outbound) {
     this.environment = environment;
+    heap = environment.connections().subscriptions().share();
     this.links = links;
     this.spec = spec;
     this.channel = channel;
@@ -199,6 +202,11 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
         outbound.bytes(),
         outbound.pending(),
         interests);
+  }
+
+  /** The heap that the interest of the other server takes. */
+  SubscriptionBudget.Share heap() {
+    return heap;
   }
 
   /** Counts subjects that the other server is interested in. */
@@ -350,6 +358,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     outbound.close(); // from here on it takes no messages, whatever the indexes still say
     accounts.values().forEach(LinkedAccount::end);
     accounts.clear();
+    heap.close();
     outbound.release();
     links.ended(this);
   }

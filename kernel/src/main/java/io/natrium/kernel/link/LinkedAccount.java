@@ -123,6 +123,8 @@ final class LinkedAccount implements LinkAccount, Publisher {
     if (entry != null) {
       interests.add(entry);
     }
+    link.heap().add(entry);
+    link.heap().remove(former);
     link.countInterests((entry == null ? 0 : 1) - (former == null ? 0 : 1));
     if (link.leaf() != null) {
       link.leaf().changed(former, entry, interests.size());

@@ -26,7 +26,7 @@ record ClientSubscriptions(ClientConnection connection, Session session, ClientT
       violateSubscription(subject, queue, sid);
     } else if (hasTooManyTokens(subject)) {
       violateTokens(subject, sid);
-    } else if (session.subscriptionsLeft() <= 0) {
+    } else if (!session.hasRoomFor(subject, queue)) {
       LOG.error("{} - maximum subscriptions exceeded", session.label());
       session.sendError("maximum subscriptions exceeded");
     } else if (session.subscription(sid, 0, sid.length) != null) {

@@ -1,5 +1,7 @@
 package io.natrium.kernel.session;
 
+import io.natrium.kernel.session.ConnectionSnapshot.Subscribed;
+import io.natrium.spi.auth.ClientDescription;
 import java.util.ArrayDeque;
 import java.util.List;
 
@@ -7,24 +9,53 @@ import java.util.List;
 public final class ClosedConnections {
 
   private final ArrayDeque<ConnectionSnapshot> latest = new ArrayDeque<>();
+  private final long maxBytes;
   private int most;
+  private long bytes;
+
+  /** Remembers no more than fit into so many bytes of heap. */
+  ClosedConnections(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** Bytes of heap that a snapshot takes, roughly. Clients choose the texts. */
+  private static long weight(ConnectionSnapshot closed) {
+    ClientDescription client = closed.client();
+    long weight =
+        512L
+            + client.name().length()
+            + client.language().length()
+            + client.version().length()
+            + closed.user().length();
+    for (Subscribed each : closed.end().orElseThrow().subscriptions()) {
+      weight +=
+          160L
+              + each.subject().length()
+              + each.sid().length()
+              + (each.queue() == null ? 0 : each.queue().length());
+    }
+    return weight;
+  }
+
+  private void trim() {
+    while (latest.size() > most || bytes > maxBytes) {
+      bytes -= weight(latest.removeFirst());
+    }
+  }
 
   /** Sets how many connections to remember, 0 or less for none. */
   public synchronized void remember(int connections) {
     most = Math.max(0, connections);
-    while (latest.size() > most) {
-      latest.removeFirst();
-    }
+    trim();
   }
 
   synchronized void add(ConnectionSnapshot closed) {
     if (most == 0) {
       return;
     }
-    if (latest.size() == most) {
-      latest.removeFirst();
-    }
     latest.addLast(closed);
+    bytes += weight(closed);
+    trim();
   }
 
   /** The remembered connections in the order in which they closed. */

@@ -1,6 +1,7 @@
 package io.natrium.kernel.session;
 
 import io.natrium.kernel.account.Account;
+import io.natrium.kernel.interest.SubscriptionBudget;
 import io.natrium.spi.session.CloseReason;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +23,9 @@ public final class Connections {
 
   private static final long WORTH_SHEDDING = 1 << 16;
 
+  /** Connections with their first subscriptions take about a third of this. */
+  private static final long HEAP_PER_CONNECTION = 16 << 10;
+
   private final ConcurrentMap<Long, Session> byId = new ConcurrentHashMap<>();
   private final ConcurrentMap<Account, Set<Session>> byAccount = new ConcurrentHashMap<>();
   private final ConcurrentMap<Long, Session> leafNodes = new ConcurrentHashMap<>();
@@ -31,7 +35,14 @@ public final class Connections {
   private final LongAdder slowConsumers = new LongAdder();
   private final LongAdder staleConnections = new LongAdder();
   private final AtomicBoolean shedding = new AtomicBoolean();
-  private final ClosedConnections closed = new ClosedConnections();
+  private final long heap = Runtime.getRuntime().maxMemory();
+  private final ClosedConnections closed = new ClosedConnections(heap / 32);
+  private final SubscriptionBudget subscriptions = new SubscriptionBudget(heap);
+
+  /** The heap for the subscriptions of all connections and links. */
+  public SubscriptionBudget subscriptions() {
+    return subscriptions;
+  }
 
   /** The next number of a connection, of clients and other servers alike. */
   public long nextId() {
@@ -41,7 +52,7 @@ public final class Connections {
   /** Adds a session; false if the server is full. */
   boolean enter(Session session, int most) {
     total.increment();
-    if (most < 0 || open.incrementAndGet() > most) {
+    if (most < 0 || open.incrementAndGet() > Math.min(most, heap / HEAP_PER_CONNECTION)) {
       if (most >= 0) {
         open.decrementAndGet();
       }

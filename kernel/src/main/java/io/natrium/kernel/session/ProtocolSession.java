@@ -236,7 +236,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
         || (mostTokens > 0 && Subjects.tokens(subject, 0, subject.length) > mostTokens)) {
       throw new SecurityException("the peer may not subscribe to this subject");
     }
-    if (session.subscriptionsLeft() <= 0) {
+    if (!session.hasRoomFor(subject, queue)) {
       throw new SecurityException("the peer may not have more subscriptions");
     }
     byte[] sid = Long.toString(++sids).getBytes(US_ASCII);

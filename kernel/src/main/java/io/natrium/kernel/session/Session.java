@@ -78,7 +78,9 @@ public final class Session implements SubscriptionOwner, Publisher {
     this.outbound = new OutboundBuffer(environment.blocks(), limits().maxPending());
     this.writeDeadline = new WriteDeadline(channel, outbound, slowConsumer);
     this.outbound.attach(channel, writeDeadline::watch);
-    this.subscriptions = new SessionSubscriptions(outbound, authorization);
+    this.subscriptions =
+        new SessionSubscriptions(
+            outbound, authorization, environment.connections().subscriptions());
     this.context = environment.loops().of(channel.loop());
     this.dropsWhenStalled = limits().dropsWhenStalled();
     this.label = address();
@@ -439,6 +441,11 @@ public final class Session implements SubscriptionOwner, Publisher {
   public long subscriptionsLeft() {
     long most = authorization.maxSubscriptions(limits().maxSubscriptions());
     return most < 0 ? Long.MAX_VALUE : most - subscriptions.size();
+  }
+
+  /** Whether the limits and the heap allow one more subscription. */
+  public boolean hasRoomFor(byte[] subject, byte[] queue) {
+    return subscriptionsLeft() > 0 && subscriptions.admits(subject, queue);
   }
 
   /**

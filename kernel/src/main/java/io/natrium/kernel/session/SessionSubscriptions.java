@@ -2,6 +2,7 @@ package io.natrium.kernel.session;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.ByteKey;
+import io.natrium.kernel.interest.SubscriptionBudget;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.permission.PublishGuard;
@@ -24,10 +25,14 @@ final class SessionSubscriptions {
   private final Authorization authorization;
   private final Map<ByteKey, SubscriptionEntry> bySid = new HashMap<>();
   private final ByteKey probe = ByteKey.probe();
-  private final Shadows shadows = new Shadows();
+  private final SubscriptionBudget.Share heap;
+  private final Shadows shadows;
   private volatile int size;
 
-  SessionSubscriptions(OutboundBuffer outbound, Authorization authorization) {
+  SessionSubscriptions(
+      OutboundBuffer outbound, Authorization authorization, SubscriptionBudget budget) {
+    heap = budget.share();
+    shadows = new Shadows(heap);
     this.outbound = outbound;
     this.authorization = authorization;
   }
@@ -47,6 +52,11 @@ final class SessionSubscriptions {
     size = heldByLink;
   }
 
+  /** Whether the heap has room for one more. */
+  boolean admits(byte[] subject, byte[] queue) {
+    return heap.admits(subject, queue);
+  }
+
   List<SubscriptionEntry> all() {
     return List.copyOf(bySid.values());
   }
@@ -54,7 +64,8 @@ final class SessionSubscriptions {
   /** Adds a subscription; when the call returns, every publish of any loop sees it. */
   void add(SubscriptionEntry entry, Account account) {
     restrict(entry);
-    bySid.put(ByteKey.of(entry.sid(), 0, entry.sid().length), entry);
+    heap.add(entry);
+    heap.remove(bySid.put(ByteKey.of(entry.sid(), 0, entry.sid().length), entry));
     size = bySid.size();
     account.index().add(entry);
     shadows.follow(entry, account);
@@ -74,7 +85,9 @@ final class SessionSubscriptions {
       return;
     }
     leave(entry);
-    bySid.remove(ByteKey.of(entry.sid(), 0, entry.sid().length), entry);
+    if (bySid.remove(ByteKey.of(entry.sid(), 0, entry.sid().length), entry)) {
+      heap.remove(entry);
+    }
     size = bySid.size();
   }
 
@@ -94,6 +107,7 @@ final class SessionSubscriptions {
     bySid.clear();
     size = 0;
     all.forEach(this::leave);
+    heap.clear();
   }
 
   /** Removes what the client may no longer subscribe to; {@code told} takes an error for each. */

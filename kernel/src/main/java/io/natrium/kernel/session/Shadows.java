@@ -2,6 +2,7 @@ package io.natrium.kernel.session;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.StreamImport;
+import io.natrium.kernel.interest.SubscriptionBudget;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -12,6 +13,18 @@ import java.util.Map;
 public final class Shadows {
 
   private final Map<SubscriptionEntry, List<SubscriptionEntry>> byEntry = new IdentityHashMap<>();
+
+  private final SubscriptionBudget.Share heap;
+
+  /** Makes the shadows of a client inside the server, for which there is always room. */
+  Shadows() {
+    this(new SubscriptionBudget(0).share());
+  }
+
+  /** Makes the shadows of a connection, which count in its share of the heap. */
+  public Shadows(SubscriptionBudget.Share heap) {
+    this.heap = heap;
+  }
 
   /** Adds the shadows of a subscription. */
   public void follow(SubscriptionEntry entry, Account account) {
@@ -25,6 +38,7 @@ public final class Shadows {
         SubscriptionEntry shadow = entry.shadow(one.subjectFor(subject), one.mapperFor(subject));
         one.from().index().add(shadow);
         shadows.add(shadow);
+        heap.add(shadow);
       }
     }
     if (shadows != null) {
@@ -44,6 +58,7 @@ public final class Shadows {
       for (SubscriptionEntry shadow : shadows) {
         shadow.end();
         shadow.leave();
+        heap.remove(shadow);
       }
     }
   }
@@ -51,6 +66,7 @@ public final class Shadows {
   /** Removes all shadows from their indexes. */
   public void withdraw() {
     byEntry.values().forEach(shadows -> shadows.forEach(SubscriptionEntry::leave));
+    byEntry.values().forEach(shadows -> shadows.forEach(heap::remove));
     byEntry.clear();
   }
 
