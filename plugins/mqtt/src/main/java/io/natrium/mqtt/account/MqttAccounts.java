@@ -36,6 +36,7 @@ public final class MqttAccounts {
   private final ScheduledExecutorService thread;
   private final Supplier<MqttOptions> options;
   private final Encoders encoders = new Encoders();
+  private final WaitingPackets waiting = new WaitingPackets(Runtime.getRuntime().maxMemory());
   private final Map<IoLoop, LoopMemory> memories = new ConcurrentHashMap<>();
   private final Map<String, MqttAccount> byName = new ConcurrentHashMap<>();
   private volatile Optional<UserDirectory> directory = Optional.empty();
@@ -63,6 +64,11 @@ public final class MqttAccounts {
     context.whenAvailable(
         TlsPolicy.class, found -> allowsNonTls = found.filter(TlsPolicy::allowsNonTls).isPresent());
     thread.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** The heap for packets that wait for clients. */
+  public WaitingPackets waiting() {
+    return waiting;
   }
 
   private void tick() {

@@ -28,7 +28,8 @@ public final class Wills {
   private static final Logger LOG = LoggerFactory.getLogger(Wills.class);
 
   /** Bytes of wills that may wait in one account; further ones are published without a delay. */
-  private static final long MOST_WAITING = 128 << 20;
+  private static final long MOST_WAITING =
+      Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   private static final int BYTES_PER_WILL = 400;
 

@@ -1,5 +1,6 @@
 package io.natrium.mqtt.outbound;
 
+import io.natrium.mqtt.account.WaitingPackets;
 import io.natrium.mqtt.client.ClientConnection;
 import io.natrium.mqtt.client.MqttClient;
 import io.natrium.mqtt.codec.AckPacket;
@@ -33,6 +34,7 @@ final class Deliveries {
 
   private final MqttClient client;
   private final WireSink wire;
+  private final WaitingPackets heap;
   private final int window;
   private final long maxPacket;
   private final InFlight flights = new InFlight();
@@ -55,6 +57,7 @@ final class Deliveries {
     ConnectProperties limits = client.connect().properties();
     this.client = client;
     this.wire = client.wire();
+    heap = client.accounts().waiting();
     this.window =
         Math.min(client.accounts().options().sessions().maxAckPending(), limits.receiveMaximum());
     this.maxPacket = limits.maximumPacket();
@@ -108,10 +111,15 @@ final class Deliveries {
     return flights.hasRoom(sequence, window) && flights.bytes() < FULL;
   }
 
+  private void countWaiting(long bytes) {
+    waitingBytes += bytes;
+    heap.add(bytes);
+  }
+
   private void keep(Waiting next) {
     waiting.add(next);
-    waitingBytes += BYTES_PER_WAITING + next.length();
-    if (waitingBytes > MOST_WAITING) {
+    countWaiting(BYTES_PER_WAITING + next.length());
+    if (waitingBytes > MOST_WAITING || heap.isOver(waitingBytes)) {
       ended = true;
       ClientConnection connection = client.connection();
       connection.later(() -> connection.session().close(CloseReason.SLOW_CONSUMER_PENDING_BYTES));
@@ -184,7 +192,7 @@ final class Deliveries {
     flights.settle(flight);
     while (!waiting.isEmpty() && hasRoom(waiting.peek().sequence())) {
       Waiting next = waiting.remove();
-      waitingBytes -= BYTES_PER_WAITING + next.length();
+      countWaiting(-BYTES_PER_WAITING - next.length());
       if (next.packet() == null) {
         flights.settle(flights.add(next.sequence(), 0, InFlight.Awaits.NOTHING));
       } else {
@@ -254,7 +262,7 @@ final class Deliveries {
 
   /** Whether those who can wait should. */
   synchronized boolean isFull() {
-    return waitingBytes + flights.bytes() > FULL;
+    return waitingBytes + flights.bytes() > FULL || heap.isTight(waitingBytes);
   }
 
   /** Asks for a call when half of the room is free; false if there is room now. */
@@ -278,5 +286,7 @@ final class Deliveries {
   /** Takes no more messages. */
   synchronized void end() {
     ended = true;
+    waiting.clear();
+    countWaiting(-waitingBytes);
   }
 }
