@@ -129,6 +129,7 @@ final class RunningJetStream {
             services.add(context.publish(LeaderHandover.class, started.leadership()::handOver)));
     cluster.ifPresent(started -> services.addAll(started.describeIn(context.monitoring())));
     services.add(context.monitoring().describe("journal", meter::describe));
+    services.add(context.monitoring().describe("jetstream_heap", streams.heap()::describe));
     services.add(context.monitoring().health("journal", meter));
     services.add(context.monitoring().health("shards", streams));
     services.add(api.serve(context, disk));

@@ -19,14 +19,24 @@ import java.util.function.Supplier;
  */
 final class ApiQueue {
 
-  private static final int MOST_AT_A_TIME = 256;
+  /** Bytes of heap that a waiting request takes beside its text. */
+  private static final int OVERHEAD = 256;
+
+  private record Request(long bytes, Supplier<CompletionStage<?>> answer) {}
 
   private final Executor executor;
-  private final Map<Lane, Deque<Supplier<CompletionStage<?>>>> waiting = new EnumMap<>(Lane.class);
+  private final long maxAtATime;
+  private final long maxBytes;
+  private final Map<Lane, Deque<Request>> waiting = new EnumMap<>(Lane.class);
   private int busy;
 
-  /** Makes a queue whose requests begin on an executor. */
-  ApiQueue(Executor executor) {
+  /** Bytes of the requests that have no answer yet. */
+  private long bytes;
+
+  /** Makes a queue whose requests begin on an executor, for a heap of so many bytes. */
+  ApiQueue(Executor executor, long heap) {
+    maxAtATime = Math.max(16, Math.min(256, heap >> 22)); // each may hold a long answer
+    maxBytes = heap / 32;
     this.executor = executor;
     for (Lane lane : Lane.values()) {
       waiting.put(lane, new ArrayDeque<>());
@@ -38,14 +48,22 @@ final class ApiQueue {
    *
    * @param limit how many may wait in the lane. With one more all of them are dropped, as nobody
    *     waits any longer for the answers to the oldest
+   * @param length characters of the request. It is dropped alone if the heap has no room for it;
+   *     long ones are dropped earlier than short ones
    * @return how many were dropped
    */
-  int add(Lane lane, int limit, Supplier<CompletionStage<?>> request) {
+  int add(Lane lane, int limit, int length, Supplier<CompletionStage<?>> answer) {
+    Request request = new Request(2L * length + OVERHEAD, answer);
     synchronized (waiting) {
-      Deque<Supplier<CompletionStage<?>>> queue = waiting.get(lane);
+      if (bytes > 0 && bytes + 2 * request.bytes() > maxBytes) {
+        return 1;
+      }
+      Deque<Request> queue = waiting.get(lane);
       queue.add(request);
+      bytes += request.bytes();
       if (queue.size() >= limit) {
         int dropped = queue.size();
+        queue.forEach(each -> bytes -= each.bytes());
         queue.clear();
         return dropped;
       }
@@ -76,25 +94,27 @@ final class ApiQueue {
   }
 
   private void next() {
-    Supplier<CompletionStage<?>> request;
+    Request request;
     synchronized (waiting) {
-      request = busy < MOST_AT_A_TIME ? poll() : null;
+      request = busy < maxAtATime ? poll() : null;
       if (request == null) {
         return;
       }
       busy++;
     }
-    executor.execute(() -> request.get().whenComplete((answer, failure) -> ended()));
+    executor.execute(
+        () -> request.answer().get().whenComplete((answer, failure) -> ended(request)));
   }
 
-  private Supplier<CompletionStage<?>> poll() {
-    Supplier<CompletionStage<?>> request = waiting.get(Lane.REQUEST).poll();
+  private Request poll() {
+    Request request = waiting.get(Lane.REQUEST).poll();
     return request == null ? waiting.get(Lane.INFO).poll() : request;
   }
 
-  private void ended() {
+  private void ended(Request request) {
     synchronized (waiting) {
       busy--;
+      bytes -= request.bytes();
     }
     next();
   }

@@ -30,6 +30,14 @@ record ApiRequest(String subject, String reply, String headers, String body) {
         message.subject().substring(prefix), message.reply(), HeaderBlock.of(message), body);
   }
 
+  /** Characters of all its parts. */
+  int length() {
+    return subject.length()
+        + (reply == null ? 0 : reply.length())
+        + headers.length()
+        + body.length();
+  }
+
   /** What a header says, null if it is not there. */
   String header(String name) {
     return headers.isEmpty() ? null : HeaderBlock.value(headers, name);

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,9 @@ public final class JetStreamApi {
   private final Optional<GroupJson> groups;
   private final Responder responder;
 
+  /** Dropped requests of which the log and the advisory have yet to tell. */
+  private final AtomicInteger untold = new AtomicInteger();
+
   /** Null unless the server is in a cluster. */
   private volatile SystemRequests systemRequests;
 
@@ -85,7 +89,7 @@ public final class JetStreamApi {
     this.backups = backups;
     this.options = options;
     this.accounts = new ApiAccounts(hosted::served);
-    this.queue = new ApiQueue(executor);
+    this.queue = new ApiQueue(executor, Runtime.getRuntime().maxMemory());
     executor.execute(() -> {}); // starts its thread, for which the loop of a request must not wait
     List<Endpoint> all = new ArrayList<>(AccountEndpoints.all());
     StreamInfoJson streams = new StreamInfoJson(server, options.get().domain(), groups);
@@ -204,14 +208,17 @@ public final class JetStreamApi {
     Lane lane = found.endpoint().lane();
     JetStreamOptions now = options.get();
     int limit = lane == Lane.INFO ? now.infoQueueLimit() : now.requestQueueLimit();
-    int dropped = queue.add(lane, limit, () -> answer(account, request, found, via));
-    if (dropped > 0) {
-      LOG.warn("JetStream API queue limit reached, dropping {} requests", dropped);
-      executor.execute(() -> tellDropped(dropped));
+    int dropped =
+        queue.add(lane, limit, request.length(), () -> answer(account, request, found, via));
+    if (dropped > 0 && untold.getAndAdd(dropped) == 0) {
+      executor.execute(this::tellDropped);
     }
   }
 
-  private void tellDropped(int dropped) {
+  /** Tells once of all that were dropped meanwhile, so that a flood makes no flood of tasks. */
+  private void tellDropped() {
+    int dropped = untold.getAndSet(0);
+    LOG.warn("JetStream API queue limit reached, dropping {} requests", dropped);
     accounts
         .system()
         .ifPresent(

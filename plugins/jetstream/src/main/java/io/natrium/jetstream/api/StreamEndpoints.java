@@ -12,11 +12,10 @@ import io.natrium.jetstream.config.StreamRules;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StoredMessages;
 import io.natrium.jetstream.stream.StreamInfo;
+import io.natrium.jetstream.stream.SubjectPage;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +32,11 @@ final class StreamEndpoints {
   /** How many subjects are told at a time. */
   private static final int SUBJECTS = 100_000;
 
+  /** How long a page of subjects may be. It is on the heap several times while it is sent. */
+  private static final long SUBJECT_BYTES =
+      Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 128);
+
+  private final Listings listings = new Listings();
   private final StreamInfoJson json;
   private final Optional<ToLongFunction<Storage>> reserved;
 
@@ -222,48 +226,41 @@ final class StreamEndpoints {
       return !deleted && subjects.isEmpty();
     }
 
-    /** The answer, which is complete but for the page. */
-    Details details(StoredMessages messages) {
-      Map<String, Long> counts = new HashMap<>(); // the API sorts them, so that no stream waits
-      if (!subjects.isEmpty()) {
-        messages.subjects(subjects, counts::put);
-      }
+    SubjectPage page(StoredMessages messages) {
+      return subjects.isEmpty()
+          ? SubjectPage.EMPTY
+          : messages.subjects(subjects, offset, SUBJECTS, SUBJECT_BYTES);
+    }
+
+    long[] gone(StoredMessages messages) {
       LongStream.Builder gone = LongStream.builder();
       if (deleted) {
         messages.deleted(gone);
       }
-      return new Details(counts, gone.build().toArray());
+      return gone.build().toArray();
     }
   }
 
   private CompletionStage<Consumer<JsonOut>> info(ApiCall call) {
     Question question = call.readOptional(Question::read);
+    return question.isSimple() ? info(call, question) : listings.inTurn(() -> info(call, question));
+  }
+
+  private CompletionStage<Consumer<JsonOut>> info(ApiCall call, Question question) {
     return call.served()
         .streams()
         .info(
             call.stream(),
             (info, messages) ->
-                answer(
-                    call,
-                    question,
-                    info,
-                    question.isSimple() ? Details.NONE : question.details(messages)));
+                answer(call, info, question.page(messages), question.gone(messages)));
   }
 
   private Consumer<JsonOut> answer(
-      ApiCall call, Question question, StreamInfo info, Details known) {
+      ApiCall call, StreamInfo info, SubjectPage page, long[] deleted) {
     return out -> {
-      List<String> subjects = known.subjects().keySet().stream().sorted().toList();
-      Page<String> page = Page.of(subjects, question.offset(), SUBJECTS);
-      if (subjects.isEmpty()) {
-        new Page<>(0, 0, 0, List.of()).write(out);
-      } else {
-        page.write(out);
-      }
-      Map<String, Long> shown = new LinkedHashMap<>();
-      page.elements().forEach(name -> shown.put(name, known.subjects().get(name)));
+      new Page<>(page.total(), page.offset(), page.limit(), List.of()).write(out);
       StreamInfoJson own = json.in(call.account().name());
-      own.write(info, new Details(shown, known.deleted()), out);
+      own.write(info, new Details(page.counts(), deleted), out);
       own.alternates(call, out);
     };
   }

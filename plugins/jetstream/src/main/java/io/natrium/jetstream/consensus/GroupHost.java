@@ -55,7 +55,8 @@ public final class GroupHost {
               : LARGEST_ENTRY;
       return new Limits(
           retained,
-          2 * retained,
+          Math.max(
+              MIN_BACKLOG, Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 24) / shards),
           (int) Math.max(1, Math.min(piece, entry / 6)),
           entry,
           settings.metaCompact(),
@@ -67,6 +68,9 @@ public final class GroupHost {
 
   /** Three quarters of the default of {@code max_pending}. No route reads much longer frames. */
   private static final long LARGEST_ENTRY = 48 << 20;
+
+  /** Room for a few messages of the default {@code max_payload}. */
+  private static final long MIN_BACKLOG = 2 << 20;
 
   /** Timers fire on a grid of so many steps in a heartbeat, so that idle groups share frames. */
   private static final int GRID = 16;

@@ -151,7 +151,8 @@ final class GroupJournal {
   boolean hasRoomFor(List<Entry> entries) {
     return entries.isEmpty()
         || journal.waiting() < group.host().limits().backlog()
-            && (!journal.isFull() || entries.stream().noneMatch(Entry::hasMessages));
+            && (!journal.isFull() && group.state().hasRoom()
+                || entries.stream().noneMatch(Entry::hasMessages));
   }
 
   private Packed begin(Kind kind) {

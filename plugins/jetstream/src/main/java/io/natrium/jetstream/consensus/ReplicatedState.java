@@ -63,6 +63,11 @@ public interface ReplicatedState {
     return "";
   }
 
+  /** False while the heap has no room for more messages of the leader. */
+  default boolean hasRoom() {
+    return true;
+  }
+
   /** False if the recovery has found that parts of the state are missing. */
   default boolean isWhole() {
     return true;

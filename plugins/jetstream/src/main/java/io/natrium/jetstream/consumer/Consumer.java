@@ -45,6 +45,15 @@ final class Consumer {
 
   private static final long NEVER = Long.MAX_VALUE;
 
+  /** Unacknowledged messages are also in the committed state, and in a checkpoint or a copy. */
+  private static final int COPIES = 3;
+
+  /** Bytes that a consumer may always take, so that it can empty a stream that fills the heap. */
+  private static final long GUARANTEED_HEAP = 4 << 10;
+
+  /** The ns after which a consumer that lacks heap looks again. */
+  private static final long HEAP_RETRY = 250_000_000;
+
   private final ConsumerContext context;
   private final StoredMessages messages;
   private final String name;
@@ -65,6 +74,9 @@ final class Consumer {
   private final ReadBackoff backoff = new ReadBackoff();
   private ConsumerConfig config;
   private long pausedUntil;
+
+  /** When it looks again for heap to deliver more; never unless it lacks some. */
+  private long heapDue = NEVER;
 
   /** Makes a consumer that goes on from a state. */
   Consumer(
@@ -217,6 +229,11 @@ final class Consumer {
     if (sequence == 0) {
       return Turn.NO_MESSAGE;
     }
+    long growth = COPIES * pending.growth();
+    if ((growth > 0 || state.givenUp().size() > 0) && !hasHeap(growth)) {
+      heapDue = now + HEAP_RETRY;
+      return Turn.HELD;
+    }
     ReadResult read = backoff.after(messages.read(sequence, record), now);
     if (read == ReadResult.FAILED) {
       return Turn.HELD;
@@ -290,6 +307,17 @@ final class Consumer {
     }
   }
 
+  /** Bytes of heap that it takes beside its configuration. */
+  long memory() {
+    long delivered = pending.memory() + state.givenUp().memory() + 100L * state.dead().size();
+    return COPIES * delivered + upcoming.memory() + (requests == null ? 0 : requests.memory());
+  }
+
+  private boolean hasHeap(long more) {
+    long own = memory();
+    return own + more <= GUARANTEED_HEAP || context.heap().admitsConsumer(own, more);
+  }
+
   /** Whether it has to wait for acknowledgements. */
   boolean isFull() {
     return config.maxAckPending() > 0
@@ -307,7 +335,13 @@ final class Consumer {
     if (requests == null) {
       Status.send(context.outlet(), reply, Status.PUSH_BASED);
     } else {
-      requests.add(reply, requester, body, upcoming.size() + redeliveries.size(), now);
+      requests.add(
+          reply,
+          requester,
+          body,
+          upcoming.size() + redeliveries.size(),
+          requests.size() == 0 || hasHeap(reply.length),
+          now);
     }
   }
 
@@ -406,6 +440,7 @@ final class Consumer {
       context.events().paused(this, false);
     }
     backoff.onTime(now);
+    heapDue = heapDue <= now ? NEVER : heapDue;
     settlement.onTime(now);
     pinned.onTime(now);
     receivers.onTime(now);
@@ -414,7 +449,7 @@ final class Consumer {
   /** When it wants to run although nothing happens, in ns since 1970. */
   long due() {
     long due = Math.min(receivers.due(), pinned.due());
-    due = Math.min(due, Math.min(pacing.due(), backoff.due()));
+    due = Math.min(due, Math.min(Math.min(pacing.due(), heapDue), backoff.due()));
     if (pausedUntil != 0) {
       due = Math.min(due, pausedUntil);
     }
@@ -466,6 +501,9 @@ final class Consumer {
     }
     if (backoff.due() != NEVER) {
       return "the disk, a message cannot be read at the moment";
+    }
+    if (heapDue != NEVER) {
+      return "acknowledgements, the heap has no room for more unacknowledged messages";
     }
     String receiver = receivers.waitsFor();
     if (!receiver.isEmpty()) {

@@ -13,6 +13,7 @@ final class PendingMessages {
 
   private static final int SMALLEST = 16;
   private static final int KEPT = 1 << 10;
+  private static final int SLOT = 28;
   private static final int QUEUED = 1 << 31;
 
   private long[] sequences = {};
@@ -27,6 +28,16 @@ final class PendingMessages {
   /** How many messages there are. */
   int size() {
     return size;
+  }
+
+  /** Bytes of heap that the ring takes. */
+  long memory() {
+    return (long) SLOT * sequences.length;
+  }
+
+  /** Bytes by which the next message makes the ring grow. */
+  long growth() {
+    return slots == sequences.length && size > slots / 2 ? memory() : 0;
   }
 
   /** How many of them were delivered more than once. */

@@ -100,6 +100,11 @@ final class PullRequest {
     return new PullRequest(reply, number ? Integer.parseInt(text) : 1);
   }
 
+  /** Bytes of heap that it takes, with its record in a replicated stream. */
+  long memory() {
+    return 256 + 3L * reply.length + group.length();
+  }
+
   /** How long it may wait, as clients are told. */
   static String text(Duration limit) {
     return GoDuration.format(limit);

@@ -26,6 +26,7 @@ final class PullRequests implements Receivers {
   private PullRequest last;
   private int size;
   private int impatient;
+  private long bytes;
   private long due = NEVER;
   private long checkedAt;
   private long activeAt;
@@ -56,6 +57,11 @@ final class PullRequests implements Receivers {
     return size;
   }
 
+  /** Bytes of heap that the waiting requests take. */
+  long memory() {
+    return bytes;
+  }
+
   /** When somebody asked for or got a message. */
   long activeAt() {
     return activeAt;
@@ -70,8 +76,10 @@ final class PullRequests implements Receivers {
    *
    * @param requester who has sent it through a service import, else null
    * @param pending how many messages could be delivered now
+   * @param hasHeap whether the heap has room for one more waiting request
    */
-  void add(byte[] reply, Requester requester, String body, long pending, long now) {
+  void add(
+      byte[] reply, Requester requester, String body, long pending, boolean hasHeap, long now) {
     activeAt = now;
     PullRequest request;
     try {
@@ -85,7 +93,7 @@ final class PullRequests implements Receivers {
     if (problem.isEmpty() && request.noWait) {
       problem = withoutWaiting(request, pending);
     }
-    if (problem.isEmpty() && isFull(now)) {
+    if (problem.isEmpty() && isFull(hasHeap ? config.maxWaiting() : size, now)) {
       if (request.heartbeat > 0) {
         return; // it will miss its heartbeats; told at once, clients ask again without a pause
       }
@@ -100,6 +108,7 @@ final class PullRequests implements Receivers {
     recorder.onBegun(request);
     enqueue(request);
     size++;
+    bytes += request.memory();
     impatient += request.noWait ? 1 : 0;
     due = Math.min(due, Math.min(request.expires, request.heartbeatAt));
   }
@@ -152,13 +161,13 @@ final class PullRequests implements Receivers {
     return pending < asked ? Status.REQUESTS_PENDING : "";
   }
 
-  private boolean isFull(long now) {
-    if (size >= config.maxWaiting() && now - checkedAt > LOOK_AGAIN) {
+  private boolean isFull(int max, long now) {
+    if (size >= max && now - checkedAt > LOOK_AGAIN) {
       checkedAt = now;
       onTime(now);
       dropGone();
     }
-    return size >= config.maxWaiting();
+    return size >= max;
   }
 
   /** Drops requests of clients that are gone. */
@@ -228,6 +237,7 @@ final class PullRequests implements Receivers {
     first = null;
     last = null;
     size = 0;
+    bytes = 0;
     impatient = 0;
     due = NEVER;
   }
@@ -269,6 +279,7 @@ final class PullRequests implements Receivers {
     unlink(before, request);
     recorder.onEnded(request);
     size--;
+    bytes -= request.memory();
     impatient -= request.noWait ? 1 : 0;
   }
 

@@ -29,6 +29,11 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /** Bytes that the budget of the heap counts for it. */
   private long weight;
 
+  /** Bytes that it counts for deliveries and pulls. */
+  private long counted;
+
+  private HeapBudget budget;
+
   /** Whether it is in the list of its group of those who wait for messages. */
   private boolean hungry;
 
@@ -58,17 +63,27 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /** Follows a new configuration of the consumer. */
   void configured(byte[] changed, HeapBudget heap) {
     release(heap);
+    budget = heap;
     json = changed;
     weight = weight(changed);
     heap.add(weight);
+    count();
   }
 
   /** Gives back its share of the heap. Idempotent. */
   void release(HeapBudget heap) {
-    heap.add(-weight);
+    heap.add(-weight - counted);
     weight = 0;
+    counted = 0;
     if (isClusteredDurable()) {
       home.onDurableChange.run();
+    }
+  }
+
+  /** Brings the budget up to date, unless the consumer has ended. */
+  private void count() {
+    if (weight > 0) {
+      counted = budget.follow(counted, consumer.memory());
     }
   }
 
@@ -115,6 +130,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   /** A client sent something that it has taken. */
   void onMessage(long now) {
+    count();
     home.onChanged(this, now);
     home.schedule().wake(this);
   }
@@ -140,6 +156,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     }
     consumer.gate().holdIn(commitsDeliveries() ? home.log().held() : null);
     Outcome outcome = consumer.run(now, TURN);
+    count();
     long abandoned = consumer.abandonedAt(now);
     home.onChanged(this, now);
     if (consumer.requests() != null && consumer.requests().recorder().hasBegun()) {
@@ -196,6 +213,8 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
       requests.dropGone();
     }
     home.onChanged(this, now);
+    long left = consumer.upcoming().size();
+    count();
     long paused = consumer.pausedUntil() - now;
     long redelivered = (long) state.pending().redelivered() + state.givenUp().size();
     return new ConsumerInfo(
@@ -209,7 +228,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
         state.pending().size(),
         config().maxDeliver() == 1 ? 0 : redelivered,
         requests == null ? 0 : requests.size(),
-        consumer.upcoming().size(),
+        left,
         requests == null && consumer.subscribers().isActive(),
         paused > 0 ? Optional.of(Duration.ofNanos(paused)) : Optional.empty(),
         groups(),

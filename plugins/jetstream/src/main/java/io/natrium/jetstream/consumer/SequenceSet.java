@@ -15,6 +15,11 @@ final class SequenceSet {
     return to - from;
   }
 
+  /** Bytes of heap for the sequences, with room for the array to double. */
+  long memory() {
+    return 2L * Long.BYTES * size();
+  }
+
   long get(int index) {
     return sorted[from + index];
   }

@@ -1,6 +1,8 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.stream.HeapBudget;
 import io.natrium.jetstream.stream.StoredMessages;
 import io.natrium.jetstream.stream.Timestamp;
 import java.time.Instant;
@@ -38,6 +40,16 @@ record Start(long first, long resume) {
       }
       case LAST_PER_SUBJECT -> new Start(first, onePerSubject ? 0 : last);
     };
+  }
+
+  /** Rejects a consumer for whose list of last messages the heap has no room. */
+  void requireHeap(StoredMessages messages, StoredMessages.Filter filter, HeapBudget heap) {
+    // The range of sequences is a bound that costs no scan.
+    if (resume > 0
+        && !heap.admitsConsumer(0, Long.BYTES * Math.min(resume - first + 1, Integer.MAX_VALUE))) {
+      long bytes = (long) Long.BYTES * messages.lastPerSubject(first, filter).length;
+      ErrorCode.INSUFFICIENT_RESOURCES.when(!heap.admitsWatcher(bytes));
+    }
   }
 
   private static long last(

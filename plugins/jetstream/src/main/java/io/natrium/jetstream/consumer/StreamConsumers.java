@@ -224,6 +224,7 @@ final class StreamConsumers implements StreamListener {
     FilterGroup group = index.group(filters(complete));
     boolean onePerSubject = config.maxMsgsPerSubject() == 1;
     Start start = Start.of(complete, messages, group.filter(), onePerSubject);
+    start.requireHeap(messages, group.filter(), context.heap());
     ConsumerState state = new ConsumerState(complete.ackPolicy(), start);
     ScheduledConsumer created = add(name, complete, now, state, now);
     log.writeAll(created, now);

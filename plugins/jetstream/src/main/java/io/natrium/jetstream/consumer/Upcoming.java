@@ -94,6 +94,11 @@ final class Upcoming {
     }
   }
 
+  /** Bytes of heap for the last messages of subjects. */
+  long memory() {
+    return lasts == null ? 0 : (long) Long.BYTES * lasts.length;
+  }
+
   /** The first message was delivered. */
   void onDelivered() {
     at++;

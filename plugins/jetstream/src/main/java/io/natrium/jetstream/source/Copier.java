@@ -164,9 +164,12 @@ final class Copier {
 
   /** Takes a message of the consumer. */
   Outcome take(Message message, long now) {
-    if (isControl(message)) {
-      return control(message);
-    }
+    Outcome outcome = isControl(message) ? control(message) : takeDelivery(message, now);
+    delivery.release();
+    return outcome;
+  }
+
+  private Outcome takeDelivery(Message message, long now) {
     if (!delivery.read(message) || !delivery.isOf(consumer) || delivery.deliveries() != 1) {
       return Outcome.FINE; // of a former one
     }
@@ -204,6 +207,7 @@ final class Copier {
         origin.isMirror()
             ? copying.mirror(copy.mirrored(message, subject), sequence, delivery.time(), now)
             : copying.source(copy.sourced(message, subject, sequence), now);
+    copy.release();
     refusal = result == Copied.REFUSED ? copying.refusal() : null;
     return switch (result) {
       case STORED -> Outcome.FINE;

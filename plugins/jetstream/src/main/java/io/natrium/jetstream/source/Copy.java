@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.stream.Answer;
+import io.natrium.jetstream.stream.ScratchBuffer;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 
@@ -22,7 +23,8 @@ final class Copy {
   private static final byte[] LINE_END = {'\r', '\n'};
 
   private final Message copy = new Message();
-  private byte[] bytes = new byte[512];
+  private final ScratchBuffer scratch = new ScratchBuffer();
+  private byte[] bytes = ScratchBuffer.NONE;
   private int end;
 
   // The header of a source: these three parts, with the sequence and the subject between them.
@@ -52,14 +54,18 @@ final class Copy {
     return make(message, renamed, sequence);
   }
 
+  /** Lets go of the last copy, once it is stored or refused. */
+  void release() {
+    bytes = ScratchBuffer.NONE;
+    copy.wrap(bytes);
+  }
+
   private Message make(Message message, byte[] renamed, long sequence) {
     byte[] from = message.buffer();
     int subjectLength = renamed == null ? message.subjectLength() : renamed.length;
     int most = subjectLength + message.headerLength() + message.payloadLength() + 64;
     most += stream.length + filters.length + message.subjectLength() + identity.length;
-    if (bytes.length < most) {
-      bytes = new byte[most * 2];
-    }
+    bytes = scratch.of(most);
     end = 0;
     if (renamed == null) {
       put(from, message.subjectOffset(), subjectLength);

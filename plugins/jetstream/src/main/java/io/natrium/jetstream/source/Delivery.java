@@ -2,6 +2,7 @@ package io.natrium.jetstream.source;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.natrium.jetstream.stream.ScratchBuffer;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 
@@ -39,6 +40,11 @@ final class Delivery {
     starts[tokens] = to + 1;
     first = tokens >= TOKENS_WITH_DOMAIN ? 4 : 2;
     return tokens == TOKENS || tokens >= TOKENS_WITH_DOMAIN;
+  }
+
+  /** Lets go of the last message, whose array may be large. */
+  void release() {
+    bytes = ScratchBuffer.NONE;
   }
 
   /** Whether a consumer delivered the message. */

@@ -10,8 +10,8 @@ import java.util.function.LongConsumer;
  */
 final class BatchGroup {
 
-  /** Bytes after which another batch begins. */
-  private static final int LARGE = 16 << 20;
+  /** Bytes after which another batch begins; its array may be twice as long. */
+  private static final int LARGE = (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 128);
 
   private final BatchPool pool;
   private final int key;

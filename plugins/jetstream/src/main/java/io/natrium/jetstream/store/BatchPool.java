@@ -8,8 +8,8 @@ final class BatchPool {
   /** One is added to, one forced, one applied; each may have a second one for plain records. */
   private static final int MOST = 6;
 
-  /** A larger one is not kept. */
-  private static final int LARGEST = 8 << 20;
+  /** A larger one is not kept, so that all of them take a tenth of the heap at most. */
+  private static final int LARGEST = (int) Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 64);
 
   private final ArrayDeque<Batch> spare = new ArrayDeque<>(MOST);
 

@@ -16,6 +16,9 @@ final class Checkpoints {
   /** Segments to be read at a start at most, though each may hold little. */
   private static final int MOST_RECENT = 8;
 
+  /** A start keeps an object for each batch since the last checkpoint. */
+  private static final long MAX_RECENT_BATCHES = Runtime.getRuntime().maxMemory() / 1024;
+
   private final Segments segments;
   private final JournalWriter writer;
   private final Housekeeping housekeeping;
@@ -37,6 +40,9 @@ final class Checkpoints {
 
   /** What was written when it ended. */
   private long end;
+
+  /** The number of its last batch. */
+  private long endBatch;
 
   private boolean isBarred;
   private boolean isAsked;
@@ -62,6 +68,7 @@ final class Checkpoints {
   void begin() {
     for (Segment one : segments.order()) {
       end -= one.isSettled ? 0 : one.size;
+      endBatch = one.isSettled && !one.isCompacted ? one.last : endBatch;
     }
     isGarbageKnown = false;
   }
@@ -98,6 +105,7 @@ final class Checkpoints {
     Segment current = writer.current();
     return current != null && current.size >= segmentSize
         || since >= 2 * segmentSize
+        || writer.last() - endBatch >= MAX_RECENT_BATCHES
         || current == null && recent() >= MOST_RECENT
         || garbage() >= 2 * segmentSize;
   }
@@ -172,6 +180,7 @@ final class Checkpoints {
       dropped.forEach(one -> one.isDropped = true);
       housekeeping.replaced().removeAll(unused);
       end = writer.written();
+      endBatch = writer.last();
       size = end - begin;
       isAsked = false;
       shredding.written(all, open);

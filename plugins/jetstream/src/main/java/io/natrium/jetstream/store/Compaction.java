@@ -3,7 +3,6 @@ package io.natrium.jetstream.store;
 import io.natrium.spi.store.Journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -22,15 +21,11 @@ final class Compaction {
   private final Batch batch = new Batch();
   private final BatchHeader header = new BatchHeader();
 
-  // of each message that was copied
-  private int[] lengths = new int[1024];
+  private final CopiedMessages copied = new CopiedMessages();
 
-  private int[] origins = new int[1024];
-  private long[] from = new long[1024];
-  private long[] to = new long[1024];
-  private long[] streams = new long[1024];
-  private long[] sequences = new long[1024];
-  private int count;
+  /** For each source, how many messages were copied up to its end. */
+  private final int[] ends;
+
   private int inBatch;
   private int number = -1;
   private long size;
@@ -41,6 +36,7 @@ final class Compaction {
     this.secret = secret;
     this.sources = List.copyOf(sources);
     dead = sources.stream().map(segment -> segment.dead.copy()).toArray(OffsetSet[]::new);
+    ends = new int[dead.length];
     header.secret = secret;
   }
 
@@ -50,7 +46,7 @@ final class Compaction {
 
   /** Number of messages that were copied. */
   int count() {
-    return count;
+    return copied.count();
   }
 
   /** Number of the new segment, -1 if there was nothing to copy. */
@@ -72,27 +68,37 @@ final class Compaction {
   }
 
   Segment source(int message) {
-    return sources.get(origins[message]);
+    int low = 0;
+    int high = ends.length - 1;
+    while (low < high) {
+      int middle = low + high >>> 1;
+      if (ends[middle] <= message) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return sources.get(low);
   }
 
   int length(int message) {
-    return lengths[message];
+    return copied.length(message);
   }
 
   long from(int message) {
-    return from[message];
+    return copied.from(message);
   }
 
   long to(int message) {
-    return to[message];
+    return copied.to(message);
   }
 
   long stream(int message) {
-    return streams[message];
+    return copied.stream(message);
   }
 
   long sequence(int message) {
-    return sequences[message];
+    return copied.sequence(message);
   }
 
   /** Copies and forces. */
@@ -105,6 +111,7 @@ final class Compaction {
     try {
       for (int i = 0; i < dead.length && !isDamaged; i++) {
         copy(i);
+        ends[i] = copied.count();
       }
       if (!isDamaged) {
         flush();
@@ -145,7 +152,7 @@ final class Compaction {
               @Override
               public void record(long offset, byte[] bytes, int at, int length) throws IOException {
                 if (RecordFormat.isMessage(bytes, at) && !dead[source].contains(offset)) {
-                  add(source, offset, bytes, at, length);
+                  add(offset, bytes, at, length);
                 }
               }
 
@@ -157,31 +164,13 @@ final class Compaction {
         .run(0, segment.before, segment.last);
   }
 
-  private void add(int source, long offset, byte[] bytes, int at, int length) throws IOException {
+  private void add(long offset, byte[] bytes, int at, int length) throws IOException {
     if (batch.end() + length > BATCH && batch.count() > 0) {
       flush();
     }
-    if (count == from.length) {
-      grow();
-    }
-    origins[count] = source;
-    lengths[count] = length;
-    from[count] = offset;
-    to[count] = batch.end();
-    streams[count] = RecordFormat.getInt(bytes, at + 12) & 0xffffffffL;
-    sequences[count] = RecordFormat.getLong(bytes, at + 16);
-    count++;
+    long stream = Integer.toUnsignedLong(RecordFormat.getInt(bytes, at + 12));
+    copied.add(stream, RecordFormat.getLong(bytes, at + 16), length, offset, batch.end());
     batch.add(bytes, at, length);
-  }
-
-  private void grow() {
-    int length = count * 2;
-    origins = Arrays.copyOf(origins, length);
-    lengths = Arrays.copyOf(lengths, length);
-    from = Arrays.copyOf(from, length);
-    to = Arrays.copyOf(to, length);
-    streams = Arrays.copyOf(streams, length);
-    sequences = Arrays.copyOf(sequences, length);
   }
 
   private void flush() throws IOException {
@@ -195,8 +184,8 @@ final class Compaction {
     number = Journal.segment(position);
     long offset = Journal.offset(position);
     size = offset + batch.end();
-    for (; inBatch < count; inBatch++) {
-      to[inBatch] += offset;
+    for (; inBatch < copied.count(); inBatch++) {
+      copied.shift(inBatch, offset);
     }
     batch.clear();
   }

@@ -28,6 +28,9 @@ final class Housekeeping {
   private static final long FIRST_RETRY = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long MAX_RETRY = TimeUnit.SECONDS.toNanos(30);
 
+  /** Live bytes of neighbours that are put together. A compaction takes heap for each message. */
+  private static final long MAX_RUN = Runtime.getRuntime().maxMemory() / 8;
+
   /** A task that may block. */
   private interface Work {
     void run() throws IOException;
@@ -348,7 +351,8 @@ final class Housekeeping {
         if (!segment.isSettled
             || segment.isDamaged
             || !isHalfDead && segment.size > segmentSize / 2
-            || live + segment.live > segmentSize) {
+            || live + segment.live
+                > (run.isEmpty() ? segmentSize : Math.min(segmentSize, MAX_RUN))) {
           break;
         }
         run.add(segment);

@@ -21,6 +21,17 @@ public final class MemoryLog implements RecordLog {
   /** Blocks that one commit empties at most, so that it stays short. */
   private static final int EMPTIED = 8;
 
+  /** A longer record gets a block of its own, so that no block ends in much unused room. */
+  private static final int MAX_SHARED = BLOCK / 8;
+
+  /**
+   * From so many bytes on, blocks are emptied earlier: what is dead in them could fill the heap.
+   */
+  private static final long TIGHT =
+      Runtime.getRuntime().maxMemory()
+          / 8
+          / Math.min(16, Runtime.getRuntime().availableProcessors());
+
   private static final int RELEASED = 0x80;
 
   private static final class Block {
@@ -48,6 +59,7 @@ public final class MemoryLog implements RecordLog {
   private long[] spare = new long[64];
   private int addedCount;
   private long waiting;
+  private long allocated;
   private boolean isWanted;
   private boolean isApplying;
 
@@ -59,6 +71,7 @@ public final class MemoryLog implements RecordLog {
     for (ByteBuffer each : left) {
       Block block = new Block(blocks.size(), each.array());
       block.end = each.limit();
+      allocated += block.bytes.length;
       blocks.add(block);
     }
   }
@@ -107,15 +120,22 @@ public final class MemoryLog implements RecordLog {
   public void add(Record record) {
     int length = RecordFormat.length(record);
     int size = RecordFormat.padded(length);
-    open = withRoom(open, size);
-    int at = open.end;
-    open.end = RecordFormat.write(record, length, open.bytes, at);
-    open.live += size;
+    Block block;
+    if (size > MAX_SHARED) {
+      block = allocate(size);
+      block.isFull = true;
+    } else {
+      open = withRoom(open, size);
+      block = open;
+    }
+    int at = block.end;
+    block.end = RecordFormat.write(record, length, block.bytes, at);
+    block.live += size;
     waiting += size;
     if (addedCount == added.length) {
       added = Arrays.copyOf(added, addedCount * 2);
     }
-    added[addedCount++] = position(open, at);
+    added[addedCount++] = position(block, at);
   }
 
   @Override
@@ -203,11 +223,7 @@ public final class MemoryLog implements RecordLog {
 
   /** Bytes on heap. */
   long size() {
-    long size = 0;
-    for (Block block : blocks) {
-      size += block == null ? 0 : block.bytes.length;
-    }
-    return size;
+    return allocated;
   }
 
   /** The block if a record fits into it, or else a new one. */
@@ -219,9 +235,13 @@ public final class MemoryLog implements RecordLog {
       current.isFull = true;
       freeOrEmptyLater(current);
     }
+    return allocate(Math.max(BLOCK, size));
+  }
+
+  private Block allocate(int length) {
     Integer number = unused.poll();
-    Block block =
-        new Block(number == null ? blocks.size() : number, new byte[Math.max(BLOCK, size)]);
+    Block block = new Block(number == null ? blocks.size() : number, new byte[length]);
+    allocated += length;
     if (number == null) {
       blocks.add(block);
     } else {
@@ -234,18 +254,21 @@ public final class MemoryLog implements RecordLog {
     if (block.live == 0) {
       blocks.set(block.number, null);
       unused.add(block.number);
-    } else if (block.live < block.end / 2 && !block.isSparse) {
+      allocated -= block.bytes.length;
+    } else if (block.live < block.end / 4 * (allocated > TIGHT ? 3 : 2) && !block.isSparse) {
       block.isSparse = true;
       sparse.add(block);
     }
   }
 
   private void emptySparse() {
-    for (int i = 0; i < EMPTIED && !sparse.isEmpty(); i++) {
+    int left = allocated > TIGHT ? 8 * EMPTIED : EMPTIED;
+    while (left > 0 && !sparse.isEmpty()) {
       Block from = sparse.poll();
       if (from.live == 0) {
         continue;
       }
+      left--;
       int size;
       for (int at = 0; at < from.end; at += size) {
         int length = RecordFormat.getInt(from.bytes, at);

@@ -10,6 +10,9 @@ final class RecordReader {
   private static final int LEAST = 1 << 10;
   private static final int MOST = 256 << 10;
 
+  /** A window up to this size stays, since the records that were read still point at it. */
+  private static final int MAX_KEPT = 2 << 20;
+
   private final StoreFiles files;
   private final Segments segments;
   private final CRC32C crc = new CRC32C();
@@ -88,7 +91,7 @@ final class RecordReader {
     boolean isNext = wanted == segment && offset >= from && offset <= from + filled + ahead;
     ahead = isNext ? Math.min(ahead * 2, MOST) : LEAST;
     int length = Math.max(size, ahead);
-    if (bytes.length < length || bytes.length > MOST && length <= MOST) {
+    if (bytes.length < length || bytes.length > MAX_KEPT && length <= MOST) {
       bytes = new byte[length];
     }
     segment = null;

@@ -132,6 +132,12 @@ final class AtomicBatches {
     return Outcome.ANSWER;
   }
 
+  /** Lets go of the last message, whose array may be large. */
+  void release() {
+    headers.release();
+    record.message().wrap(ScratchBuffer.NONE);
+  }
+
   private ByteKey key(PublishHeaders of) {
     int from = of.offset(BATCH_ID);
     return probe.set(of.bytes(), from, from + of.length(BATCH_ID));

@@ -13,6 +13,7 @@ final class Copying implements CopyingStream {
   private final Stream stream;
   private final RecordLog log;
   private final Publishing publishing;
+  private final Ingest ingest;
   private final SourcePositions positions;
   private final PublishHeaders headers = new PublishHeaders();
   private final Answer answer = new Answer();
@@ -21,7 +22,13 @@ final class Copying implements CopyingStream {
   private Runnable onCaughtUp = () -> {};
   private boolean isCaughtUp;
 
-  Copying(Stream stream, RecordLog log, Publishing publishing, SourcePositions positions) {
+  Copying(
+      Stream stream,
+      RecordLog log,
+      Publishing publishing,
+      Ingest ingest,
+      SourcePositions positions) {
+    this.ingest = ingest;
     this.stream = stream;
     this.log = log;
     this.publishing = publishing;
@@ -60,7 +67,7 @@ final class Copying implements CopyingStream {
 
   @Override
   public Copied mirror(Message message, long sequence, long time, long now) {
-    Message copy = stream.transform(message);
+    Message copy = ingest.transform(message);
     Outcome outcome = publishing.check().checkCopy(copy, headers.read(copy), now, answer);
     if (outcome == Outcome.STORE) {
       // What is skipped is in the log before the message, and only with it.
@@ -108,7 +115,7 @@ final class Copying implements CopyingStream {
 
   @Override
   public Copied source(Message message, long now) {
-    Message copy = stream.transform(message);
+    Message copy = ingest.transform(message);
     PublishCheck check = publishing.check();
     if (check.duplicate(headers.read(copy), now) != 0) {
       return Copied
@@ -122,7 +129,10 @@ final class Copying implements CopyingStream {
     return result(outcome);
   }
 
-  private static Copied result(Outcome outcome) {
+  private Copied result(Outcome outcome) {
+    headers.release();
+    record.message().wrap(ScratchBuffer.NONE);
+    ingest.release();
     return switch (outcome) {
       case STORE -> Copied.STORED;
       case WAIT -> Copied.WAIT;

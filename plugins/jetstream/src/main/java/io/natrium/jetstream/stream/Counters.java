@@ -186,6 +186,11 @@ final class Counters {
     }
   }
 
+  /** Bytes of heap that the known totals take, roughly. */
+  long memory() {
+    return 400L * known.size();
+  }
+
   /** Nothing that is in flight was stored. */
   void reset() {
     known.clear();

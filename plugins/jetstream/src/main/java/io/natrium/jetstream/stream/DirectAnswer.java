@@ -25,14 +25,19 @@ final class DirectAnswer {
   private static final int ROOM = 256;
 
   private final Message message = new Message();
-  private byte[] bytes = new byte[1 << 10];
+  private final ScratchBuffer scratch = new ScratchBuffer();
+  private byte[] bytes = ScratchBuffer.NONE;
   private int end;
+
+  /** Lets go of the last answer, once it is sent. */
+  void release() {
+    bytes = ScratchBuffer.NONE;
+    message.wrap(bytes);
+  }
 
   /** Begins an answer to a reply subject. */
   private void begin(byte[] reply, int offset, int length, long room) {
-    if (bytes.length < length + room) {
-      bytes = new byte[(int) (length + room) * 5 / 4];
-    }
+    bytes = scratch.of((int) (length + room));
     end = 0;
     put(reply, offset, length);
   }

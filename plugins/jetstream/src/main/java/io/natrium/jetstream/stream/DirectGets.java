@@ -74,7 +74,7 @@ final class DirectGets implements Receiver {
       problem = UNREADABLE;
     }
     if (problem != null && mayAnswer()) { // "not found" may come from damage to this replica
-      stream.outbox().send(answer.status(reply, problem));
+      reply(answer.status(reply, problem));
     }
   }
 
@@ -106,8 +106,13 @@ final class DirectGets implements Receiver {
     if (sequence == 0 || messages.read(sequence, record) != ReadResult.FOUND) {
       return false;
     }
-    stream.outbox().send(answer.message(request, name, record));
+    reply(answer.message(request, name, record));
     return true;
+  }
+
+  private void reply(Message message) {
+    stream.outbox().send(message);
+    answer.release();
   }
 
   private boolean mayAnswer() {
@@ -189,12 +194,10 @@ final class DirectGets implements Receiver {
     if (sequence == 0 || !messages.readOrFail(sequence, record)) {
       return "404 Message Not Found";
     }
-    stream
-        .outbox()
-        .send(
-            request.noHeaders()
-                ? answer.payload(reply, record)
-                : answer.message(reply, name, record, -1, 0));
+    reply(
+        request.noHeaders()
+            ? answer.payload(reply, record)
+            : answer.message(reply, name, record, -1, 0));
     return null;
   }
 
@@ -232,13 +235,13 @@ final class DirectGets implements Receiver {
         } else if (messages.awaitsRepair()) {
           return;
         } else if (read == ReadResult.FAILED) {
-          stream.outbox().send(answer.status(reply, UNREADABLE));
+          reply(answer.status(reply, UNREADABLE));
           return;
         }
         next = messages.next(next + 1, filter);
       }
       String end = "204 EOB\r\nNats-Num-Pending: " + pending + "\r\nNats-Last-Sequence: " + last;
-      stream.outbox().send(answer.status(reply, end));
+      reply(answer.status(reply, end));
     }
 
     private boolean isWanted() {
@@ -247,10 +250,10 @@ final class DirectGets implements Receiver {
 
     private void send(Record message) {
       if (request.noHeaders()) {
-        stream.outbox().send(answer.payload(reply, message));
+        reply(answer.payload(reply, message));
       } else {
         pending = Math.max(0, pending - 1);
-        stream.outbox().send(answer.message(reply, name, message, pending, last));
+        reply(answer.message(reply, name, message, pending, last));
       }
       last = message.sequence();
       bytes += size(message.message());
@@ -299,7 +302,7 @@ final class DirectGets implements Receiver {
         }
         continue;
       }
-      stream.outbox().send(answer.message(reply, name, record, pending, last));
+      reply(answer.message(reply, name, record, pending, last));
       last = sequence;
       bytes += size(record.message());
       if (bytes >= most || ++sent == request.batch()) {
@@ -313,6 +316,6 @@ final class DirectGets implements Receiver {
             + last
             + "\r\nNats-UpTo-Sequence: "
             + upTo;
-    stream.outbox().send(answer.status(reply, end));
+    reply(answer.status(reply, end));
   }
 }

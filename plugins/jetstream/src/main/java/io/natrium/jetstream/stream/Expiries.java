@@ -44,6 +44,7 @@ final class Expiries {
     if (size > 0) {
       sink(0, times[size], sequences[size]);
     }
+    trim();
     return first;
   }
 
@@ -83,5 +84,18 @@ final class Expiries {
 
   void clear() {
     size = 0;
+    trim();
+  }
+
+  private void trim() {
+    if (times.length > 1024 && size < times.length / 4) {
+      times = Arrays.copyOf(times, Math.max(8, size * 2));
+      sequences = Arrays.copyOf(sequences, times.length);
+    }
+  }
+
+  /** Bytes of heap, with room for the arrays to double. */
+  long memory() {
+    return 16L * Math.max(times.length, 2L * size);
   }
 }

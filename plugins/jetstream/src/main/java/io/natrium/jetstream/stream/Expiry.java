@@ -47,7 +47,7 @@ final class Expiry {
   private final Entry entry = new Entry();
 
   /** Messages that stay whatever the age of the stream's messages is. */
-  private final Set<Long> lasting = new HashSet<>();
+  private Set<Long> lasting = new HashSet<>();
 
   /** How many messages of each subject expire now. */
   private final Map<Integer, Integer> leaving = new HashMap<>();
@@ -214,6 +214,17 @@ final class Expiry {
 
   private long dueByTtl() {
     return config.allowMsgTtl() ? expiries.due() : NEVER;
+  }
+
+  /** Frees what it knows of messages, because the stream has none. */
+  void clear() {
+    expiries.clear();
+    lasting = new HashSet<>();
+  }
+
+  /** Bytes of heap for messages with a time to live. */
+  long memory() {
+    return expiries.memory() + 64L * lasting.size();
   }
 
   /** When something is too old, in ns since 1970. */

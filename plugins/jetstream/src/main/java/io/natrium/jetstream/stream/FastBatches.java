@@ -51,6 +51,11 @@ final class FastBatches {
     this.onDue = onDue;
   }
 
+  /** Lets go of the last message, whose array may be large. */
+  void release() {
+    record.message().wrap(ScratchBuffer.NONE);
+  }
+
   void configure(StreamConfig changed) {
     if (!changed.allowBatched()) {
       close();

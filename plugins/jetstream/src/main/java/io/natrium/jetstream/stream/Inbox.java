@@ -39,7 +39,7 @@ final class Inbox {
     @Override
     public boolean onBatchEnd() {
       wake.run();
-      return waiting < PATIENCE;
+      return waiting < patience;
     }
 
     @Override
@@ -56,14 +56,23 @@ final class Inbox {
   private static final int SMALLEST = 1 << 12;
   private static final int LARGEST = 1 << 20;
 
-  /** Bytes that may wait before publishers do; fewer where the heap is small. */
-  private static final long PATIENCE = Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 64);
+  /** Bytes of heap that a message takes in a parcel beside its parts. */
+  private static final int OVERHEAD = 48;
 
-  /** Bytes that may wait for one receiver, since publishers wait for a few milliseconds only. */
-  private static final long ROOM = Runtime.getRuntime().maxMemory() / 8;
+  /** One receiver may have so many times the room that is left, so the others always have some. */
+  private static final int SHARE = 7;
+
+  /** A single message may be larger than the room of an inbox. */
+  private static final long MAX_MESSAGE = Runtime.getRuntime().maxMemory() / 8;
 
   /** Bytes of reply subjects of those who are told that too much waits. */
-  private static final long MOST_REFUSED = 4 << 20;
+  private static final long MOST_REFUSED = Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 64);
+
+  /** Bytes that may wait for all receivers, since publishers wait for a few milliseconds only. */
+  private final long room;
+
+  /** Bytes that may wait before publishers do. */
+  private final long patience;
 
   private final List<Runnable> publishers = new ArrayList<>();
   private Parcel first;
@@ -77,15 +86,24 @@ final class Inbox {
   private long refused;
   private volatile long waiting;
 
+  /** Bytes of heap that the waiting parcels take, but for the unused room of the last one. */
+  private long held;
+
+  /** Makes the inbox of one of several shards that share a sixteenth of the heap. */
+  Inbox(int shards) {
+    room = Math.max(2 * LARGEST, Runtime.getRuntime().maxMemory() / 16 / shards);
+    patience = Math.min(8 << 20, room / 4);
+  }
+
   /**
    * Makes an entrance.
    *
    * @param wake called on the threads of publishers behind the messages of a read
    * @param mostMessages how many may wait at most
-   * @param mostBytes bytes that may wait at most, and never more than an eighth of the heap
+   * @param mostBytes bytes that may wait at most, if the inbox has the room
    */
   Entrance entrance(Receiver receiver, Runnable wake, int mostMessages, long mostBytes) {
-    return new Entrance(receiver, wake, mostMessages, Math.min(mostBytes, ROOM));
+    return new Entrance(receiver, wake, mostMessages, mostBytes);
   }
 
   private synchronized void add(Entrance entrance, Message message) {
@@ -100,10 +118,12 @@ final class Inbox {
       entrance.bytes = 0;
     }
     boolean isOver =
-        entrance.messages >= entrance.mostMessages || entrance.bytes + length > entrance.mostBytes;
+        entrance.messages >= entrance.mostMessages
+            || entrance.bytes + length > entrance.mostBytes
+            || (held == 0 ? length > MAX_MESSAGE : entrance.bytes > SHARE * (room - held - length));
     if (isOver) {
       length = message.replyLength();
-      refused += length;
+      refused += length + OVERHEAD;
       if (length == 0 || refused > MOST_REFUSED) {
         return;
       }
@@ -113,6 +133,7 @@ final class Inbox {
     }
     Parcel parcel = last;
     if (parcel == null || parcel.room() < length) {
+      held += parcel == null ? 0 : parcel.room();
       parcel = grow(length);
     }
     if (isOver) {
@@ -121,6 +142,7 @@ final class Inbox {
       parcel.add(entrance.receiver, message);
     }
     waiting += length;
+    held += isOver ? 0 : length + OVERHEAD;
   }
 
   private Parcel grow(int length) {
@@ -154,6 +176,7 @@ final class Inbox {
       last = null;
       taken++;
       waiting = 0;
+      held = 0;
       refused = 0;
       resumed = publishers.isEmpty() ? List.of() : List.copyOf(publishers);
       publishers.clear();
@@ -163,7 +186,7 @@ final class Inbox {
   }
 
   private synchronized boolean await(Runnable resume) {
-    return waiting >= PATIENCE && publishers.add(resume);
+    return waiting >= patience && publishers.add(resume);
   }
 
   /** Gives a parcel back that has been dealt with, and returns the next one. */
@@ -173,7 +196,7 @@ final class Inbox {
     synchronized (this) {
       if (parcel.size() <= LARGEST && (spare == null || spare.size() < parcel.size())) {
         spare = parcel;
-      } else if (parcel.size() == LARGEST && surplus.size() < PATIENCE / 2 / LARGEST) {
+      } else if (parcel.size() == LARGEST && surplus.size() < patience / 2 / LARGEST) {
         surplus.push(parcel);
       }
     }

@@ -28,7 +28,7 @@ final class Ingest {
   private final Record record = new Record();
   private final Message transformed = new Message();
   private final Message imported = new Message();
-  private byte[] bytes = {};
+  private final ScratchBuffer scratch = new ScratchBuffer();
 
   /** What subjects become, null if they stay as they are. */
   private TransformedSubjects subjects;
@@ -86,6 +86,22 @@ final class Ingest {
    * @return false if it has to come again once what is in flight is applied
    */
   boolean publish(Message message, long now, Answers answers) {
+    boolean isTaken = take(message, now, answers);
+    release();
+    return isTaken;
+  }
+
+  /** Lets go of the last message, or each stream would keep an array of the inbox alive. */
+  void release() {
+    headers.release();
+    record.message().wrap(ScratchBuffer.NONE);
+    transformed.wrap(ScratchBuffer.NONE);
+    publishing.check().release();
+    atomic.release();
+    fast.release();
+  }
+
+  private boolean take(Message message, long now, Answers answers) {
     Message clean = clean(message);
     if (subjects != null) {
       clean = transform(clean);
@@ -147,9 +163,7 @@ final class Ingest {
     int headers = message.headerLength();
     int payload = message.payloadLength();
     int length = subject.length + headers + payload;
-    if (bytes.length < length) {
-      bytes = new byte[length * 2];
-    }
+    byte[] bytes = scratch.of(length);
     System.arraycopy(subject, 0, bytes, 0, subject.length);
     int at = subject.length;
     System.arraycopy(message.buffer(), message.headerOffset(), bytes, at, headers);

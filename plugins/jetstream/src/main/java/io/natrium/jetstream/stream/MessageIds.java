@@ -173,6 +173,14 @@ final class MessageIds {
     }
   }
 
+  /** Forgets all ids. */
+  void clear() {
+    entries = new long[SMALLEST * ENTRY];
+    table = new int[SMALLEST * 2];
+    start = 0;
+    count = 0;
+  }
+
   /** Writes down the newest ids; nothing if there are none. */
   byte[] write() {
     if (count == 0) {
@@ -206,10 +214,7 @@ final class MessageIds {
     Packed from = new Packed(written, 0, written.length);
     seed = from.getSigned();
     otherSeed = from.getSigned();
-    entries = new long[SMALLEST * ENTRY];
-    table = new int[SMALLEST * 2];
-    start = 0;
-    count = 0;
+    clear();
     long sequence = 0;
     long time = 0;
     for (long left = from.get(); left > 0 && from.hasMore(); left--) {

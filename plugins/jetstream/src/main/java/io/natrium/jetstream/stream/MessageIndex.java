@@ -52,6 +52,10 @@ final class MessageIndex {
   private int end;
   private OpenBlock open = new OpenBlock();
   private OpenBlock late;
+
+  /** Bytes of the blocks before the open one. */
+  private long packedBytes;
+
   private long last;
   private Block moved;
   private int movedAt;
@@ -139,6 +143,7 @@ final class MessageIndex {
     }
     firsts[end] = block.sequence(0);
     blocks[end++] = block;
+    packedBytes += block.bytes();
   }
 
   private Block block(int at) {
@@ -320,6 +325,7 @@ final class MessageIndex {
   }
 
   private void drop(int number) {
+    packedBytes -= blocks[number].bytes();
     if (number == start) {
       blocks[start++] = null;
       return;
@@ -345,8 +351,14 @@ final class MessageIndex {
       all.addAll(blocks[with]);
       drop(with);
     }
-    blocks[number] = new PackedBlock(all);
+    repack(number, all);
     firsts[number] = blocks[number].sequence(0);
+  }
+
+  private void repack(int number, OpenBlock messages) {
+    Block packed = new PackedBlock(messages);
+    packedBytes += packed.bytes() - blocks[number].bytes();
+    blocks[number] = packed;
   }
 
   private boolean isSparse(int one, int other) {
@@ -371,6 +383,7 @@ final class MessageIndex {
     firsts = new long[2];
     start = 0;
     end = 0;
+    packedBytes = 0;
     open = new OpenBlock();
   }
 
@@ -395,17 +408,13 @@ final class MessageIndex {
     if (moved != null && movedAt >= start && movedAt < end && blocks[movedAt] == moved) {
       OpenBlock all = new OpenBlock();
       all.addAll(moved);
-      blocks[movedAt] = new PackedBlock(all);
+      repack(movedAt, all);
     }
     moved = null;
   }
 
   /** What the index takes on heap, roughly. */
   long bytes() {
-    long bytes = blocks.length * 12L + open.bytes();
-    for (int at = start; at < end; at++) {
-      bytes += blocks[at].bytes();
-    }
-    return bytes;
+    return blocks.length * 12L + open.bytes() + packedBytes;
   }
 }

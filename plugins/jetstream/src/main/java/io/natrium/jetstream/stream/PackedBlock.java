@@ -122,7 +122,8 @@ final class PackedBlock extends Block {
 
   @Override
   long bytes() {
-    return 80 + 8L * (words.length + filter.length + (moving == null ? 0 : moving.length));
+    return 80
+        + 8L * (words.length + filter.length); // only one block at a time has moving positions
   }
 
   @Override

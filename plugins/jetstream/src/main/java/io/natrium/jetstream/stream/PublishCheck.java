@@ -52,6 +52,7 @@ final class PublishCheck {
   private final MessageIds ids;
   private final StorageUsage usage;
   private final Counters counters;
+  private final StreamHeap heap;
   private final Record record = new Record();
   private StreamConfig config;
   private Message passed;
@@ -70,6 +71,7 @@ final class PublishCheck {
     this.usage = usage;
     subjects = messages.subjects();
     counters = new Counters(messages);
+    heap = new StreamHeap(usage.heap(), messages, inFlight, ids);
   }
 
   void configure(StreamConfig changed) {
@@ -79,6 +81,15 @@ final class PublishCheck {
   /** Whether the next ones come from the server itself, which may say more than its clients. */
   void trust(boolean trusted) {
     isTrusted = trusted;
+  }
+
+  StreamHeap heap() {
+    return heap;
+  }
+
+  /** Lets go of the last publish, whose array may be large. */
+  void release() {
+    passed = null;
   }
 
   Counters counters() {
@@ -154,7 +165,7 @@ final class PublishCheck {
     if (deletesKey(headers)) {
       return Outcome.STORE;
     }
-    if (messages.isDiskFull()) {
+    if (messages.isDiskFull() || !heap.admits(config, passed, headers, batch)) {
       return reject(answer, ErrorCode.INSUFFICIENT_RESOURCES.with());
     }
     long size = messages.size(passed);

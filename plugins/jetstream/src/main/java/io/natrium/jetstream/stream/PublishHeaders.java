@@ -66,6 +66,12 @@ final class PublishHeaders {
     return this;
   }
 
+  /** Lets go of the last message, whose array may be large. */
+  void release() {
+    found = 0;
+    bytes = ScratchBuffer.NONE;
+  }
+
   /** Where the next line begins. */
   private int lineEnd(int from, int end) {
     int at = from;

@@ -30,7 +30,7 @@ final class Republisher {
   private final TransformedSubjects subjects;
   private final HeaderLines lines = new HeaderLines();
   private final Message copy = new Message();
-  private byte[] bytes = new byte[1024];
+  private final ScratchBuffer scratch = new ScratchBuffer();
 
   private Republisher(String stream, Republish republish) {
     this.stream = stream.getBytes(UTF_8);
@@ -72,14 +72,13 @@ final class Republisher {
     lines.end();
     int headers = lines.length();
     int length = subject.length + headers + payload;
-    if (bytes.length < length) {
-      bytes = new byte[length * 2];
-    }
+    byte[] bytes = scratch.of(length);
     System.arraycopy(subject, 0, bytes, 0, subject.length);
     System.arraycopy(lines.bytes(), 0, bytes, subject.length, headers);
     int at = subject.length + headers;
     System.arraycopy(message.buffer(), message.payloadOffset(), bytes, at, payload);
     copy.wrap(bytes).subject(0, subject.length).headers(subject.length, headers);
     outbox.send(copy.payload(at, payload));
+    copy.wrap(ScratchBuffer.NONE);
   }
 }

@@ -56,10 +56,10 @@ final class Schedules {
   private final Expiries queue = new Expiries();
 
   /** When messages are due, by their sequence. */
-  private final Map<Long, Long> due = new HashMap<>();
+  private Map<Long, Long> due = new HashMap<>();
 
   /** Of those that repeat when they are due next, once they have been due. */
-  private final Map<Long, Long> repeated = new HashMap<>();
+  private Map<Long, Long> repeated = new HashMap<>();
 
   /** For schedules that others send copies to: up to which sequence there are only such copies. */
   private final Map<Long, Long> checked = new HashMap<>();
@@ -277,6 +277,18 @@ final class Schedules {
   /** Empties the queue on a follower, where nothing fires. A new leader fills it again. */
   void tidy() {
     queue.clear();
+  }
+
+  /** Frees what it knows of messages, because the stream has none. */
+  void clear() {
+    queue.clear();
+    due = new HashMap<>();
+    repeated = new HashMap<>();
+  }
+
+  /** Bytes of heap for the schedules, with the set that keeps them from consumers. */
+  long memory() {
+    return queue.memory() + 160L * due.size() + 96L * repeated.size();
   }
 
   /** Writes what {@link #read} needs. */

@@ -87,7 +87,7 @@ public final class Shard implements Executor {
   private final Setting setting;
   private final boolean takesGuests;
   private final Turn turn;
-  private final Inbox inbox = new Inbox();
+  private final Inbox inbox;
   private final Runnable wake = this::wake;
   private final Tasks tasks = new Tasks();
   private final Followers followers = new Followers();
@@ -129,6 +129,7 @@ public final class Shard implements Executor {
   Shard(Setting setting, boolean takesGuests, ThreadFactory threads) {
     this.setting = setting;
     this.takesGuests = takesGuests;
+    inbox = new Inbox(takesGuests ? StreamHost.MEMORY_SHARDS : 1);
     clock = setting.clock();
     turn = new Turn(new Rounds(), threads);
   }

@@ -104,7 +104,7 @@ final class StorageUsage {
    * @param now ns since 1970
    */
   ApiError problem(StreamConfig stream, long bytes, long now) {
-    if (heap.isSpent(stream.storage()) || server != null && server.isOver(stream, 0, now)) {
+    if (server != null && server.isOver(stream, 0, now)) {
       return ErrorCode.INSUFFICIENT_RESOURCES.with();
     }
     return isOver(stream, bytes, now) ? ErrorCode.ACCOUNT_RESOURCES_EXCEEDED.with() : null;

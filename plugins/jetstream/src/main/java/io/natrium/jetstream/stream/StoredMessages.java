@@ -4,7 +4,6 @@ import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.store.Record;
 import java.util.List;
 import java.util.function.LongConsumer;
-import java.util.function.ObjLongConsumer;
 
 /**
  * The messages of one stream as its consumers see them. Only messages in effect are visible. Owner:
@@ -60,12 +59,16 @@ public interface StoredMessages {
    */
   long[] lastPerSubject(long from, Filter filter);
 
-  /** Passes every subject that a filter subject chooses, with the number of its messages. */
-  void subjects(String filter, ObjLongConsumer<String> each);
+  /**
+   * A page of the subjects that a filter subject chooses.
+   *
+   * @param maxBytes how long the page may be in JSON
+   */
+  SubjectPage subjects(String filter, int offset, int maxCount, long maxBytes);
 
   /**
    * Passes the sequences between the first and the last message that are gone, ascending: a million
-   * at most.
+   * at most, and fewer with a small heap.
    */
   void deleted(LongConsumer each);
 

@@ -8,7 +8,6 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordLog;
 import io.natrium.jetstream.store.RecordType;
-import io.natrium.jetstream.stream.MessageIndex.Entry;
 import io.natrium.spi.session.Message;
 import java.time.Instant;
 import java.util.Arrays;
@@ -41,11 +40,10 @@ final class Stream {
   private final MessageIds ids = new MessageIds();
   private final SourcePositions sources = new SourcePositions();
   private final Copying copying;
-  private final Settling settling = new Settling();
+  private final Removals removals;
   private final PublishHeaders headers = new PublishHeaders();
-  private final Removal removal = new Removal();
+
   private final Record record = new Record();
-  private final Entry entry = new Entry();
 
   private StreamConfig config;
   private StoredConfig<StreamConfig> storedConfig;
@@ -73,7 +71,6 @@ final class Stream {
   private long counted;
 
   private int tier;
-  private long countedHeap;
 
   /** Makes a stream from its state, behind which its messages are restored. */
   Stream(
@@ -96,9 +93,11 @@ final class Stream {
     messages.settlement(this::settle);
     messages.erased(state.erased());
     publishing = new Publishing(number, config, messages, ids, usage);
-    copying = new Copying(this, log, publishing, sources);
+
     inFlight = publishing.inFlight();
+    removals = new Removals(number, log, messages, inFlight);
     ingest = new Ingest(this, log, publishing, batches);
+    copying = new Copying(this, log, publishing, ingest, sources);
     expiry = new Expiry(number, config, log, messages, publishing, ids);
     schedules = new Schedules(config, log, messages, publishing, expiry);
     schedules.read(state.schedules());
@@ -184,11 +183,6 @@ final class Stream {
     return copying;
   }
 
-  /** A message with the subject that the stream gives it, borrowed as the message is. */
-  Message transform(Message message) {
-    return ingest.transform(message);
-  }
-
   /** What sends answers, null while the account is not there. */
   Outbox outbox() {
     return outbox;
@@ -199,6 +193,11 @@ final class Stream {
       outbox = newOutbox;
       ingest.advisories(new Advisories(newOutbox.client(), domain));
     }
+  }
+
+  /** Whether the heap has room for more of its messages from a leader. */
+  boolean admitsReplicated() {
+    return publishing.check().heap().admitsReplicated();
   }
 
   HeapBudget heap() {
@@ -225,7 +224,7 @@ final class Stream {
   }
 
   boolean isBusy() {
-    return inFlight.isBusy() || !settling.isEmpty();
+    return inFlight.isBusy() || !removals.settling().isEmpty();
   }
 
   /** The sequence of the message that was published with an id, 0 if it is not known. */
@@ -289,9 +288,7 @@ final class Stream {
       deleteMessage(sequence, false, 0, messages.lastTime());
       return;
     }
-    long position = messages.detach(sequence);
-    if (position >= 0) {
-      settling.add(sequence, position);
+    if (removals.settle(sequence)) {
       onSettled.accept(this);
       count();
     }
@@ -306,9 +303,7 @@ final class Stream {
 
   /** Adds a record of the messages that consumers have settled since the last one. */
   void writeSettled(long now) {
-    if (settling.hasMore()) {
-      log.add(settling.write(removal, record, number, now));
-    }
+    removals.writeSettled(now);
   }
 
   /** Takes a message that was there at the last checkpoint. */
@@ -346,8 +341,12 @@ final class Stream {
     tier = counted == 0 ? StorageUsage.tierOf(config) : tier;
     usage.add(config.storage(), tier, messages.bytes() - counted);
     counted = messages.bytes();
-    countedHeap =
-        usage.heap().follow(countedHeap, isDeleted ? 0 : messages.memory() + ids.memory());
+    PublishCheck check = publishing.check();
+    if (isDeleted) {
+      check.heap().release();
+    } else {
+      check.heap().count(expiry.memory() + schedules.memory() + check.counters().memory());
+    }
   }
 
   /** Puts a record into effect. For a purge or a deletion it gives the number of messages. */
@@ -357,11 +356,13 @@ final class Stream {
     switch (stored.type()) {
       case MESSAGE -> store(stored, position);
       case REMOVED -> result = remove(stored);
-      case PURGED -> result = PurgeRecord.apply(stored, messages);
+      case PURGED -> result = purge(stored);
       case STREAM -> configure(StreamState.read(stored));
       case STREAM_DELETED -> delete();
       default -> throw new IllegalArgumentException("No record of a stream: " + stored.type());
     }
+    headers.release();
+    messages.subjects().trim();
     if (!isRecovering) {
       count();
     }
@@ -404,6 +405,7 @@ final class Stream {
     int length = headers.length(PublishHeader.MSG_ID);
     lastId = length == 0 ? new byte[0] : Arrays.copyOfRange(headers.bytes(), from, from + length);
     if (length > 0 && isReplaying() && !config.duplicateWindow().isZero()) {
+      expiry.forgetIds(stored.time()); // a long replay must not gather more than the window
       ids.add(lastId, 0, length, stored.sequence(), stored.time());
     }
     if (length > 0) {
@@ -434,28 +436,23 @@ final class Stream {
   }
 
   private long remove(Record stored) {
-    long gone = 0;
     if (stored.sequence() == Expiry.TICKET) {
       expiry.applied();
     }
-    removal.read(stored);
-    while (removal.next()) {
-      long from = removal.from();
-      if (from > messages.lastSequence()) {
-        messages.skipTo(removal.to());
-        inFlight.skipTo(removal.to());
-        continue;
-      }
-      for (long settled = settling.poll(from); settled >= 0; settled = settling.poll(from)) {
-        log.release(settled);
-        from++;
-      }
-      while (from <= removal.to() && messages.next(from, entry) && entry.sequence <= removal.to()) {
-        from = entry.sequence + 1;
-        gone += messages.remove(entry.sequence, removal.erases()) ? 1 : 0;
-      }
+    return removals.apply(stored);
+  }
+
+  private long purge(Record stored) {
+    long gone = PurgeRecord.apply(stored, messages);
+    if (messages.count() == 0) {
+      freeTimers();
     }
     return gone;
+  }
+
+  private void freeTimers() {
+    expiry.clear();
+    schedules.clear();
   }
 
   /** Adds a record of a purge, whose result has the ticket. */
@@ -469,13 +466,12 @@ final class Stream {
 
   /** Adds a record of a message that is deleted, whose result has the ticket. */
   void deleteMessage(long sequence, boolean erase, long ticket, long now) {
-    removal.begin(erase).add(sequence, sequence);
-    log.add(removal.finish(record, number, ticket, now));
+    removals.writeDeletion(sequence, erase, ticket, now);
   }
 
   /** Adds a record that changes nothing: its result says that those before it are in effect. */
   void mark(long ticket, long now) {
-    log.add(removal.begin().finish(record, number, ticket, now));
+    removals.writeEmpty(ticket, now);
   }
 
   /** Adds a record of another configuration, whose result has the ticket. */
@@ -528,16 +524,18 @@ final class Stream {
   private void delete() {
     isDeleted = true;
     ingest.close();
-    settling.drain(log::release);
+    removals.settling().drain(log::release);
     messages.purgeBefore(messages.lastSequence() + 1);
+    ids.clear(); // alarms and cached matches may keep the stream alive for long
+    freeTimers();
   }
 
   /** Nothing that was added to the log and not applied is stored. */
   void rejected() {
     upcoming = config;
     publishing.reset(lastId);
-    settling.unwrite();
-    if (settling.hasMore()) {
+    removals.settling().unwrite();
+    if (removals.settling().hasMore()) {
       onSettled.accept(this);
     }
     expiry.rejected();
@@ -564,7 +562,7 @@ final class Stream {
   /** A message has moved within the log. */
   void moved(long sequence, long from, long to) {
     messages.move(sequence, to);
-    settling.move(from, to);
+    removals.settling().move(from, to);
   }
 
   /** Makes a record with all there is to say of the stream beside its messages. */

@@ -61,7 +61,7 @@ public final class StreamHost implements HealthCheck {
   /** What the blocks of a shard in memory are left as, with the version of their format. */
   private static final String LEFT = "jetstream/memory-v1/";
 
-  private static final int MEMORY_SHARDS =
+  static final int MEMORY_SHARDS =
       Math.min(16, Math.max(1, Runtime.getRuntime().availableProcessors()));
 
   private final Supplier<JetStreamOptions> options;
@@ -306,6 +306,11 @@ public final class StreamHost implements HealthCheck {
     }
     long room = Runtime.getRuntime().maxMemory() / 2;
     return configured < 0 ? room : Math.min(configured, room);
+  }
+
+  /** The heap that all streams and consumers take. */
+  public HeapBudget heap() {
+    return usage.heap();
   }
 
   /** Bytes that all streams of a kind take. */

@@ -14,17 +14,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
-import java.util.function.ObjLongConsumer;
 import java.util.stream.LongStream;
 
 /** The messages of a stream that are in effect. Owner: the shard. */
 final class StreamMessages implements StoredMessages {
 
-  private static final int MOST_DELETED = 1_000_000;
+  private static final int MOST_DELETED =
+      (int) Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 1024);
   private static final int MOST_ERASED_RANGES = 1024;
-
-  /** Bytes of a message in the index. */
-  private static final int INDEXED = 8;
 
   /** Bytes of a record in memory beyond what the limits count. */
   private static final int FRAMED = 28;
@@ -508,8 +505,13 @@ final class StreamMessages implements StoredMessages {
   }
 
   @Override
-  public void subjects(String filter, ObjLongConsumer<String> each) {
-    new SubjectFilter(subjects, List.of(filter)).subjects(each);
+  public SubjectPage subjects(String filter, int offset, int maxCount, long maxBytes) {
+    return SubjectPage.of(
+        subjects,
+        new SubjectFilter(subjects, List.of(filter)).numbers(),
+        offset,
+        maxCount,
+        maxBytes);
   }
 
   @Override
@@ -544,7 +546,7 @@ final class StreamMessages implements StoredMessages {
 
   /** Bytes of heap that the messages and their indexes take, roughly. */
   long memory() {
-    return subjects.memory() + count * INDEXED + (isFile ? 0 : bytes + count * FRAMED);
+    return subjects.memory() + index.bytes() + (isFile ? 0 : bytes + count * FRAMED);
   }
 
   /** The messages at this moment. */

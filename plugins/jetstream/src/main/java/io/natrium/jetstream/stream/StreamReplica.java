@@ -310,6 +310,11 @@ final class StreamReplica implements ReplicatedState {
   }
 
   @Override
+  public boolean hasRoom() {
+    return stream == null || stream.admitsReplicated();
+  }
+
+  @Override
   public boolean isWhole() {
     return stream.messages().lost() == 0;
   }

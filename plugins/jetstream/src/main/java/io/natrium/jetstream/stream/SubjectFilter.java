@@ -8,7 +8,7 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -97,11 +97,17 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
     return matches(subject);
   }
 
+  /** Frees what it has noted, because other filters need the room. */
+  void evict() {
+    chosen = null;
+  }
+
   /** Looks at all subjects, so that none has to be matched for each of its messages. */
   private void choose() {
     age = subjects.age();
     matched = 0;
     chosen = new long[(subjects.end() >>> 6) + 1];
+    subjects.filters().add(this, chosen.length);
     for (int subject = 0; subject < subjects.end(); subject++) {
       if (subjects.isUsed(subject) && matches(subject)) { // its first message may be in flight
         chosen[subject >>> 6] |= 1L << subject;
@@ -233,12 +239,10 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
     return latest;
   }
 
-  /** Passes the chosen subjects with the number of their messages. */
-  void subjects(ObjLongConsumer<String> each) {
-    for (int subject = 0; subject < subjects.end(); subject++) {
-      if (subjects.has(subject) && matches(subject)) {
-        each.accept(new String(subjects.subject(subject), UTF_8), subjects.count(subject));
-      }
-    }
+  /** The numbers of the chosen subjects that have messages. */
+  int[] numbers() {
+    return IntStream.range(0, subjects.end())
+        .filter(subject -> subjects.has(subject) && matches(subject))
+        .toArray();
   }
 }

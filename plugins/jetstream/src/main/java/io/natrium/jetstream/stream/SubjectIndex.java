@@ -18,11 +18,22 @@ final class SubjectIndex {
   /** Bytes in front of a text for its length. */
   private static final int LENGTH = 2;
 
+  /** Bytes of a subject in all columns. */
+  private static final int COLUMNS = 44;
+
+  /** An array of this length grows by a quarter and does not double, so that it wastes less. */
+  private static final int LARGE = 1 << 16;
+
+  /** No heap admits more text, so that messages in flight still fit into one array. */
+  private static final int MAX_TEXT = Integer.MAX_VALUE / 8 * 7;
+
   /** So that nobody can choose subjects that fall together. */
   private final long seed = ThreadLocalRandom.current().nextLong();
 
   /** One more than the number by hash, 0 for a free place; a power of two. */
   private int[] table = new int[SMALLEST * 2];
+
+  private final CachingFilters filters = new CachingFilters();
 
   private int[] hashes = new int[SMALLEST];
 
@@ -59,14 +70,58 @@ final class SubjectIndex {
 
   private int age;
 
+  /** {@link #trim} looks again when no more subjects than this are left. */
+  private int trimAt;
+
   /** How many subjects have messages, or will have. */
   int size() {
     return size;
   }
 
-  /** Bytes of heap that so many subjects take just after the arrays have doubled. */
+  CachingFilters filters() {
+    return filters;
+  }
+
+  /** Bytes of heap that the index takes, with its unused room. */
   long memory() {
-    return 2 * (52L * size + textEnd - textDead);
+    return (long) COLUMNS * hashes.length + 4L * table.length + text.length + filters.memory();
+  }
+
+  /** Bytes by which a new subject of a length would make the index grow. */
+  long growth(int length) {
+    long bytes = lacksNumber() ? (long) COLUMNS * (enlarged(given) - given) : 0;
+    bytes += lacksSlot() ? 4L * table.length : 0;
+    if (!lacksText(length)) {
+      return bytes;
+    }
+    long room = textRoom(length);
+    return room > MAX_TEXT ? Long.MAX_VALUE / 4 : bytes + Math.max(0, room - text.length);
+  }
+
+  /** Bytes of the largest array that would be copied for that, and is there twice meanwhile. */
+  long copied(int length) {
+    return Math.max(lacksText(length) ? text.length : 0, 8L * hashes.length);
+  }
+
+  private boolean lacksNumber() {
+    return free == NONE && given == hashes.length;
+  }
+
+  private boolean lacksSlot() {
+    return size >= table.length / 2;
+  }
+
+  private boolean lacksText(int length) {
+    return text.length - textEnd < length + LENGTH;
+  }
+
+  /** How long the array of texts is made when it lacks room for one more of a length. */
+  private long textRoom(int length) {
+    return Math.max(SMALLEST * 16, enlarged((long) textEnd - textDead + length + LENGTH));
+  }
+
+  private static long enlarged(long length) {
+    return length < LARGE ? 2 * length : length + length / 4;
   }
 
   /** All numbers are below this one. */
@@ -127,19 +182,22 @@ final class SubjectIndex {
   }
 
   private int add(byte[] bytes, int offset, int length, int hash) {
+    if (lacksSlot()) {
+      rehash(table.length * 2);
+    }
+    if (lacksText(length)) {
+      moveText((int) Math.min(Integer.MAX_VALUE - 8, textRoom(length)));
+    }
+    if (lacksNumber()) {
+      resize((int) enlarged(given));
+    }
     int number = free;
     if (number != NONE) {
       free = places[number];
     } else {
-      if (given == hashes.length) {
-        grow(given * 2);
-      }
       number = given++;
     }
-    places[number] = NONE;
-    if (text.length - textEnd < length + LENGTH) {
-      makeRoom(length + LENGTH);
-    }
+    trimAt = Math.max(trimAt, size / 4);
     places[number] = textEnd;
     text[textEnd++] = (byte) (length >>> 8);
     text[textEnd++] = (byte) length;
@@ -165,7 +223,7 @@ final class SubjectIndex {
     table[at] = number + 1;
   }
 
-  private void grow(int room) {
+  private void resize(int room) {
     hashes = Arrays.copyOf(hashes, room);
     places = Arrays.copyOf(places, room);
     births = Arrays.copyOf(births, room);
@@ -174,16 +232,51 @@ final class SubjectIndex {
     lasts = Arrays.copyOf(lasts, room);
     flights = Arrays.copyOf(flights, room);
     latests = Arrays.copyOf(latests, room);
-    table = new int[room * 2];
+  }
+
+  private void rehash(int slots) {
+    table = new int[slots];
     for (int number = 0; number < given; number++) {
-      enter(number); // all numbers are in use, or it would not have to grow
+      if (isUsed(number)) {
+        enter(number);
+      }
     }
   }
 
-  /** Copies the texts that are still needed. */
-  private void makeRoom(int length) {
+  /**
+   * Frees the room of subjects that are gone, once most are. Numbers of subjects that are gone must
+   * not be used after it.
+   */
+  void trim() {
+    if (size > trimAt || hashes.length <= 1024 && text.length <= LARGE) {
+      return;
+    }
+    trimAt = size == 0 ? -1 : size / 4;
+    while (given > 0 && !isUsed(given - 1)) {
+      given--;
+    }
+    free = NONE;
+    for (int number = given - 1; number >= 0; number--) { // so that low numbers are used first
+      if (!isUsed(number)) {
+        places[number] = free;
+        free = number;
+      }
+    }
+    recent = NONE;
+    filters.clear();
+    resize(Math.max(SMALLEST, given));
+    rehash(Math.max(SMALLEST, Integer.highestOneBit(size)) * 4);
+    moveText((int) Math.min(text.length, textRoom(0)));
+  }
+
+  /** Copies the texts that are still needed to an array of a length. */
+  private void moveText(int room) {
     byte[] from = text;
-    text = new byte[Math.max(SMALLEST * 16, (textEnd - textDead + length) * 2)];
+    if (textDead == 0) {
+      text = Arrays.copyOf(from, room);
+      return;
+    }
+    text = new byte[room];
     textEnd = 0;
     textDead = 0;
     int mask = table.length - 1;
@@ -313,6 +406,17 @@ final class SubjectIndex {
   boolean matches(int number, byte[] pattern) {
     int at = places[number];
     return Subjects.matches(pattern, text, at + LENGTH, lengthAt(at));
+  }
+
+  /** Compares the texts of two subjects as unsigned bytes. */
+  int compare(int one, int other) {
+    return Arrays.compareUnsigned(
+        text,
+        offset(one),
+        offset(one) + length(one),
+        text,
+        offset(other),
+        offset(other) + length(other));
   }
 
   /** The subject. */

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ApiQueueTest {
 
   private final Deque<Runnable> tasks = new ArrayDeque<>();
-  private final ApiQueue queue = new ApiQueue(tasks::add);
+  private final ApiQueue queue = new ApiQueue(tasks::add, 1 << 30);
   private final List<String> begun = new ArrayList<>();
   private final Deque<CompletableFuture<Void>> unanswered = new ArrayDeque<>();
 
@@ -21,6 +21,7 @@ class ApiQueueTest {
     return queue.add(
         lane,
         10,
+        request.length(),
         () -> {
           begun.add(request);
           CompletableFuture<Void> answer = new CompletableFuture<>();
@@ -54,6 +55,20 @@ class ApiQueueTest {
     unanswered.remove().complete(null);
     run();
     assertEquals(List.of("request", "question"), begun);
+  }
+
+  @Test
+  void shouldDropLongRequestsFirstWhenTheyFillItsShareOfTheHeap() {
+    String large = "x".repeat(3 << 20);
+    for (int i = 0; i < 4; i++) {
+      assertEquals(0, add(Lane.REQUEST, large));
+    }
+
+    assertEquals(1, add(Lane.REQUEST, large));
+    assertEquals(0, add(Lane.REQUEST, "short"));
+    run();
+    unanswered.remove().complete(null);
+    assertEquals(0, add(Lane.REQUEST, large));
   }
 
   @Test

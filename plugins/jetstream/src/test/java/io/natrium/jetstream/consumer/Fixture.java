@@ -21,6 +21,7 @@ final class Fixture implements ConsumerEvents {
   final SimpleStream stream = new SimpleStream();
   final Inboxes inboxes = new Inboxes();
   final List<String> events = new ArrayList<>();
+  final HeapBudget heap = new HeapBudget(64 << 20);
   long now = START;
   int ids;
   int inboxNumber;
@@ -62,7 +63,7 @@ final class Fixture implements ConsumerEvents {
         1 << 20,
         new Record(),
         new AddedHeader(),
-        new HeapBudget(64 << 20));
+        heap);
   }
 
   /** Stores messages with these payloads. */

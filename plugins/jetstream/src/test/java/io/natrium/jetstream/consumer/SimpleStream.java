@@ -6,13 +6,13 @@ import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.store.RecordType;
 import io.natrium.jetstream.stream.ReadResult;
 import io.natrium.jetstream.stream.StoredMessages;
+import io.natrium.jetstream.stream.SubjectPage;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
-import java.util.function.ObjLongConsumer;
 
 /** The messages of a stream in a sorted map: slow, and obviously right. */
 final class SimpleStream implements StoredMessages {
@@ -141,7 +141,7 @@ final class SimpleStream implements StoredMessages {
   }
 
   @Override
-  public void subjects(String filter, ObjLongConsumer<String> each) {
+  public SubjectPage subjects(String filter, int offset, int maxCount, long maxBytes) {
     throw new UnsupportedOperationException();
   }
 

@@ -280,7 +280,7 @@ class StreamRecoveryTest {
       }
       StreamMessages messages = stream.messages();
       all.append(stream.info(false, 0, List.of())).append('\n');
-      messages.subjects(">", (subject, count) -> {});
+      all.append(messages.subjects(">", 0, 1000, 1 << 20)).append('\n');
       StoredMessages.Filter every = messages.choice(List.of());
       for (long at = messages.next(0, every); at != 0; at = messages.next(at + 1, every)) {
         messages.read(at, record);

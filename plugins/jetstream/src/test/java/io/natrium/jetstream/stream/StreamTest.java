@@ -220,7 +220,7 @@ class StreamTest {
   @Test
   void shouldRejectPublishesWhileItsSubjectsFillTheHeap() {
     StreamFixture on = new StreamFixture(config -> config);
-    on.usage.heap().follow(0, Runtime.getRuntime().maxMemory() / 8 * 5);
+    on.usage.heap().add(on.usage.heap().limit() - (32 << 10));
     for (int i = 0; i < 500; i++) {
       on.store("s." + i);
     }
