@@ -50,7 +50,7 @@ final class FailedReads {
 
   /** Repeats the failed reads until one fails again, and describes that one. Blocks. */
   Optional<String> retry() {
-    for (Map.Entry<Key, Failure> each : failures.entrySet()) {
+    for (Map.Entry<Key, Failure> each : Map.copyOf(failures).entrySet()) {
       Failure failure = each.getValue();
       try {
         read(each.getKey().journal(), failure);

@@ -67,16 +67,24 @@ final class RecordReader {
     int at = isThere ? (int) (offset - from) : -1;
     if (!isThere || !isSound(at)) {
       at = 0;
-      if (!load(wanted, offset, size) && !load(wanted, offset, size)) {
-        throw new CorruptRecordException(
-            "The record at " + offset + " of segment " + wanted + " is damaged");
-      }
+      loadSound(wanted, offset, size);
     }
     int length = RecordFormat.getInt(bytes, at);
     if (!isThere) {
       recent.keep(wanted, position, bytes, at, length);
     }
     RecordFormat.read(bytes, at, length, into);
+  }
+
+  /** A wrong checksum may come from the way and not from the disk, so it has to come twice. */
+  private void loadSound(Segment wanted, long offset, int size) throws IOException {
+    for (int read = 0; read < 2; read++) {
+      if (load(wanted, offset, size)) {
+        return;
+      }
+    }
+    throw new CorruptRecordException(
+        "The record at " + offset + " of segment " + wanted + " is damaged");
   }
 
   private boolean isSound(int at) {

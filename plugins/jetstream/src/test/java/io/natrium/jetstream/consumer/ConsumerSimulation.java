@@ -88,7 +88,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
             1 << 20,
             new Record(),
             new AddedHeader(),
-            new HeapBudget(128 << 20));
+            new HeapBudget(64 << 20));
     StreamConfig config = StreamConfig.builder().name("S").retention(retention).build();
     consumers = new StreamConsumers(config, 7, context, index, kept, schedule, writer, () -> {});
     traffic = new ConsumerTraffic(consumers, this);

@@ -21,7 +21,7 @@ final class Fixture implements ConsumerEvents {
   final SimpleStream stream = new SimpleStream();
   final Inboxes inboxes = new Inboxes();
   final List<String> events = new ArrayList<>();
-  final HeapBudget heap = new HeapBudget(64 << 20);
+  final HeapBudget heap = new HeapBudget(128 << 20);
   long now = START;
   int ids;
   int inboxNumber;

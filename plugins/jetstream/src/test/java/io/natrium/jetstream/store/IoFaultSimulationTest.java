@@ -93,7 +93,7 @@ class IoFaultSimulationTest {
 
   private void work(int batches) throws Exception {
     for (int batch = 0; batch < batches; batch++) {
-      long stream = 1 + random.nextInt(2);
+      long stream = 1L + random.nextInt(2);
       for (int i = random.nextInt(40); i >= 0; i--) {
         streams.publish(stream);
       }
