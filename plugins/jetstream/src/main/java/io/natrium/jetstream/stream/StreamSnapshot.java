@@ -60,8 +60,7 @@ final class StreamSnapshot {
 
   /** The sequences that damage has taken, and those that an unfinished snapshot has not brought. */
   byte[] losses(boolean isUnfinished) {
-    Ranges lost = new Ranges();
-    messages.losses().forEach(lost::add);
+    Ranges lost = lost();
     if (isUnfinished) {
       lost.add(messages.lastSequence() + 1, Long.MAX_VALUE);
     }
@@ -79,8 +78,7 @@ final class StreamSnapshot {
 
   /** Removes the lost messages that the index still has, if one more read proves them corrupt. */
   void dropCorrupt() {
-    Ranges suspects = new Ranges();
-    messages.losses().forEach(suspects::add);
+    Ranges suspects = lost();
     for (int range = 0; range < suspects.count(); range++) {
       long from = suspects.first(range);
       while (messages.next(from, entry) && entry.sequence <= suspects.last(range)) {
@@ -94,6 +92,12 @@ final class StreamSnapshot {
         from = sequence + 1;
       }
     }
+  }
+
+  private Ranges lost() {
+    Ranges lost = new Ranges();
+    messages.losses().forEach(lost::add);
+    return lost;
   }
 
   private void remove(Ranges gone, boolean erase) {
@@ -195,7 +199,8 @@ final class StreamSnapshot {
     remove(gone.without(state.erased()), false);
     remove(gone, true);
     messages.erased(state.erased());
-    missing = listed.without(own);
+    // A damaged copy stays in the index while reads fail, and has to be fetched all the same.
+    missing = listed.without(own.without(lost()));
     messages.losses().clear();
     consumers.clear();
     stream.install(state);

@@ -42,6 +42,7 @@ class ReplicationSimulationTest {
   @Test
   void passesTheSeedsThatOnceFailed() {
     LongStream.of(21, 39, 4329).forEach(ReplicationSimulationTest::run);
+    run(273, true); // a corrupt message whose second read fails
   }
 
   @Test
