@@ -132,7 +132,7 @@ final class ChronicleSegment {
         opened.close();
       }
       Files.deleteIfExists(file); // the next try links the same name
-      throw new IOException("Cannot begin the segment " + file, e);
+      throw new IOException("Cannot begin the segment " + file + ": " + e, e);
     }
   }
 

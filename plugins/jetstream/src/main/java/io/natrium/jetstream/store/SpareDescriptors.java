@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class SpareDescriptors extends ForwardingJournal {
 
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
-  private static final int RESERVED = 16;
+  private static final int RESERVED = 32;
 
   /** How many are freed for one more try. To begin a segment takes several at once. */
   private static final int FREED = 8;
@@ -97,26 +97,35 @@ final class SpareDescriptors extends ForwardingJournal {
     }
   }
 
-  /** Repeats a failed call if the process is out of descriptors; else throws the failure. */
+  /**
+   * Repeats a failed call while the process is out of descriptors and the reserve lasts; else
+   * throws the failure. A listener may accept connections with those that were just freed.
+   */
   private long repeat(IOException failure, Call call) throws IOException {
-    if (!free()) {
-      throw failure;
-    }
+    IOException last = failure;
     try {
-      return call.run();
+      for (int tries = 0; tries < RESERVED / FREED && free(); tries++) {
+        try {
+          return call.run();
+        } catch (IOException e) {
+          last = e;
+        }
+      }
+      throw last;
     } finally {
       refill();
     }
   }
 
-  /** The text of the error depends on the locale, so another open has to tell the cause. */
+  /**
+   * Frees descriptors if they are scarce. The text of the error depends on the locale, so other
+   * opens have to tell the cause.
+   */
   private synchronized boolean free() throws IOException {
-    if (spare.isEmpty() || take()) {
-      trim(RESERVED);
-      return false;
-    }
-    trim(Math.max(0, spare.size() - FREED));
-    return true;
+    int held = spare.size();
+    boolean isScarce = !fillTo(held + FREED);
+    trim(isScarce ? Math.max(0, held - FREED) : held);
+    return isScarce && held > 0;
   }
 
   private void trim(int size) throws IOException {
@@ -126,15 +135,16 @@ final class SpareDescriptors extends ForwardingJournal {
   }
 
   private synchronized void refill() {
-    boolean isAvailable = !isClosed;
-    while (isAvailable && spare.size() < RESERVED) {
-      isAvailable = take();
+    if (!isClosed) {
+      fillTo(RESERVED);
     }
   }
 
-  private boolean take() {
+  private boolean fillTo(int size) {
     try {
-      spare.push(FileChannel.open(NULL_DEVICE));
+      while (spare.size() < size) {
+        spare.push(FileChannel.open(NULL_DEVICE));
+      }
       return true;
     } catch (IOException e) {
       LOG.debug("No spare file descriptor: {}", e.toString());

@@ -33,6 +33,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
   private final Deque<Arrival> arrivals = new ArrayDeque<>();
   private boolean looking;
   private long backOffMillis;
+  private long failedAt;
   private boolean paused;
 
   Acceptor(Loops loops, TcpLoop home, String scheme, ChannelSetup setup) {
@@ -44,7 +45,6 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    backOffMillis = 0;
     SocketChannel accepted = (SocketChannel) message;
     InetSocketAddress remote = accepted.remoteAddress();
     if (remote == null) {
@@ -119,6 +119,12 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
       LOG.error("Accepting connections failed", thrown);
       return;
     }
+    // One success does not end the shortage: the store may have freed that descriptor for itself.
+    long now = System.nanoTime();
+    if (now - failedAt > TimeUnit.MILLISECONDS.toNanos(10 * MAX_BACK_OFF_MILLIS)) {
+      backOffMillis = 0;
+    }
+    failedAt = now;
     backOffMillis = Math.min(MAX_BACK_OFF_MILLIS, Math.max(MIN_BACK_OFF_MILLIS, backOffMillis * 2));
     LOG.error(
         "Accepting connections failed, trying again in {} ms: {}",
