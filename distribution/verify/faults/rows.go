@@ -2,12 +2,15 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"log"
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
+	"sync"
 	"syscall"
 	"time"
 
@@ -27,7 +30,7 @@ type row struct {
 }
 
 func (r row) replicas() int {
-	if r.name == "1" {
+	if r.name == "1" || r.name == "24" || r.name == "26" {
 		return 1
 	}
 	return size
@@ -61,6 +64,9 @@ var rows = []row{
 	{"21", "reload of plugins", nil, inTurn(reload("jetstream"), reload("cluster"))},
 	{"22", "rolling restart to -other and back", nil, inTurn(roll(other), roll(program))},
 	{"23", "no file descriptors", nil, noDescriptors},
+	{"24", "reads fail on the only replica", nil, readsFail},
+	{"25", "reads fail on all servers", nil, readsFail},
+	{"26", "start during read errors", nil, unreadableStart},
 	{"failover", "SIGKILL of the leader, with the time until writes go on", nil, failover},
 	{"scale", "replicas change during a partition and a kill", nil, rescale(1)},
 	{"random", "a random fault in each round", disks, anyFault},
@@ -171,6 +177,33 @@ func failing(calls string) fault {
 		leader.tamper(calls, "error=EIO", outage)
 		load.set.awaitAcknowledgement()
 		leader.kill()
+	}
+}
+
+// readsFail lasts until every server has led and failed. The restart empties the caches.
+func readsFail(c *cluster, load *workloads) {
+	killAll(c, load)
+	c.heal()
+	var tracers sync.WaitGroup
+	for _, s := range c.servers {
+		tracers.Go(func() { s.tamper("pread64", "error=EIO", 2*outage) })
+	}
+	tracers.Wait()
+}
+
+// unreadableStart lets the clients reach a server that would come up with an empty store.
+func unreadableStart(c *cluster, _ *workloads) {
+	leader := c.leader()
+	leader.kill()
+	arguments := []string{"-f", "-qq", "-o", leader.path("trace"), "-e", "trace=pread64", "-e", "inject=pread64:error=EIO"}
+	for _, segment := range must(filepath.Glob(leader.path("store/jetstream/natrium/journal/0*"))) {
+		arguments = append(arguments, "-P", segment)
+	}
+	limit, cancel := context.WithTimeout(context.Background(), 6*outage)
+	defer cancel()
+	err := exec.CommandContext(limit, "strace", append(arguments, leader.program, "-c", leader.path("conf"))...).Run()
+	if err == nil || limit.Err() != nil {
+		panic("the server has started without its store")
 	}
 }
 

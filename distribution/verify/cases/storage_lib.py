@@ -1,0 +1,76 @@
+"""What the cases storage_* share: streams whose messages are in no cache, and reads that fail. Not a case. Needs Linux and strace."""
+
+import contextlib
+import glob
+import os
+import signal
+import subprocess
+import time
+
+from cluster_lib import problem, sequences
+from peer import check
+
+COUNT = 500
+ALL = list(range(1, COUNT + 1))
+STREAMS = {"QUEUE": "workqueue", "AGAIN": "workqueue", "LIMITS": "limits", "INTEREST": "interest", "BACKUP": "limits"}
+
+
+def fill(js, replicas):
+    """Five streams with consumers, and two segments of other messages behind them. Returns the deliveries of INTEREST to "one"."""
+    for stream, retention in STREAMS.items():
+        js.stream(stream, subjects=[stream + ".*"], retention=retention, num_replicas=replicas, allow_direct=True)
+        js.consumer(stream, "one", filter_subject=stream + ".a", ack_wait=10**9 if stream == "AGAIN" else 600 * 10**9)
+    js.consumer("INTEREST", "other", filter_subject="INTEREST.*")
+    for stream in STREAMS:
+        check(f"{stream} is filled", js.fill_stream(stream + ".a", COUNT) == COUNT)
+    js.fetch("AGAIN", "one", COUNT, 0.9)
+    delivered = js.fetch("INTEREST", "one", COUNT)
+    js.stream("BALLAST", subjects=["ballast"], num_replicas=replicas)
+    for _ in range(14):
+        js.fill_stream("ballast", 100, 100_000)
+    return delivered
+
+
+def segments(cluster, name):
+    return glob.glob(os.path.join(cluster.places[name]["dir"], "store/jetstream/natrium/[jc]o*/0*"))
+
+
+def tracer(cluster, name, outcome):
+    """The strace command that changes the reads of the segments of a server."""
+    paths = [word for path in segments(cluster, name) for word in ("-P", path)]
+    return ["strace", "-f", "-qq", "-o", os.devnull, "-e", "trace=pread64", "-e", "signal=none", "-e", "inject=pread64:" + outcome, *paths]
+
+
+@contextlib.contextmanager
+def tampered(cluster, outcome="error=EIO"):
+    """Changes the reads of all servers that run."""
+    tracers = [subprocess.Popen([*tracer(cluster, name, outcome), "-p", str(server.process.pid)]) for name, server in cluster.running.items()]
+    time.sleep(1)
+    try:
+        yield
+    finally:
+        for each in tracers:
+            each.send_signal(signal.SIGINT)
+            each.wait()
+
+
+def use(js, delivered):
+    """What clients do during the fault. Returns the sequences that they have got and acknowledged, by stream."""
+    for message in delivered:
+        js.pub(message["reply"], "+ACK")
+    got = {}
+    for stream in ("QUEUE", "AGAIN", "LIMITS"):
+        messages = js.fetch(stream, "one", COUNT)
+        got[stream] = [each["seq"] for each in messages if js.ack(each)]
+    answer = js.api("STREAM.MSG.GET.BACKUP", {"seq": 1}, 3)
+    check("a get does not say 'not found'", not problem(answer).startswith("10037"), problem(answer))
+    return got
+
+
+def verify(js, got):
+    """After the fault every message is there, or was delivered."""
+    for stream, before in got.items():
+        everything = sorted({*before, *sequences(js.drain(stream, "one"))})
+        check(f"{stream}: every message is delivered", everything == ALL, len(everything))
+    check("INTEREST: the other consumer gets every message", sequences(js.drain("INTEREST", "other")) == ALL)
+    check("BACKUP has every message", js.state("BACKUP")["messages"] == COUNT, js.state("BACKUP"))
