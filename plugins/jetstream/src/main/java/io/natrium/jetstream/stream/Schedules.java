@@ -62,7 +62,7 @@ final class Schedules {
   private Map<Long, Long> repeated = new HashMap<>();
 
   /** For schedules that others send copies to: up to which sequence there are only such copies. */
-  private final Map<Long, Long> checked = new HashMap<>();
+  private Map<Long, Long> checked = new HashMap<>();
 
   private StreamConfig config;
 
@@ -284,11 +284,12 @@ final class Schedules {
     queue.clear();
     due = new HashMap<>();
     repeated = new HashMap<>();
+    checked = new HashMap<>();
   }
 
   /** Bytes of heap for the schedules, with the set that keeps them from consumers. */
   long memory() {
-    return queue.memory() + 160L * due.size() + 96L * repeated.size();
+    return queue.memory() + 160L * due.size() + 96L * (repeated.size() + checked.size());
   }
 
   /** Writes what {@link #read} needs. */
