@@ -294,7 +294,7 @@ final class Reconciler {
     if (ownership.isLostForGood(stream)) {
       return Optional.of(
           () -> {
-            LOG.warn("JetStream stream {} has lost its only server and begins anew", id);
+            LOG.warn("JetStream stream {} has lost its only server and starts empty", id);
             return ask(Decision.RENEW, stream);
           });
     }
