@@ -71,6 +71,8 @@ class ReturningStoreTest {
       ok(api.durable("DELETED", "C", ""));
       ok(api.create(0, "MOVED", on(1)));
       List.of("AGAIN", "DELETED", "MOVED").forEach(stream -> api.publish(0, stream));
+      ok(api.create(0, "STAYS", "'retention':'interest'," + on(1)));
+      List.of("DELETED", "EDITED", "KEPT").forEach(name -> ok(api.durable("STAYS", name, "")));
       api.cluster().server(1).stop();
       copy("s1", "old");
       api.cluster().server(1).start();
@@ -80,7 +82,10 @@ class ReturningStoreTest {
       ok(api.create(0, "AGAIN", "'num_replicas':3"));
       ok(api.update(0, "MOVED", on(0)));
       api.awaitServers("MOVED", 0);
-      Await.until("the server has obeyed", () -> api.document(1, "JSZ").number("streams") == 1);
+      ok(api.ask(0, "CONSUMER.DELETE.STAYS.DELETED", ""));
+      ok(api.durable("STAYS", "EDITED", "'max_deliver':7"));
+      ok(api.durable("STAYS", "NEW", ""));
+      Await.until("the server has obeyed", () -> api.document(1, "JSZ").number("streams") == 2);
       Await.until(
           "the tombstones are forgotten", () -> listing(api).number("pending_deletions") == 0);
 
@@ -96,13 +101,25 @@ class ReturningStoreTest {
               return api.document(1, "HEALTHZ").text("status").equals("ok");
             });
       }
-      assertEquals(List.of("AGAIN", "MOVED"), api.ask(1, "STREAM.NAMES", "").texts("streams"));
+      assertEquals(
+          List.of("AGAIN", "MOVED", "STAYS"), api.ask(1, "STREAM.NAMES", "").texts("streams"));
       assertEquals(2, api.publish(1, "MOVED"));
       assertEquals(1, api.publish(1, "AGAIN"));
       Await.until(
           "it has the new stream alone", () -> api.document(1, "JSZ").number("messages") == 1);
       assertOrphansCanBeAdoptedAndDeleted(api);
+      assertConsumersAreCurrent(api);
     }
+  }
+
+  private static void assertConsumersAreCurrent(ClusterApi api) {
+    assertEquals(
+        List.of("EDITED", "KEPT", "NEW"),
+        api.ask(0, "CONSUMER.NAMES.STAYS", "").texts("consumers"));
+    assertEquals(
+        7, api.ask(0, "CONSUMER.INFO.STAYS.EDITED", "").object("config").number("max_deliver"));
+    api.publish(0, "STAYS");
+    assertEquals(1, api.ask(0, "CONSUMER.INFO.STAYS.NEW", "").number("num_pending"));
   }
 
   private static void assertOrphansCanBeAdoptedAndDeleted(ClusterApi api) {

@@ -1,9 +1,11 @@
 package io.natrium.jetstream.cluster;
 
+import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.stream.Replicas;
 import io.natrium.jetstream.stream.StreamHost;
 import java.time.Duration;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,15 +24,17 @@ final class Admission {
 
   private final Node node;
   private final Reconciler reconciler;
+  private final DurableCatchUp durables;
   private final StreamHost host;
   private Deadline forLeader = Deadline.in(MAX_WITHOUT_LEADER);
   private Deadline atLatest = Deadline.in(MAX_WAIT);
   private volatile boolean isOpen;
 
   /** Pauses the clients of a host that is not open yet. */
-  Admission(Node node, Reconciler reconciler, StreamHost host) {
+  Admission(Node node, Reconciler reconciler, DurableCatchUp durables, StreamHost host) {
     this.node = node;
     this.reconciler = reconciler;
+    this.durables = durables;
     this.host = host;
     host.pauseClients();
   }
@@ -43,7 +47,13 @@ final class Admission {
   void start() {
     forLeader = Deadline.in(MAX_WITHOUT_LEADER);
     atLatest = Deadline.in(MAX_WAIT);
-    if (node.replicas().all().stream().noneMatch(Admission::mayLeadAlone)) {
+    List<StreamId> alone =
+        node.replicas().all().stream()
+            .filter(Admission::mayLeadAlone)
+            .map(replica -> new StreamId(replica.account(), replica.stream()))
+            .toList();
+    durables.start(alone);
+    if (alone.isEmpty()) {
       open();
     }
   }
@@ -53,10 +63,11 @@ final class Admission {
   }
 
   void tick() {
+    durables.tick();
     if (isOpen) {
       return;
     }
-    if (node.meta().hasSynced() && !reconciler.hasStaleReplicas()) {
+    if (node.meta().hasSynced() && durables.isDone() && !reconciler.hasStaleReplicas()) {
       open();
     } else if (atLatest.isOver() || (forLeader.isOver() && node.meta().leader().isEmpty())) {
       LOG.warn("JetStream serves its streams before the meta leader has confirmed them");

@@ -41,6 +41,7 @@ public final class DurableRecorder {
 
   private final Node node;
   private final Decisions decisions;
+  private final DurableCatchUp catchUp;
   private final Set<StreamId> dirty = ConcurrentHashMap.newKeySet();
   private final Set<StreamId> inFlight = new HashSet<>();
   private Deadline nextWarning = Deadline.in(Duration.ZERO);
@@ -48,6 +49,11 @@ public final class DurableRecorder {
   DurableRecorder(Node node, Decisions decisions) {
     this.node = node;
     this.decisions = decisions;
+    catchUp = new DurableCatchUp(node, id -> changed(id.account(), id.name()));
+  }
+
+  DurableCatchUp catchUp() {
+    return catchUp;
   }
 
   /** The durable consumers of a stream, its leader or its record may have changed. Thread: any. */
@@ -76,7 +82,7 @@ public final class DurableRecorder {
       return;
     }
     Optional<Assignment> stream = led(id);
-    if (stream.isEmpty() || node.state().durablesSince() == 0) {
+    if (stream.isEmpty() || node.state().durablesSince() == 0 || catchUp.isPending(id)) {
       return;
     }
     inFlight.add(id);

@@ -125,7 +125,7 @@ public final class JetStreamCluster {
     decisions = new Decisions(node, membership);
     durables = new DurableRecorder(node, decisions);
     reconciler = new Reconciler(node, decisions, durables);
-    admission = new Admission(node, reconciler, host);
+    admission = new Admission(node, reconciler, durables.catchUp(), host);
     leaders = new StreamLeaders(node, admission::isOpen);
     leadership = new Leadership(node);
     usage = new ClusterUsage(node);

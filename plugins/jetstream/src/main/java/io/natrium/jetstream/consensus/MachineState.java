@@ -39,6 +39,7 @@ final class MachineState implements ReplicatedState {
       machine = given;
       waiting.forEach(each -> take(each.index(), each.content()));
       waiting.clear();
+      machine.recovered();
     }
   }
 

@@ -10,6 +10,9 @@ public interface StateMachine {
    */
   Object apply(long index, byte[] command);
 
+  /** It has all that this server's disk had, and nothing from other servers yet. */
+  default void recovered() {}
+
   /** Writes the whole state, in at most 64 MiB. */
   byte[] snapshot();
 

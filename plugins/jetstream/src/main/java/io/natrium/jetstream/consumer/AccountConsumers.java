@@ -71,6 +71,13 @@ public interface AccountConsumers {
   /** Creates those that are missing, at the start of a stream that has lost its state. */
   CompletionStage<Void> recreate(String stream, List<DurableConsumer> durables);
 
+  /**
+   * Repeats the changes from one set of definitions to another, for each consumer that still has
+   * the former. Completes with the names of those that it has created, changed or deleted.
+   */
+  CompletionStage<List<String>> rollForward(
+      String stream, Map<String, DurableConsumer> former, Map<String, DurableConsumer> current);
+
   /** The consumers of a stream for a backup. Direct ones are not among them. */
   CompletionStage<List<ConsumerSnapshot>> snapshots(String stream);
 

@@ -142,6 +142,13 @@ public final class ConsumerRequests implements AccountConsumers {
   }
 
   @Override
+  public CompletionStage<List<String>> rollForward(
+      String stream, Map<String, DurableConsumer> former, Map<String, DurableConsumer> current) {
+    return change(
+        stream, (on, now) -> new DurableDefinitions(on).rollForward(former, current, now));
+  }
+
+  @Override
   public CompletionStage<List<ConsumerSnapshot>> snapshots(String stream) {
     return read(
         stream,

@@ -194,6 +194,11 @@ public final class MetaGroup {
     }
 
     @Override
+    public void recovered() {
+      state.recovered();
+    }
+
+    @Override
     public byte[] snapshot() {
       return state.snapshot();
     }

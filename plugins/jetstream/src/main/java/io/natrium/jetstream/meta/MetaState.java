@@ -116,7 +116,7 @@ public final class MetaState {
     }
     for (JsonObject fields : change.objects(DurableCatalog.STREAMS)) {
       if (durables.since() > 0) {
-        durables.change(fields);
+        durables.change(fields, next);
         listener.accept(StreamId.read(fields));
       }
     }
@@ -305,6 +305,21 @@ public final class MetaState {
   /** The recorded durable consumers of a stream, by name. */
   public synchronized Map<String, DurableConsumer> durables(StreamId stream) {
     return durables.of(stream);
+  }
+
+  /** The state is that of this server's disk. */
+  synchronized void recovered() {
+    durables.recovered(revision);
+  }
+
+  /** The durable consumers of a stream as this server's disk knew them, if they have changed. */
+  public synchronized Optional<Map<String, DurableConsumer>> outdatedDurables(StreamId stream) {
+    return durables.outdated(stream);
+  }
+
+  /** Frees what {@link #outdatedDurables} needs. */
+  public synchronized void forgetOutdatedDurables() {
+    durables.forgetRecovered();
   }
 
   /** Roughly the bytes of all recorded durable consumers. */

@@ -113,6 +113,24 @@ class MetaStateTest {
   }
 
   @Test
+  void shouldTellAnOldDiskFromACatalogThatWasEmptied() {
+    DurableConsumer worker = new DurableConsumer("W", 7, "{}");
+    commit(new MetaChange().put(stream(1, "{}", "a")).resetDurables(true));
+    commit(new MetaChange().durables(ID, List.of(worker), List.of()));
+    MetaState returning = copy();
+    returning.recovered();
+    commit(new MetaChange().put(stream(2, "{}", "a")));
+    returning.restore(state.snapshot());
+    assertEquals(Optional.empty(), returning.outdatedDurables(ID));
+    commit(new MetaChange().durables(ID, List.of(), List.of("W")));
+    returning.restore(state.snapshot());
+    assertEquals(Optional.of(Map.of("W", worker)), returning.outdatedDurables(ID));
+    commit(new MetaChange().resetDurables(true));
+    returning.restore(state.snapshot());
+    assertEquals(Optional.empty(), returning.outdatedDurables(ID));
+  }
+
+  @Test
   void shouldKnowFromASnapshotAloneThatItsReplicaWasMovedOrDeleted() {
     commit(new MetaChange().put(stream(1, "{}", "a")));
     byte[] oldDisk = state.snapshot();
