@@ -102,9 +102,12 @@ final class FileJournal implements Journal {
     if (current != null) {
       FileChannel full = current;
       current = null;
-      files.end();
-      if (filled > end) {
-        full.truncate(end);
+      try {
+        if (filled > end) {
+          full.truncate(end);
+        }
+      } finally {
+        files.end(); // last, because an fsync on another thread closes a segment that has ended
       }
     }
   }
