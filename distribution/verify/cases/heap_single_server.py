@@ -4,6 +4,7 @@ import json
 import os
 import random
 import socket
+import time
 
 from heap_lib import Flooder, single, survives
 from peer import check, done, note
@@ -61,6 +62,10 @@ def idle_connections():
     note("connections", cluster.http("a", "/varz").get("connections"))
     for each in sockets:
         each.close()
+    # The server refuses new connections until it has seen these close.
+    end = time.time() + 60
+    while cluster.http("a", "/varz").get("connections", len(sockets)) > 1 and time.time() < end:
+        time.sleep(0.05)
     return []
 
 
