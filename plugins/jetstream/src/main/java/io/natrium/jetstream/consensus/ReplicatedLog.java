@@ -244,6 +244,16 @@ public final class ReplicatedLog implements RecordLog {
   }
 
   @Override
+  public boolean load(long position, Runnable whenLoaded) {
+    return journal.load(position, whenLoaded);
+  }
+
+  @Override
+  public boolean isCached(long position) {
+    return journal.isCached(position);
+  }
+
+  @Override
   public void release(long position) {
     journal.release(position);
   }

@@ -150,6 +150,16 @@ public interface RecordLog extends AutoCloseable {
    */
   void read(long position, Record into) throws IOException;
 
+  /**
+   * Prepares a read. Returns true if the next read of the position will not wait for a disk.
+   * Otherwise a reader thread loads it, and whenLoaded then runs once on the owner thread, also if
+   * the load has failed; the caller looks the message up again and asks again. After a failure it
+   * returns true once, and that read throws without waiting.
+   */
+  default boolean load(long position, Runnable whenLoaded) {
+    return true;
+  }
+
   /** True if the next {@link #read} of a message is sure not to wait for a disk. */
   default boolean isCached(long position) {
     return false;

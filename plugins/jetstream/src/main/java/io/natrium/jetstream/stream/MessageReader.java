@@ -38,6 +38,11 @@ final class MessageReader {
     this.losses = losses;
   }
 
+  /** See {@link StoredMessages#load}. */
+  boolean load(long sequence, Runnable whenLoaded) {
+    return !index.get(sequence, entry) || log.load(entry.position, whenLoaded);
+  }
+
   /** See {@link StoredMessages#read}. */
   ReadResult read(long sequence, Record into) {
     ReadResult result = readOwnCopy(sequence, into);

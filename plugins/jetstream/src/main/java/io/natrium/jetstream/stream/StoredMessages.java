@@ -73,7 +73,18 @@ public interface StoredMessages {
   void deleted(LongConsumer each);
 
   /**
-   * Reads a message.
+   * Prepares a read. Call it before anything else is asked about the message.
+   *
+   * @param whenLoaded runs once on the owner thread if this returns false, also after a failure.
+   *     The stream may have changed by then, so the caller starts over
+   * @return true if the next read of the message will not wait for a disk, also if it is gone
+   */
+  default boolean load(long sequence, Runnable whenLoaded) {
+    return true;
+  }
+
+  /**
+   * Reads a message. Blocks unless it is {@linkplain #load loaded}.
    *
    * @param into points at it until the next read on this thread
    */

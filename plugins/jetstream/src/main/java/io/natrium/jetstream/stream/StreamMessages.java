@@ -530,6 +530,11 @@ final class StreamMessages implements StoredMessages {
   }
 
   @Override
+  public boolean load(long sequence, Runnable whenLoaded) {
+    return reader.load(sequence, whenLoaded);
+  }
+
+  @Override
   public ReadResult read(long sequence, Record into) {
     return reader.read(sequence, into);
   }
