@@ -43,6 +43,8 @@
     <module>plugins/store-chronicle</module>
     <module>plugins/shared/jwt-codec</module>
     <module>plugins/shared/link</module>
+    <module>plugins/shared/log</module>
+    <module>plugins/shared/raft</module>
     <module>plugins/shared/s2</module>
     <module>plugins/shared/transport</module>
     <module>plugins/auth-basic</module>
@@ -190,6 +192,16 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-link</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-log</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-raft</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

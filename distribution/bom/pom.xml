@@ -112,6 +112,16 @@
       </dependency>
       <dependency>
         <groupId>io.natrium</groupId>
+        <artifactId>natrium-log</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
         <artifactId>natrium-s2</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -26,8 +26,12 @@
       <artifactId>natrium-s2</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.microraft</groupId>
-      <artifactId>microraft</artifactId>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-log</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-raft</artifactId>
     </dependency>
     <!-- Has the JSON parser. -->
     <dependency>
@@ -57,18 +61,11 @@
                   <Plugin-Id>jetstream</Plugin-Id>
                   <Plugin-Version>${project.version}</Plugin-Version>
                   <Plugin-Class>io.natrium.jetstream.JetStreamPlugin</Plugin-Class>
-                  <Natrium-Command>store io.natrium.jetstream.store.StoreCommand, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
+                  <Natrium-Command>store io.natrium.shared.log.StoreCommand, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
                   <Natrium-Start>configured</Natrium-Start>
                 </manifestEntries>
               </archive>
             </configuration>
-          </execution>
-          <execution>
-            <!-- store-chronicle runs the store tests with its journal. -->
-            <id>tests</id>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
           </execution>
         </executions>
       </plugin>
@@ -95,7 +92,7 @@
                   <Plugin-Id>jetstream</Plugin-Id>
                   <Plugin-Version>${project.version}</Plugin-Version>
                   <Plugin-Class>io.natrium.jetstream.JetStreamPlugin</Plugin-Class>
-                  <Natrium-Command>store io.natrium.jetstream.store.StoreCommand, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
+                  <Natrium-Command>store io.natrium.shared.log.StoreCommand, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
                   <Plugin-Provider>Natrium</Plugin-Provider>
                   <Plugin-Requires>${plugin.requires}</Plugin-Requires>
                   <Natrium-Start>configured</Natrium-Start>
@@ -111,22 +108,23 @@
   </build>
 
   <profiles>
+    <!-- A build without tests has no jar of tests to depend on. -->
     <profile>
-      <!-- mvn verify -Plong -pl plugins/jetstream -am: how often stores are killed and damaged. -->
-      <id>long</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <natrium.crash.rounds>1000</natrium.crash.rounds>
-                <natrium.kill.rounds>100</natrium.kill.rounds>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-log</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

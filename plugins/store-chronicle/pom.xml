@@ -144,10 +144,10 @@
         </property>
       </activation>
       <dependencies>
-        <!-- JetStream's store tests, to run with this journal. -->
+        <!-- The log's tests, to run with this journal. -->
         <dependency>
           <groupId>io.natrium</groupId>
-          <artifactId>natrium-plugin-jetstream</artifactId>
+          <artifactId>natrium-log</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

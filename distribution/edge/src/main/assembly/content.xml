@@ -94,7 +94,7 @@
       </includes>
       <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}.${artifact.extension}</outputFileNameMapping>
     </dependencySet>
-    <!-- Who wants streams moves this jar into lib. -->
+    <!-- Who wants streams moves these jars into lib. -->
     <dependencySet>
       <outputDirectory>optional</outputDirectory>
       <fileMode>0644</fileMode>
@@ -104,6 +104,18 @@
         <include>io.natrium:natrium-plugin-jetstream</include>
       </includes>
       <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}.${artifact.extension}</outputFileNameMapping>
+    </dependencySet>
+    <!-- Its libraries, named so that natrium-plugin-jetstream-*.jar matches them too. -->
+    <dependencySet>
+      <outputDirectory>optional</outputDirectory>
+      <fileMode>0644</fileMode>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <includes>
+        <include>io.natrium:natrium-log</include>
+        <include>io.natrium:natrium-raft</include>
+      </includes>
+      <outputFileNameMapping>natrium-plugin-jetstream-${artifact.artifactId}-${artifact.baseVersion}.${artifact.extension}</outputFileNameMapping>
     </dependencySet>
   </dependencySets>
 </component>

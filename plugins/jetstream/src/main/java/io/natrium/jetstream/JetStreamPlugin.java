@@ -3,7 +3,7 @@ package io.natrium.jetstream;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.options.JetStreamSection;
 import io.natrium.jetstream.options.MachineLimits;
-import io.natrium.jetstream.store.FileJournals;
+import io.natrium.shared.log.FileJournals;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.plugin.ConfigHandle;

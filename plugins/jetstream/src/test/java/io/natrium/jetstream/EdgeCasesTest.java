@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.natrium.jetstream.store.StoreContent;
 import io.natrium.kernel.NatsServer;
+import io.natrium.shared.log.StoreContent;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.advisory.Advisories;
-import io.natrium.jetstream.store.FaultyJournals;
-import io.natrium.jetstream.store.FaultyJournals.Fault;
-import io.natrium.jetstream.store.FileJournals;
+import io.natrium.shared.log.FaultyJournals;
+import io.natrium.shared.log.FaultyJournals.Fault;
+import io.natrium.shared.log.FileJournals;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.monitor.Monitoring;

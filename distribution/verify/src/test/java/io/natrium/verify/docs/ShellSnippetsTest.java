@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.migration.ImportCommand;
-import io.natrium.jetstream.store.StoreCommand;
 import io.natrium.launcher.cli.CommandLine;
+import io.natrium.shared.log.StoreCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -2,9 +2,9 @@ package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.stream.AccountStreams.Get;
 import io.natrium.jetstream.stream.Timestamp;
+import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package io.natrium.jetstream.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.blocks.StreamFiles;
-import io.natrium.jetstream.store.Packed;
+import io.natrium.shared.log.Packed;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;

@@ -1,6 +1,6 @@
 package io.natrium.jetstream.blocks;
 
-import io.natrium.jetstream.store.Packed;
+import io.natrium.shared.log.Packed;
 import io.natrium.shared.s2.S2InputStream;
 import io.natrium.spi.session.Message;
 import java.io.ByteArrayInputStream;

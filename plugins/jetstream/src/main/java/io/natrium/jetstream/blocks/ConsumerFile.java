@@ -4,7 +4,7 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.consumer.ConsumerSnapshot;
 import io.natrium.jetstream.consumer.ConsumerSnapshot.Mark;
 import io.natrium.jetstream.consumer.ConsumerSnapshot.Pending;
-import io.natrium.jetstream.store.Packed;
+import io.natrium.shared.log.Packed;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

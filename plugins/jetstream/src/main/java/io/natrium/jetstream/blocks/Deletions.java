@@ -1,6 +1,6 @@
 package io.natrium.jetstream.blocks;
 
-import io.natrium.jetstream.store.Packed;
+import io.natrium.shared.log.Packed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

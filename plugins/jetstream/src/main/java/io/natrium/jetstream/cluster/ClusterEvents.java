@@ -1,13 +1,13 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.advisory.Advisories;
-import io.natrium.jetstream.consensus.ConsensusGroup;
-import io.natrium.jetstream.consensus.GroupStatus;
 import io.natrium.jetstream.consumer.ConsumerInfo;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.Peer;
+import io.natrium.shared.raft.ConsensusGroup;
+import io.natrium.shared.raft.GroupStatus;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.InternalClient;
 import java.time.Duration;

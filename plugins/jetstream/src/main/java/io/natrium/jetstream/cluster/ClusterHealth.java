@@ -1,11 +1,11 @@
 package io.natrium.jetstream.cluster;
 
-import io.natrium.jetstream.consensus.ConsensusGroup;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.MetaGroup;
 import io.natrium.jetstream.meta.MetaMembership;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.stream.Replicas;
+import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
 import java.util.Optional;

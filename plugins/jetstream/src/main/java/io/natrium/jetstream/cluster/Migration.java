@@ -1,6 +1,6 @@
 package io.natrium.jetstream.cluster;
 
-import io.natrium.jetstream.consensus.GroupStatus;
+import io.natrium.shared.raft.GroupStatus;
 import io.natrium.spi.json.JsonOut;
 import java.util.LinkedHashMap;
 import java.util.List;

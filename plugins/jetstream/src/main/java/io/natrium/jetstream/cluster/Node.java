@@ -1,7 +1,6 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.consensus.ConsensusGroup;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.KnownServer;
 import io.natrium.jetstream.meta.MetaGroup;
@@ -13,6 +12,7 @@ import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.peer.PeerCalls;
 import io.natrium.jetstream.peer.Peers;
 import io.natrium.jetstream.stream.Replicas;
+import io.natrium.shared.raft.ConsensusGroup;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -1,12 +1,12 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.consensus.ConsensusGroup;
-import io.natrium.jetstream.consensus.GroupStatus;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.PeerCalls;
+import io.natrium.shared.raft.ConsensusGroup;
+import io.natrium.shared.raft.GroupStatus;
 import io.natrium.spi.json.JsonObject;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.advisory.Advisories;
-import io.natrium.jetstream.consensus.UncleanElection;
 import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.shared.raft.UncleanElection;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.session.InternalClient;

@@ -1,8 +1,8 @@
 package io.natrium.jetstream.consumer;
 
-import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.stream.HeapBudget;
 import io.natrium.jetstream.stream.StoredMessages;
+import io.natrium.shared.log.Record;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 

@@ -1,9 +1,9 @@
 package io.natrium.jetstream.consumer;
 
-import io.natrium.jetstream.store.Packed;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordLog;
-import io.natrium.jetstream.store.RecordType;
+import io.natrium.shared.log.Packed;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.RecordType;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

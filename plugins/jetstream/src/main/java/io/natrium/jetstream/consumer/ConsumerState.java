@@ -3,7 +3,7 @@ package io.natrium.jetstream.consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.AckPolicy;
-import io.natrium.jetstream.store.Packed;
+import io.natrium.shared.log.Packed;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -2,15 +2,15 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.store.Packed;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordType;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.ConsumerReplica;
 import io.natrium.jetstream.stream.HostedStream;
 import io.natrium.jetstream.stream.Shard;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.StreamListener;
+import io.natrium.shared.log.Packed;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.natrium.jetstream.consumer;
 
-import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.stream.ConsumerReplica;
 import io.natrium.jetstream.stream.Shard;
+import io.natrium.shared.log.Record;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

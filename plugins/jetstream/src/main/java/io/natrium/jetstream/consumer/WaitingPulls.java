@@ -2,7 +2,7 @@ package io.natrium.jetstream.consumer;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.natrium.jetstream.store.Packed;
+import io.natrium.shared.log.Packed;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.natrium.jetstream.meta;
 
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.consensus.ConsensusGroup;
-import io.natrium.jetstream.consensus.GroupSpec;
-import io.natrium.jetstream.consensus.StateMachine;
 import io.natrium.jetstream.peer.ControlThread;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.PeerCalls;
 import io.natrium.jetstream.peer.Peers;
 import io.natrium.jetstream.stream.Replicas;
+import io.natrium.shared.raft.ConsensusGroup;
+import io.natrium.shared.raft.GroupSpec;
+import io.natrium.shared.raft.StateMachine;
 import io.natrium.spi.json.JsonObject;
 import java.util.Map;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.natrium.jetstream.meta;
 
-import io.natrium.jetstream.consensus.ConsensusGroup;
-import io.natrium.jetstream.consensus.GroupSpec;
-import io.natrium.jetstream.consensus.GroupStatus;
 import io.natrium.jetstream.options.ClusterSettings;
 import io.natrium.jetstream.peer.Census;
 import io.natrium.jetstream.peer.ControlThread;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.peer.Peers;
+import io.natrium.shared.raft.ConsensusGroup;
+import io.natrium.shared.raft.GroupSpec;
+import io.natrium.shared.raft.GroupStatus;
 import io.natrium.spi.subject.AccountHash;
 import java.time.Duration;
 import java.util.Comparator;

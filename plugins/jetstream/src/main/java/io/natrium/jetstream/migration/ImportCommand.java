@@ -1,7 +1,7 @@
 package io.natrium.jetstream.migration;
 
-import io.natrium.jetstream.encryption.Encryption;
-import io.natrium.jetstream.store.NewStore;
+import io.natrium.shared.log.NewStore;
+import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.plugin.OfflineCommand;
 import java.io.IOException;

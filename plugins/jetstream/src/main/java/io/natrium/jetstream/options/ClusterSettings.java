@@ -1,5 +1,6 @@
 package io.natrium.jetstream.options;
 
+import io.natrium.shared.raft.GroupHost;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigList;
 import io.natrium.spi.config.ConfigMap;
@@ -50,6 +51,11 @@ public record ClusterSettings(
 
   public boolean isClustered() {
     return expectedServers > 0;
+  }
+
+  /** The limits for the Raft groups of one shard, of so many that share the heap. */
+  public GroupHost.Limits limits(int shards) {
+    return GroupHost.Limits.of(maxCatchup, maxPending, metaCompact, metaCompactSize, shards);
   }
 
   /**

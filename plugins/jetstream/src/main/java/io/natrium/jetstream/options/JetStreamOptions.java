@@ -1,7 +1,7 @@
 package io.natrium.jetstream.options;
 
 import io.natrium.jetstream.config.ServerLimits;
-import io.natrium.jetstream.encryption.Encryption;
+import io.natrium.shared.log.encryption.Encryption;
 import java.time.Duration;
 
 /**

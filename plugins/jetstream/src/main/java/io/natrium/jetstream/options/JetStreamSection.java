@@ -2,8 +2,8 @@ package io.natrium.jetstream.options;
 
 import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.ServerLimits;
-import io.natrium.jetstream.encryption.Encryption;
-import io.natrium.jetstream.encryption.StoreCipher;
+import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.encryption.StoreCipher;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;

@@ -3,7 +3,7 @@ package io.natrium.jetstream.stream;
 import io.natrium.jetstream.config.ConfiguredStreams;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.store.Record;
+import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;

@@ -2,9 +2,9 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordLog;
 import io.natrium.jetstream.stream.Publishing.Outcome;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
 
 /** Stores what a stream copies from others. Owner: the shard. */

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.store.Record;
+import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;

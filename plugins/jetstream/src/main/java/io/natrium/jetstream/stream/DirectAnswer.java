@@ -3,7 +3,7 @@ package io.natrium.jetstream.stream;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.store.Record;
+import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 

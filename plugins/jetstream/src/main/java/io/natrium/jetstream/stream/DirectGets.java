@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.Versions;
-import io.natrium.jetstream.store.Record;
+import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;

@@ -4,10 +4,10 @@ import static io.natrium.jetstream.stream.Stream.NEVER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordLog;
 import io.natrium.jetstream.stream.MessageIndex.Entry;
 import io.natrium.jetstream.stream.Publishing.Outcome;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.session.Message;
 import java.util.HashMap;

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordLog;
 import io.natrium.jetstream.stream.Publishing.Outcome;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
 import java.util.function.LongConsumer;
 

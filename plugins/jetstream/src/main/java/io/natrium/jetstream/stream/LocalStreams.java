@@ -5,7 +5,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
-import io.natrium.jetstream.store.Record;
+import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;

@@ -1,6 +1,6 @@
 package io.natrium.jetstream.stream;
 
-import io.natrium.jetstream.consensus.Group;
+import io.natrium.shared.raft.Group;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -1,9 +1,9 @@
 package io.natrium.jetstream.stream;
 
-import io.natrium.jetstream.store.CorruptRecordException;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordLog;
 import io.natrium.jetstream.stream.MessageIndex.Entry;
+import io.natrium.shared.log.CorruptRecordException;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

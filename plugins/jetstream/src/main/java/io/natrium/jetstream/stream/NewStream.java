@@ -2,9 +2,9 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.store.NewStore;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordType;
+import io.natrium.shared.log.NewStore;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 

@@ -4,7 +4,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.store.Record;
+import io.natrium.shared.log.Record;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;

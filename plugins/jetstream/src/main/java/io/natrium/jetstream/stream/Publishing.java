@@ -5,8 +5,8 @@ import static io.natrium.jetstream.stream.PublishHeader.MSG_ID;
 import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.PersistMode;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordType;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 
 /**

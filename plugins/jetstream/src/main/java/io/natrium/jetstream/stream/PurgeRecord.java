@@ -2,9 +2,9 @@ package io.natrium.jetstream.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.store.Packed;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordType;
+import io.natrium.shared.log.Packed;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import java.util.List;
 

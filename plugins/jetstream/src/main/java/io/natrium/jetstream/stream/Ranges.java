@@ -1,6 +1,6 @@
 package io.natrium.jetstream.stream;
 
-import io.natrium.jetstream.store.Packed;
+import io.natrium.shared.log.Packed;
 import java.util.Arrays;
 
 /** A set of sequences, as ascending ranges. Belongs to one thread. */

@@ -1,8 +1,8 @@
 package io.natrium.jetstream.stream;
 
-import io.natrium.jetstream.store.Packed;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordType;
+import io.natrium.shared.log.Packed;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 
 /**

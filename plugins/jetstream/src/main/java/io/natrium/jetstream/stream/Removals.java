@@ -1,8 +1,8 @@
 package io.natrium.jetstream.stream;
 
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordLog;
 import io.natrium.jetstream.stream.MessageIndex.Entry;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
 
 /**
  * Writes and applies the records that remove single messages of a stream, and keeps the settled

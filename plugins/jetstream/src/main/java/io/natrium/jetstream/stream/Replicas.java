@@ -1,10 +1,10 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.consensus.ConsensusGroup;
-import io.natrium.jetstream.consensus.GroupSpec;
-import io.natrium.jetstream.consensus.GroupStatus;
-import io.natrium.jetstream.consensus.StateMachine;
+import io.natrium.shared.raft.ConsensusGroup;
+import io.natrium.shared.raft.GroupSpec;
+import io.natrium.shared.raft.GroupStatus;
+import io.natrium.shared.raft.StateMachine;
 import io.natrium.spi.Registration;
 import io.natrium.spi.session.InternalClient;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.Republish;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.SubjectTransform;
-import io.natrium.jetstream.store.Record;
+import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 

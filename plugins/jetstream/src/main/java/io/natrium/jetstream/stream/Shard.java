@@ -1,7 +1,7 @@
 package io.natrium.jetstream.stream;
 
-import io.natrium.jetstream.store.ApplyError;
-import io.natrium.jetstream.store.RecordLog;
+import io.natrium.shared.log.ApplyError;
+import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;

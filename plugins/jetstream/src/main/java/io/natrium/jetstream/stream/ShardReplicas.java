@@ -1,12 +1,12 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.consensus.ConsensusGroup;
-import io.natrium.jetstream.consensus.Group;
-import io.natrium.jetstream.consensus.GroupHost;
-import io.natrium.jetstream.consensus.GroupSpec;
-import io.natrium.jetstream.consensus.ReplicatedLog;
-import io.natrium.jetstream.store.RecordLog;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.raft.ConsensusGroup;
+import io.natrium.shared.raft.Group;
+import io.natrium.shared.raft.GroupHost;
+import io.natrium.shared.raft.GroupSpec;
+import io.natrium.shared.raft.ReplicatedLog;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

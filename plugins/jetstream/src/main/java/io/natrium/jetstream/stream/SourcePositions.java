@@ -2,7 +2,7 @@ package io.natrium.jetstream.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.store.Packed;
+import io.natrium.shared.log.Packed;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

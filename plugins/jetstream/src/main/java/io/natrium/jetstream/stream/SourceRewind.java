@@ -1,6 +1,6 @@
 package io.natrium.jetstream.stream;
 
-import io.natrium.jetstream.store.Record;
+import io.natrium.shared.log.Record;
 import java.util.List;
 import java.util.Set;
 

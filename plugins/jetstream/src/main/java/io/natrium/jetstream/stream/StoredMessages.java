@@ -1,7 +1,7 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ApiException;
-import io.natrium.jetstream.store.Record;
+import io.natrium.shared.log.Record;
 import java.util.List;
 import java.util.function.LongConsumer;
 

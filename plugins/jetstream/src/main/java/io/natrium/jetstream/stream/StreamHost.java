@@ -3,14 +3,13 @@ package io.natrium.jetstream.stream;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.consensus.GroupHost;
-import io.natrium.jetstream.consensus.LocalPeer;
-import io.natrium.jetstream.consensus.UncleanElection;
 import io.natrium.jetstream.options.JetStreamOptions;
-import io.natrium.jetstream.store.FileJournals;
-import io.natrium.jetstream.store.JournalLog;
-import io.natrium.jetstream.store.MemoryLog;
-import io.natrium.jetstream.store.RecordLog;
+import io.natrium.shared.log.FileJournals;
+import io.natrium.shared.log.JournalLog;
+import io.natrium.shared.log.MemoryLog;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.raft.LocalPeer;
+import io.natrium.shared.raft.UncleanElection;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.Handover;
@@ -396,7 +395,7 @@ public final class StreamHost implements HealthCheck {
       int sharing = journal instanceof MemoryLog ? MEMORY_SHARDS : 1;
       return replicas == null
           ? null
-          : replicas.of(shard, journal, GroupHost.Limits.of(options.get().cluster(), sharing));
+          : replicas.of(shard, journal, options.get().cluster().limits(sharing));
     }
 
     @Override
@@ -430,8 +429,7 @@ public final class StreamHost implements HealthCheck {
       if (leaving == null) {
         return super.replicas(shard, journal);
       }
-      ShardReplicas former =
-          leaving.of(shard, journal, GroupHost.Limits.of(options.get().cluster(), 1));
+      ShardReplicas former = leaving.of(shard, journal, options.get().cluster().limits(1));
       leftCluster = former.log().leaveCluster();
       return former;
     }

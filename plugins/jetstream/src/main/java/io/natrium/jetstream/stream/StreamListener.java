@@ -1,6 +1,6 @@
 package io.natrium.jetstream.stream;
 
-import io.natrium.jetstream.store.Record;
+import io.natrium.shared.log.Record;
 
 /**
  * Follows the messages of a stream as they take effect; its consumers do. Owner: the stream's

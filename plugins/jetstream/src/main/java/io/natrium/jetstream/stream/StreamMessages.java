@@ -3,10 +3,10 @@ package io.natrium.jetstream.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.Storage;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordLog;
-import io.natrium.jetstream.store.RecordType;
 import io.natrium.jetstream.stream.MessageIndex.Entry;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import java.util.HashSet;

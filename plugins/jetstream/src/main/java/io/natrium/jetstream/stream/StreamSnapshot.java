@@ -1,10 +1,10 @@
 package io.natrium.jetstream.stream;
 
-import io.natrium.jetstream.consensus.Records;
-import io.natrium.jetstream.store.Packed;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordLog;
-import io.natrium.jetstream.store.RecordType;
+import io.natrium.shared.log.Packed;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.RecordType;
+import io.natrium.shared.raft.Records;
 
 /**
  * Makes one replica of a stream equal to another one, and moves only the messages that it lacks.

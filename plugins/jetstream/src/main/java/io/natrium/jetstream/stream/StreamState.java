@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
-import io.natrium.jetstream.store.Packed;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordType;
+import io.natrium.shared.log.Packed;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 

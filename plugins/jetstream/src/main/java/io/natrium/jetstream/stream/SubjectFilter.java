@@ -2,8 +2,8 @@ package io.natrium.jetstream.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.stream.MessageIndex.Entry;
+import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import java.util.Arrays;

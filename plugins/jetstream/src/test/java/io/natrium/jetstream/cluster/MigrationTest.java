@@ -2,7 +2,7 @@ package io.natrium.jetstream.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.natrium.jetstream.consensus.GroupStatus;
+import io.natrium.shared.raft.GroupStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

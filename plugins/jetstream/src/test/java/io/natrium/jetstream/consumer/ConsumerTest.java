@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.DeliverPolicy;
 import io.natrium.jetstream.config.ReplayPolicy;
-import io.natrium.jetstream.store.Packed;
+import io.natrium.shared.log.Packed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

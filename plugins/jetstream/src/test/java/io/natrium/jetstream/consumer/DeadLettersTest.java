@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
-import io.natrium.jetstream.store.Packed;
+import io.natrium.shared.log.Packed;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.List;

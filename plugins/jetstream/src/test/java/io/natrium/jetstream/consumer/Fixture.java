@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
-import io.natrium.jetstream.store.Record;
 import io.natrium.jetstream.stream.HeapBudget;
+import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.natrium.jetstream.consumer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordType;
 import io.natrium.jetstream.stream.ReadResult;
 import io.natrium.jetstream.stream.StoredMessages;
 import io.natrium.jetstream.stream.SubjectPage;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.natrium.jetstream.consumer;
 
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordLog;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
 import java.util.ArrayList;
 import java.util.List;

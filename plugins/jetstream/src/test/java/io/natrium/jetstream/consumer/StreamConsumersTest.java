@@ -14,7 +14,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
-import io.natrium.jetstream.store.Record;
+import io.natrium.shared.log.Record;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

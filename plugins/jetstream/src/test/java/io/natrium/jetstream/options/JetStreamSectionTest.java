@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.AccountLimits;
-import io.natrium.jetstream.encryption.Encryption;
-import io.natrium.jetstream.encryption.StoreCipher;
+import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.encryption.StoreCipher;
 import io.natrium.spi.config.ConfigBoolean;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigInteger;

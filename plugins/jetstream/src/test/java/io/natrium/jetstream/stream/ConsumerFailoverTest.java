@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.Retention;
-import io.natrium.jetstream.consensus.GroupHost;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.shared.raft.GroupHost;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.time.Duration;

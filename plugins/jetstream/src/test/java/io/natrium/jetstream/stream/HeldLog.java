@@ -1,8 +1,8 @@
 package io.natrium.jetstream.stream;
 
-import io.natrium.jetstream.store.MemoryLog;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordLog;
+import io.natrium.shared.log.MemoryLog;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.ArrayList;

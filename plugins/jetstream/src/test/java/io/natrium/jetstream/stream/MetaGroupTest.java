@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.natrium.jetstream.consensus.ConsensusGroup;
-import io.natrium.jetstream.consensus.GroupHost;
-import io.natrium.jetstream.consensus.GroupSpec;
-import io.natrium.jetstream.consensus.NotLeaderException;
-import io.natrium.jetstream.consensus.StateMachine;
+import io.natrium.shared.raft.ConsensusGroup;
+import io.natrium.shared.raft.GroupHost;
+import io.natrium.shared.raft.GroupSpec;
+import io.natrium.shared.raft.NotLeaderException;
+import io.natrium.shared.raft.StateMachine;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.natrium.jetstream.stream;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
-import io.natrium.jetstream.store.Packed;
+import io.natrium.shared.log.Packed;
 import java.util.BitSet;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.consensus.GroupHost;
 import io.natrium.jetstream.consumer.AccountConsumers;
+import io.natrium.shared.raft.GroupHost;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

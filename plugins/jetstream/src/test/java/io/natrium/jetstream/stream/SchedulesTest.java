@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.natrium.jetstream.config.Retention;
-import io.natrium.jetstream.store.Record;
+import io.natrium.shared.log.Record;
 import org.junit.jupiter.api.Test;
 
 /** Messages with a schedule are copied to their target when they are due. */

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.natrium.jetstream.store.MemoryLog;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordLog;
-import io.natrium.jetstream.store.RecordType;
+import io.natrium.shared.log.MemoryLog;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.consensus.ConsensusGroup;
-import io.natrium.jetstream.consensus.GroupHost;
-import io.natrium.jetstream.consensus.GroupSpec;
-import io.natrium.jetstream.consensus.GroupStatus;
+import io.natrium.shared.raft.ConsensusGroup;
+import io.natrium.shared.raft.GroupHost;
+import io.natrium.shared.raft.GroupSpec;
+import io.natrium.shared.raft.GroupStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

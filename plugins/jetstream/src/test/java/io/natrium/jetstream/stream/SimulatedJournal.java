@@ -3,10 +3,10 @@ package io.natrium.jetstream.stream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.natrium.jetstream.store.CorruptRecordException;
-import io.natrium.jetstream.store.Record;
-import io.natrium.jetstream.store.RecordLog;
-import io.natrium.jetstream.store.RecordType;
+import io.natrium.shared.log.CorruptRecordException;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.ArrayList;

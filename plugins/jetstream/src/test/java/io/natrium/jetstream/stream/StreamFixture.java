@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.store.RecordLog;
+import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.List;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.Retention;
-import io.natrium.jetstream.consensus.GroupHost;
-import io.natrium.jetstream.consensus.UncleanElection;
 import io.natrium.jetstream.consumer.AccountConsumers;
+import io.natrium.shared.raft.GroupHost;
+import io.natrium.shared.raft.UncleanElection;
 import io.natrium.spi.session.Message;
 import java.util.List;
 import java.util.Map;

@@ -1,0 +1,230 @@
+package io.natrium.shared.log;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Writes checkpoints, each at the beginning of a segment, and frees what they make needless. Owner:
+ * the thread of the log.
+ */
+final class Checkpoints {
+
+  /** How many times longer than a checkpoint the log grows before the next one. */
+  private static final int SHARE = 8;
+
+  /** Segments to be read at a start at most, though each may hold little. */
+  private static final int MOST_RECENT = 8;
+
+  /** A start keeps an object for each batch since the last checkpoint. */
+  private static final long MAX_RECENT_BATCHES = Runtime.getRuntime().maxMemory() / 1024;
+
+  private final Segments segments;
+  private final JournalWriter writer;
+  private final Housekeeping housekeeping;
+  private final Shredding shredding;
+  private final RecordLog.Applier applier;
+  private final long segmentSize;
+
+  /** The states that are being added, null at other times. */
+  private BatchGroup state;
+
+  /** The last batch of a checkpoint that is not on stable storage yet, or 0. */
+  private long pending;
+
+  private Segment segment;
+  private List<Segment> dropped = List.of();
+
+  /** Bytes of the last one. */
+  private long size;
+
+  /** What was written when it ended. */
+  private long end;
+
+  /** The number of its last batch. */
+  private long endBatch;
+
+  private boolean isBarred;
+  private boolean isAsked;
+  private long garbage;
+  private boolean isGarbageKnown;
+
+  Checkpoints(
+      Segments segments,
+      JournalWriter writer,
+      Housekeeping housekeeping,
+      Shredding shredding,
+      RecordLog.Applier applier,
+      long segmentSize) {
+    this.segments = segments;
+    this.writer = writer;
+    this.housekeeping = housekeeping;
+    this.shredding = shredding;
+    this.applier = applier;
+    this.segmentSize = segmentSize;
+  }
+
+  /** Goes on after a recovery. */
+  void begin() {
+    for (Segment one : segments.order()) {
+      end -= one.isSettled ? 0 : one.size;
+      endBatch = one.isSettled && !one.isCompacted ? one.last : endBatch;
+    }
+    isGarbageKnown = false;
+  }
+
+  /** Where states are added, null unless a checkpoint is being written. */
+  BatchGroup state() {
+    return state;
+  }
+
+  /** Says that segments may have become garbage. */
+  void garbageChanged() {
+    isGarbageKnown = false;
+  }
+
+  /** Makes a checkpoint due, however little was written since the last one. */
+  void ask() {
+    isAsked = true;
+  }
+
+  /** Bytes of the last checkpoint. */
+  long size() {
+    return size;
+  }
+
+  /** True if there should be a checkpoint as soon as everything written is applied. */
+  boolean isDue() {
+    if (isAsked) {
+      return isPossible();
+    }
+    long since = writer.written() - end;
+    if (!isPossible() || since < SHARE * size) {
+      return false;
+    }
+    Segment current = writer.current();
+    return current != null && current.size >= segmentSize
+        || since >= 2 * segmentSize
+        || writer.last() - endBatch >= MAX_RECENT_BATCHES
+        || current == null && recent() >= MOST_RECENT
+        || garbage() >= 2 * segmentSize;
+  }
+
+  /**
+   * True if a quiet moment should be used for one. The last checkpoint counts as garbage itself, so
+   * a large one must not be reason enough for the next.
+   */
+  boolean isWorthwhile() {
+    isGarbageKnown = false;
+    return isPossible() && garbage() >= segmentSize / 4 + 2 * size;
+  }
+
+  /** True if one would free space on a full disk, at once or by a compaction after it. */
+  boolean freesSpace() {
+    isGarbageKnown = false;
+    long freed = garbage();
+    for (Segment one : segments.order()) {
+      freed += !one.isSettled && one.live > 0 && one.live * 2 <= one.size ? one.size - one.live : 0;
+    }
+    return isPossible() && freed >= segmentSize / 32 + 2 * size;
+  }
+
+  private boolean isPossible() {
+    return pending == 0 && !isBarred && writer.failure() == null;
+  }
+
+  private int recent() {
+    int recent = 0;
+    for (Segment one : segments.order()) {
+      recent += one.isSettled ? 0 : 1;
+    }
+    return recent;
+  }
+
+  private long garbage() {
+    if (!isGarbageKnown) {
+      isGarbageKnown = true;
+      garbage = 0;
+      for (Segment one : segments.order()) {
+        garbage += one.live == 0 ? one.size : 0;
+      }
+      for (Segment one : housekeeping.replaced()) {
+        garbage += one.size;
+      }
+    }
+    return garbage;
+  }
+
+  /**
+   * Writes the state of everything as it is applied now. It is in effect once the log is forced.
+   *
+   * @param open what is added and not written yet
+   */
+  void write(BatchGroup open) {
+    housekeeping.finishMoves();
+    state = open.another();
+    List<Segment> unused = addSegments();
+    shredding.addTo(state);
+    applier.checkpoint();
+    Checkpoint.end(state);
+    BatchGroup all = state;
+    state = null;
+    long begin = writer.written();
+    try {
+      writer.roll();
+      writer.append(all, BatchHeader.CHECKPOINT);
+      writer.append(all, BatchHeader.CHECKPOINT);
+      pending = writer.last();
+      segment = writer.current();
+      dropped = unused;
+      dropped.forEach(one -> one.isDropped = true);
+      housekeeping.replaced().removeAll(unused);
+      end = writer.written();
+      endBatch = writer.last();
+      size = end - begin;
+      isAsked = false;
+      shredding.written(all, open);
+    } catch (IOException e) {
+      isBarred = true; // such as on a full disk; the former one holds
+    }
+    all.clear();
+  }
+
+  /** Adds the segments of use and returns the others. */
+  private List<Segment> addSegments() {
+    List<Segment> unused = new ArrayList<>(housekeeping.replaced());
+    int place = 0;
+    for (Segment one : segments.order()) {
+      if (one.live == 0 && !housekeeping.isReading(one)) {
+        unused.add(one);
+      } else {
+        Checkpoint.add(state, one, place++);
+      }
+    }
+    return unused;
+  }
+
+  /** Allows another try after one that failed. */
+  void retry() {
+    isBarred = false;
+  }
+
+  /** Frees what the last checkpoint does not speak of, once it is on stable storage. */
+  void forced() {
+    if (pending == 0 || writer.durable() < pending) {
+      return;
+    }
+    pending = 0;
+    segments.order().removeAll(dropped);
+    for (Segment one : segments.order()) {
+      if (one == segment) {
+        break;
+      }
+      one.isSettled = true;
+    }
+    isGarbageKnown = false;
+    shredding.forced();
+    housekeeping.delete(dropped);
+    dropped = List.of();
+  }
+}

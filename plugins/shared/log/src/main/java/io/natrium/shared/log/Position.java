@@ -1,0 +1,40 @@
+package io.natrium.shared.log;
+
+/**
+ * Where a record is: a slot of the table of segments, how long it is at most, and its offset. The
+ * length lets it be read with one call.
+ */
+final class Position {
+
+  private static final int SLOT_SHIFT = 40;
+  private static final int SIZE_SHIFT = 32;
+
+  private Position() {}
+
+  static long of(int slot, long offset, int length) {
+    return (long) slot << SLOT_SHIFT | (long) sizeClass(length) << SIZE_SHIFT | offset >>> 2;
+  }
+
+  static int slot(long position) {
+    return (int) (position >>> SLOT_SHIFT);
+  }
+
+  static long offset(long position) {
+    return (position & 0xffffffffL) << 2;
+  }
+
+  /** The length, up to an eighth more. The same for each record of a length. */
+  static int size(long position) {
+    int size = (int) (position >>> SIZE_SHIFT) & 0xff;
+    int shift = size >>> 3;
+    return (8 + (size & 7) << shift) << 2;
+  }
+
+  /** In units of 4 bytes: 3 bits behind the highest one, rounded up. */
+  private static int sizeClass(int length) {
+    int units = length + 3 >>> 2;
+    int shift = 28 - Integer.numberOfLeadingZeros(units);
+    int rounded = units + (1 << shift) - 1 >>> shift;
+    return (shift << 3) + rounded - 8;
+  }
+}

@@ -1,0 +1,183 @@
+package io.natrium.shared.log;
+
+import java.io.IOException;
+import java.util.function.LongPredicate;
+
+/**
+ * The records of many streams in one order, in memory or in a journal. Owner: the thread of the
+ * {@code Shard} that has it.
+ *
+ * <p>Records are added to the open batch and committed together. A record takes effect when its
+ * batch is as durable as the log promises: then, and at recovery, the {@link Applier} gets every
+ * record in order. That is the only way in which streams and consumers change. What is added
+ * between two commits is stored as a whole or not at all.
+ *
+ * <p>A message is kept until it is {@linkplain #release released}. Every other record is kept until
+ * the next {@linkplain Applier#checkpoint checkpoint}, where the state that it led to is written
+ * anew. So nobody has to follow what becomes of records that are no messages.
+ */
+public interface RecordLog extends AutoCloseable {
+
+  /** Puts records into effect. Called on the owner thread. May add records at any time. */
+  interface Applier {
+
+    /**
+     * Takes what was in effect at the last checkpoint, before anything is applied: the state of
+     * each stream and consumer in the order in which {@link #checkpoint} added it, then each
+     * message that was not released, in the order of the log. There is nothing to decide: no limit
+     * is enforced, and no message removes another.
+     *
+     * @param record borrowed for the call. Of a message the length of the payload is right, but its
+     *     bytes may not be there
+     */
+    void restore(Record record, long position);
+
+    /**
+     * Says that the last checkpoint is restored, and the records since then follow.
+     *
+     * @param isWhole false if damage has taken states of the checkpoint
+     */
+    default void restored(boolean isWhole) {}
+
+    /**
+     * Takes a record. It is stored already, so a failure is an {@link ApplyError}. While the log
+     * recovers, it gets the records since the last checkpoint again, and the payload of a message
+     * may be missing as in {@link #restore}.
+     *
+     * @param record borrowed for the call
+     * @param position where the log can read it again
+     */
+    void apply(Record record, long position);
+
+    /** Ends a batch: acknowledgements of its records are sent now, with one flush. */
+    void applied();
+
+    /**
+     * Says that nothing of what was added and not applied is stored.
+     *
+     * @param lost true if the log cannot be used any more; false if a later batch may succeed, as
+     *     after a full disk
+     */
+    void rejected(IOException cause, boolean lost);
+
+    /**
+     * Says that a message has another position, because its segment is about to be deleted.
+     *
+     * @param sequence of the message in its stream
+     */
+    void moved(long stream, long sequence, long from, long to);
+
+    /**
+     * Adds a record with the state of every stream, then of every consumer, as they are applied
+     * now. Records that are added but not applied do not count: they follow the checkpoint. What is
+     * added here is not applied again.
+     */
+    void checkpoint();
+
+    /**
+     * Says, while the log recovers, that damage has taken records between the last one and the
+     * next. Messages that are missing there are lost and not removed.
+     */
+    void lost();
+
+    /** Names, while the log recovers, a message of the last checkpoint that damage has taken. */
+    default void lost(long stream, long sequence) {}
+
+    /**
+     * Says that the scrub has found damage. The messages there cannot be read.
+     *
+     * @param positions true for the damaged ones; borrowed for the call
+     */
+    default void damaged(LongPredicate positions) {}
+  }
+
+  /**
+   * Gives the applier what is stored. The first call, before any other; returns when all is
+   * applied.
+   *
+   * @throws IOException if a read fails; damage that the checksums prove is reported and skipped
+   */
+  void recover(Applier applier) throws IOException;
+
+  /** Copies a record into the open batch. */
+  void add(Record record);
+
+  /** True if nothing is in the open batch. */
+  boolean isEmpty();
+
+  /**
+   * Bytes that were added and are not applied yet. They are on heap, so who adds has to wait while
+   * there are many.
+   */
+  long waiting();
+
+  /**
+   * True while the disk is known to have no room for messages. A message that is added then is
+   * rejected with all of its batch, also with the records that would free space.
+   */
+  default boolean isFull() {
+    return false;
+  }
+
+  /** True while a stream must refuse messages for lack of disk space. */
+  default boolean isFull(long stream) {
+    return isFull();
+  }
+
+  /** Most bytes of records that a stream can store as a whole. */
+  default long largestBatch(long stream) {
+    return Long.MAX_VALUE;
+  }
+
+  /** Asks the file system whether the disk is nearly full. */
+  default boolean isLowOnSpace() {
+    return false;
+  }
+
+  /**
+   * Stores the open batch. The applier is called before this returns, or later on the owner thread;
+   * batches are applied in the order of their commits.
+   */
+  void commit();
+
+  /**
+   * Reads a message.
+   *
+   * @param position from {@link Applier#apply}, {@link Applier#restore} or the last move
+   * @param into points at the record until the next read
+   * @throws CorruptRecordException if it is damaged
+   * @throws IOException if it cannot be read at the moment
+   */
+  void read(long position, Record into) throws IOException;
+
+  /**
+   * Prepares a read. Returns true if the next read of the position will not wait for a disk.
+   * Otherwise a reader thread loads it, and whenLoaded then runs once on the owner thread, also if
+   * the load has failed; the caller looks the message up again and asks again. After a failure it
+   * returns true once, and that read throws without waiting.
+   */
+  default boolean load(long position, Runnable whenLoaded) {
+    return true;
+  }
+
+  /** True if the next {@link #read} of a message is sure not to wait for a disk. */
+  default boolean isCached(long position) {
+    return false;
+  }
+
+  /**
+   * Says that a message is gone, so that its space can be used. Only while a record is applied or
+   * restored, so that a recovery comes to the same.
+   */
+  void release(long position);
+
+  /** Releases a message and overwrites its data soon. */
+  void erase(long position);
+
+  /** Ends without storing or applying anything more, as a crash would. */
+  default void abort() throws IOException {}
+
+  /** Commits, waits until it is stored, and ends. Idempotent. */
+  @Override
+  void close() throws IOException;
+}

@@ -1,0 +1,127 @@
+package io.natrium.shared.log;
+
+import io.natrium.shared.log.encryption.KeyRing;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decodes what a recovery finds, and gives it to the applier. Owner: the thread of the log. */
+final class Replay implements Recovery.Receiver {
+
+  private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
+
+  private final StoreFiles files;
+  private final RecordLog log;
+  private final RecordLog.Applier applier;
+  private final Shredding shredding;
+  private final RecordDecoder decoder;
+  private final Set<Integer> usedKeys = new HashSet<>();
+  private final Set<Long> streams = new HashSet<>();
+
+  /** Slots of the segments with messages whose stream has lost its configuration. */
+  private final BitSet orphaned = new BitSet();
+
+  private boolean isDamaged;
+
+  Replay(StoreFiles files, RecordLog log, RecordLog.Applier applier, Shredding shredding) {
+    this.files = files;
+    this.log = log;
+    this.applier = applier;
+    this.shredding = shredding;
+    decoder = new RecordDecoder(files.keys());
+  }
+
+  /**
+   * Applies everything, and destroys the keys that nothing needs.
+   *
+   * @throws IOException also if the key of a stream is missing
+   */
+  void run(Recovery recovery, Segments segments) throws IOException {
+    try {
+      recovery.apply(this);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+    for (int slot : orphaned.stream().toArray()) {
+      LOG.error(
+          "Damage has taken the configuration of a stream; its messages are kept in {}",
+          files.quarantine(segments.at(slot)));
+    }
+    KeyRing keys = files.keys();
+    if (!isDamaged) { // else somebody may bring back what is missing
+      keys.destroy(keys.retire(key -> !usedKeys.contains(key.id())));
+    }
+    keys.save();
+  }
+
+  @Override
+  public void restore(Record stored, long position) {
+    boolean isState = position < 0;
+    if (!isState && !decoder.hasKey(stored) && !streams.contains(stored.stream())) {
+      log.release(position); // its stream is deleted
+    } else if (decode(stored, position, isState)) {
+      applier.restore(stored, position);
+    }
+  }
+
+  @Override
+  public void apply(Record stored, long position) {
+    if (decode(stored, position, true)) {
+      if (stored.type() == RecordType.STREAM_DELETED) {
+        shredding.deleted(stored.stream());
+      }
+      applier.apply(stored, position);
+    }
+  }
+
+  private boolean decode(Record stored, long position, boolean hasPayload) {
+    boolean isMessage = stored.type() == RecordType.MESSAGE;
+    if (stored.type() == RecordType.STREAM) {
+      streams.add(stored.stream());
+    } else if (isDamaged && isMessage && !streams.contains(stored.stream())) {
+      orphaned.set(Position.slot(position));
+    }
+    if (Envelope.isEncrypted(stored)) {
+      if (!decoder.hasKey(stored)) {
+        throw new UncheckedIOException(files.missingKey());
+      }
+      usedKeys.add(Envelope.keyId(stored));
+    }
+    try {
+      decoder.decode(stored, hasPayload);
+      return true;
+    } catch (IOException e) {
+      LOG.error(
+          "{} {} of stream {} is left out: {}",
+          stored.type(),
+          stored.sequence(),
+          stored.stream(),
+          e.getMessage());
+      if (isMessage) {
+        log.release(position);
+      }
+      lost();
+      return false;
+    }
+  }
+
+  @Override
+  public void restored(boolean isWhole) {
+    applier.restored(isWhole);
+  }
+
+  @Override
+  public void lost() {
+    isDamaged = true;
+    applier.lost();
+  }
+
+  @Override
+  public void lost(long stream, long sequence) {
+    applier.lost(stream, sequence);
+  }
+}

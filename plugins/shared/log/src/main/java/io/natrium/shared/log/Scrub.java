@@ -1,0 +1,66 @@
+package io.natrium.shared.log;
+
+import io.natrium.spi.store.Journal;
+import java.io.IOException;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Reads a segment to find damage. Made by the owner of the log, run on a thread that may block, and
+ * then read by the owner again.
+ */
+final class Scrub implements RecordScanner.Receiver {
+
+  private final Segment segment;
+  private final long size;
+  private final long last;
+
+  /** Ranges of offsets without a sound record, from the first byte to behind the last. */
+  private final NavigableMap<Long, Long> damaged = new TreeMap<>();
+
+  private long reached;
+  private boolean isInDamage;
+
+  /** Prepares to read what a segment holds now. */
+  Scrub(Segment segment) {
+    this.segment = segment;
+    size = segment.size;
+    last = segment.last;
+  }
+
+  Scrub run(StoreFiles files, long secret) throws IOException {
+    new RecordScanner(files.of(segment), new Journal.Segment(segment.number, size), 0, secret, this)
+        .run(0, segment.before, last);
+    return this;
+  }
+
+  @Override
+  public void record(long offset, byte[] bytes, int at, int length) {
+    if (isInDamage) {
+      damaged.put(reached, offset);
+      isInDamage = false;
+    }
+    reached = offset + length;
+  }
+
+  @Override
+  public void lost() {
+    damaged.put(reached, size);
+    isInDamage = true;
+  }
+
+  /** Number of damaged places. */
+  int places() {
+    return damaged.size();
+  }
+
+  /** Whether the record at a position is damaged. */
+  boolean hits(long position) {
+    if (Position.slot(position) != segment.slot) {
+      return false;
+    }
+    Map.Entry<Long, Long> range = damaged.floorEntry(Position.offset(position));
+    return range != null && Position.offset(position) < range.getValue();
+  }
+}

@@ -1,0 +1,194 @@
+package io.natrium.shared.log;
+
+import io.natrium.spi.store.Journal;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/**
+ * The messages of a segment without their payloads, in a file beside the journal, so that a start
+ * need not read everything. It can be made again at any time.
+ *
+ * <p>A head with the segment's size and the store's secret is followed by blocks: length, CRC32C,
+ * and records as in the segment, which have their offset instead of a checksum. A block of length 0
+ * ends the file.
+ */
+final class SegmentIndex {
+
+  /** Takes the messages of an index. */
+  interface Receiver {
+
+    /** Takes a message. Its length is right, but the payload is not there. */
+    void message(long offset, byte[] bytes, int at, int length);
+  }
+
+  private static final int MAGIC = 0x0149_524e; // "NRI", 1
+  private static final int HEAD = 32;
+  private static final int BLOCK = 256 << 10;
+
+  private SegmentIndex() {}
+
+  /**
+   * Writes the index of a segment. Messages that are released are in it too, since the last
+   * checkpoint may be from a time when they were not. Thread: one that may block.
+   *
+   * @return false if the segment is damaged; it gets no index then
+   */
+  static boolean write(Path file, Journal journal, Segment segment, long secret)
+      throws IOException {
+    Path draft = file.resolveSibling(file.getFileName() + ".new");
+    boolean isSound;
+    try (OutputStream out = Files.newOutputStream(draft)) {
+      out.write(head(segment, secret));
+      Blocks blocks = new Blocks(out);
+      new RecordScanner(
+              journal, new Journal.Segment(segment.number, segment.size), 0, secret, blocks)
+          .run(0, segment.before, segment.last);
+      blocks.flush();
+      blocks.flush(); // the end
+      isSound = blocks.isSound;
+    }
+    if (isSound) {
+      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } else {
+      Files.delete(draft);
+    }
+    return isSound;
+  }
+
+  private static byte[] head(Segment segment, long secret) {
+    byte[] head = new byte[HEAD];
+    RecordFormat.putInt(head, 0, MAGIC);
+    RecordFormat.putInt(head, 4, segment.number);
+    RecordFormat.putLong(head, 8, segment.size);
+    RecordFormat.putLong(head, 16, secret);
+    RecordFormat.putLong(head, 24, segment.last);
+    return head;
+  }
+
+  private static final class Blocks implements RecordScanner.Receiver {
+    private final OutputStream out;
+    private final CRC32C crc = new CRC32C();
+    private byte[] block = new byte[BLOCK];
+    private int end = 8;
+    private boolean isSound = true;
+
+    Blocks(OutputStream out) {
+      this.out = out;
+    }
+
+    @Override
+    public void record(long offset, byte[] bytes, int at, int length) throws IOException {
+      if (!RecordFormat.isMessage(bytes, at)) {
+        return;
+      }
+      int kept = RecordFormat.payloadAt(bytes, at);
+      if (end + kept + 4 > block.length) {
+        flush();
+        if (block.length < kept + 16) {
+          block = new byte[kept + 16];
+        }
+      }
+      System.arraycopy(bytes, at, block, end, kept);
+      RecordFormat.putInt(block, end + 4, (int) (offset >>> 2));
+      end += RecordFormat.padded(kept);
+    }
+
+    @Override
+    public void lost() {
+      isSound = false;
+    }
+
+    void flush() throws IOException {
+      crc.reset();
+      crc.update(block, 8, end - 8);
+      RecordFormat.putInt(block, 0, end - 8);
+      RecordFormat.putInt(block, 4, (int) crc.getValue());
+      out.write(block, 0, end);
+      end = 8;
+    }
+  }
+
+  /**
+   * Reads the index of a segment.
+   *
+   * @return where the messages end that were given away: the size of the segment, or less if the
+   *     index is damaged from there on; -1 if there is no index for the segment as it is
+   */
+  static long read(Path file, Segment segment, long secret, Receiver receiver) throws IOException {
+    try (FileChannel channel = FileChannel.open(file)) {
+      byte[] head = new byte[HEAD];
+      if (!fill(channel, head, HEAD) || !Arrays.equals(head, head(segment, secret))) {
+        return -1;
+      }
+      CRC32C crc = new CRC32C();
+      byte[] block = new byte[BLOCK];
+      byte[] start = new byte[8];
+      long reached = 0;
+      while (fill(channel, start, 8)) {
+        int length = RecordFormat.getInt(start, 0);
+        if (length < 0 || length > RecordFormat.MAX_LENGTH) {
+          return reached;
+        }
+        if (block.length < length) {
+          block = new byte[length];
+        }
+        if (!fill(channel, block, length)) {
+          return reached;
+        }
+        crc.reset();
+        crc.update(block, 0, length);
+        if ((int) crc.getValue() != RecordFormat.getInt(start, 4)) {
+          return reached;
+        }
+        if (length == 0) {
+          return segment.size;
+        }
+        for (int at = 0; at < length; ) {
+          long offset = (RecordFormat.getInt(block, at + 4) & 0xffffffffL) << 2;
+          int recordLength = RecordFormat.getInt(block, at);
+          receiver.message(offset, block, at, recordLength);
+          reached = offset + recordLength;
+          at += RecordFormat.padded(RecordFormat.payloadAt(block, at));
+        }
+      }
+      return reached;
+    } catch (NoSuchFileException e) {
+      return -1;
+    }
+  }
+
+  /** Overwrites and deletes an index, because a message in it is erased. */
+  static void erase(Path file) throws IOException {
+    if (Files.notExists(file)) {
+      return;
+    }
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      ByteBuffer zeros = ByteBuffer.allocate(BLOCK);
+      for (long left = channel.size(); left > 0; left -= zeros.position()) {
+        zeros.clear().limit((int) Math.min(left, BLOCK));
+        channel.write(zeros);
+      }
+      channel.force(false);
+    }
+    Files.delete(file);
+  }
+
+  private static boolean fill(FileChannel channel, byte[] bytes, int length) throws IOException {
+    ByteBuffer into = ByteBuffer.wrap(bytes, 0, length);
+    while (into.hasRemaining()) {
+      if (channel.read(into) < 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,213 @@
+package io.natrium.shared.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.encryption.KeyFiles;
+import io.natrium.spi.json.JsonException;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.store.JournalProvider;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * What a store holds, read without changing it. Messages that were removed since the last
+ * checkpoint are still among the others, beside the records that say so. Belongs to one thread.
+ */
+final class StoreInventory implements Recovery.Receiver, AutoCloseable {
+
+  /** What a stream has. */
+  static final class Contents {
+
+    /** Ranges of sequences that damage has taken, from the first to the last. */
+    final NavigableMap<Long, Long> lost = new TreeMap<>();
+
+    String name = "";
+    long messages;
+    long bytes;
+    long first = Long.MAX_VALUE;
+    long last;
+
+    /** Whether records were lost since its last message. */
+    private boolean isBehindDamage;
+
+    private void lose(long from, long to) {
+      Map.Entry<Long, Long> before = lost.lastEntry();
+      lost.put(before != null && before.getValue() >= from - 1 ? before.getKey() : from, to);
+      last = Math.max(last, to);
+    }
+  }
+
+  /** Takes each sound record. */
+  interface Visitor {
+
+    /**
+     * Takes a record.
+     *
+     * @param record borrowed; still in its envelope if the key is missing
+     */
+    void visit(Contents stream, Record record);
+  }
+
+  private final StoreFiles files;
+  private final Visitor visitor;
+  private final Segments segments = new Segments();
+  private final RecordReader reader;
+  private final RecordDecoder decoder;
+  private final Record read = new Record();
+  private final Map<Long, Contents> streams = new TreeMap<>();
+  private final Set<Integer> keys;
+  private final long secret;
+  private int losses;
+  private boolean lacksKeys;
+
+  /**
+   * Reads every record of a store.
+   *
+   * @throws IOException if it is in use, is none, has another key, or a read fails
+   */
+  StoreInventory(Path directory, Encryption encryption, Visitor visitor) throws IOException {
+    this(directory, new ReadOnlyJournals(), encryption, visitor);
+  }
+
+  /** Reads likewise, through journals that must not change the files. */
+  StoreInventory(Path directory, JournalProvider journals, Encryption encryption, Visitor visitor)
+      throws IOException {
+    this.visitor = visitor;
+    files = new StoreFiles(directory, journals, 1 << 20, encryption);
+    try {
+      keys = new KeyFiles(directory).ids();
+      decoder = new RecordDecoder(files.keys());
+      Recovery recovery = new Recovery(files, segments);
+      recovery.find();
+      secret = recovery.secret();
+      reader = new RecordReader(files, segments, secret);
+      recovery.apply(this);
+    } catch (UncheckedIOException e) {
+      files.close();
+      throw e.getCause();
+    } catch (IOException | RuntimeException e) {
+      files.close();
+      throw e;
+    }
+  }
+
+  Map<Long, Contents> streams() {
+    return streams;
+  }
+
+  List<Segment> segments() {
+    return segments.order();
+  }
+
+  /** The segments with damage, also in records that nobody needs. Reads all of them. */
+  List<Segment> damaged() throws IOException {
+    List<Segment> damaged = new ArrayList<>();
+    for (Segment one : segments()) {
+      if (one.isDamaged || new Scrub(one).run(files, secret).places() > 0) {
+        damaged.add(one);
+      }
+    }
+    return damaged;
+  }
+
+  /** Places where damage took records. */
+  int losses() {
+    return losses;
+  }
+
+  /** Whether the key of a stream is in neither file of keys. */
+  boolean lacksKeys() {
+    return lacksKeys;
+  }
+
+  private Contents stream(long number) {
+    return streams.computeIfAbsent(number, any -> new Contents());
+  }
+
+  @Override
+  public void restore(Record stored, long position) {
+    take(stored, position, position >= 0);
+  }
+
+  @Override
+  public void apply(Record stored, long position) {
+    take(stored, position, false);
+  }
+
+  private void take(Record stored, long position, boolean isFromIndex) {
+    Record record = isFromIndex ? read : stored;
+    try {
+      if (isFromIndex) {
+        reader.read(position, record);
+      }
+      if (decoder.hasKey(record)) {
+        decoder.decode(record, true);
+      } else {
+        lacksKeys |= !keys.contains(Envelope.keyId(record));
+      }
+    } catch (CorruptRecordException damaged) {
+      losses++;
+      if (stored.type() == RecordType.MESSAGE) {
+        lost(stored.stream(), stored.sequence());
+      }
+      return;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    Contents stream = stream(record.stream());
+    if (record.type() == RecordType.MESSAGE) {
+      count(stream, record.sequence(), position);
+    } else if (record.type() == RecordType.STREAM && !record.isEnveloped()) {
+      stream.name = name(record.message());
+    }
+    visitor.visit(stream, record);
+  }
+
+  private static void count(Contents stream, long sequence, long position) {
+    if (stream.isBehindDamage && sequence > stream.last + 1) {
+      stream.lose(stream.last + 1, sequence - 1);
+    }
+    stream.isBehindDamage = false;
+    stream.messages++;
+    stream.bytes += Position.size(position);
+    stream.first = Math.min(stream.first, sequence);
+    stream.last = Math.max(stream.last, sequence);
+  }
+
+  /** The name in the state of a stream: account, time, configuration and more. */
+  private static String name(Message state) {
+    try {
+      Packed packed = new Packed(state.buffer(), state.payloadOffset(), state.payloadLength());
+      packed.getBlock();
+      packed.get();
+      return JsonObject.read(new String(packed.getBlock(), UTF_8)).text("name", "");
+    } catch (JsonException | IndexOutOfBoundsException | IllegalArgumentException other) {
+      return ""; // of a later version
+    }
+  }
+
+  @Override
+  public void lost() {
+    losses++;
+    streams.values().forEach(stream -> stream.isBehindDamage = true);
+  }
+
+  @Override
+  public void lost(long stream, long sequence) {
+    stream(stream).lose(sequence, sequence);
+  }
+
+  @Override
+  public void close() throws IOException {
+    files.close();
+  }
+}

@@ -1,0 +1,225 @@
+package io.natrium.shared.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Damages the files of a store. Every message must be there as it was, or be known to be lost; and
+ * no more may be lost than what the damage has touched.
+ */
+class DamageTest {
+
+  private static final int SEGMENT = 64 << 10;
+  private static final int PAGE = 4096;
+
+  @TempDir private static Path original;
+
+  /** The files as they were some time before. */
+  private static final Map<Path, byte[]> EARLIER = new HashMap<>();
+
+  private static String state;
+  private static Map<Long, Integer> counts;
+
+  private final Random random = new Random(Long.getLong("natrium.crash.seed", 5));
+
+  @TempDir private Path copy;
+
+  /** What happens to a file. */
+  enum Damage {
+    BIT(1),
+    HOLE(60),
+    OLD_BLOCK(60),
+    TRUNCATED(10_000),
+    REMOVED(10_000);
+
+    /** Messages that it may cost. */
+    final int most;
+
+    Damage(int most) {
+      this.most = most;
+    }
+  }
+
+  @BeforeAll
+  static void fill() throws Exception {
+    OwnerThread owner = new OwnerThread();
+    Random random = new Random(3);
+    ModelStreams streams = open(original, owner);
+    streams.create(1, 100_000);
+    streams.create(2, 100_000);
+    streams.log.commit();
+    owner.runUntil(() -> streams.applied == 2);
+    for (int i = 0; i < 2_500; i++) {
+      long stream = 1L + i % 2;
+      streams.publish(stream);
+      if (i % 3 == 0 && i > 0) {
+        ModelStreams.Stream state = streams.streams.get(stream);
+        if (state != null && state.last > 0) {
+          streams.remove(stream, 1 + random.nextInt((int) state.last));
+        }
+      }
+      if (i % 20 == 0) {
+        streams.log.commit();
+        owner.runUntil(() -> streams.log.waiting() == 0);
+      }
+      if (i == 2_000) {
+        EARLIER.putAll(StoreContent.read(original));
+      }
+    }
+    streams.log.close();
+    owner.run();
+    state = streams.state();
+    counts = count(streams);
+  }
+
+  @AfterAll
+  static void forget() {
+    EARLIER.clear();
+  }
+
+  private static Map<Long, Integer> count(ModelStreams streams) {
+    Map<Long, Integer> counts = new HashMap<>();
+    streams.streams.forEach((number, stream) -> counts.put(number, stream.positions.size()));
+    return counts;
+  }
+
+  private static ModelStreams open(Path directory, OwnerThread owner) throws IOException {
+    ModelStreams streams = new ModelStreams();
+    streams.log =
+        new JournalLog(
+            directory,
+            new FileJournals(),
+            new JournalLog.Settings(SEGMENT, 0),
+            owner,
+            new DirectWorkers());
+    streams.log.recover(streams);
+    return streams;
+  }
+
+  private List<Path> copyAll() throws IOException {
+    List<Path> files = new ArrayList<>();
+    try (Stream<Path> all = Files.walk(original)) {
+      for (Path file :
+          all.sorted().toList()) { // so that a seed picks the same files on each machine
+        Path to = copy.resolve(original.relativize(file).toString());
+        if (Files.isDirectory(file)) {
+          Files.createDirectories(to);
+        } else {
+          Files.copy(file, to, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+          files.add(original.relativize(file));
+        }
+      }
+    }
+    return files;
+  }
+
+  private boolean damage(Path file, Damage damage) throws IOException {
+    Path path = copy.resolve(file.toString());
+    byte[] bytes = Files.readAllBytes(path);
+    if (bytes.length == 0) {
+      return false;
+    }
+    int at = random.nextInt(bytes.length);
+    int page = at / PAGE * PAGE;
+    int end = Math.min(bytes.length, page + PAGE);
+    byte[] changed = bytes.clone();
+    switch (damage) {
+      case BIT -> changed[at] ^= (byte) (1 << random.nextInt(8));
+      case HOLE -> Arrays.fill(changed, page, end, (byte) 0);
+      case OLD_BLOCK -> {
+        byte[] before = EARLIER.getOrDefault(file, new byte[0]);
+        for (int i = page; i < end; i++) {
+          changed[i] = i < before.length ? before[i] : 0;
+        }
+      }
+      case TRUNCATED -> changed = Arrays.copyOf(bytes, at);
+      case REMOVED -> {
+        Files.delete(path);
+        return true;
+      }
+    }
+    Files.write(path, changed);
+    return !Arrays.equals(bytes, changed);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Damage.class)
+  void losesNoMoreThanIsDamagedAndSaysSo(Damage damage) throws Exception {
+    OwnerThread owner = new OwnerThread();
+    int rounds = Integer.getInteger("natrium.crash.rounds", 10);
+    int harmed = 0;
+    for (int round = 0; round < rounds; round++) {
+      deleteAll();
+      List<Path> files = copyAll();
+      Path file = files.get(random.nextInt(files.size()));
+      if (!damage(file, damage)) {
+        continue;
+      }
+      String what = "round " + round + ", " + file;
+      ModelStreams streams = open(copy, owner);
+      int unreadable = streams.unreadable();
+      if (!streams.state().equals(state)) {
+        assertTrue(streams.losses > 0, () -> "not reported: " + what);
+      }
+      int lost = unreadable;
+      for (long stream = 1; stream <= 2; stream++) {
+        int left = streams.streams.containsKey(stream) ? count(streams).get(stream) : 0;
+        lost += Math.abs(counts.get(stream) - left);
+      }
+      int all = lost;
+      assertTrue(lost <= damage.most, () -> what + " cost " + all);
+      harmed += lost > 0 ? 1 : 0;
+      streams.log.close();
+      owner.run();
+      // what was found once is found again, without another complaint about the same
+      ModelStreams again = open(copy, owner);
+      assertEquals(streams.state(), again.state(), what);
+      again.log.close();
+      owner.run();
+    }
+    assertTrue(harmed > 0, "nothing was hit");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 8, BatchHeader.LENGTH})
+  void reportsACutThatLeavesNoPartOfARecord(int bytesOfHeader) throws IOException {
+    List<Path> files = copyAll();
+    Path last = copy.resolve(files.get(files.size() - 1));
+    byte[] bytes = Files.readAllBytes(last);
+    int batch = bytes.length / 2;
+    while (RecordFormat.getInt(bytes, batch) != BatchHeader.MAGIC) {
+      batch++;
+    }
+    Files.write(last, Arrays.copyOf(bytes, batch + bytesOfHeader));
+    ModelStreams streams = open(copy, new OwnerThread());
+    streams.log.close();
+    assertTrue(streams.losses > 0);
+  }
+
+  private void deleteAll() throws IOException {
+    try (Stream<Path> all = Files.walk(copy)) {
+      for (Path file : all.sorted((a, b) -> b.compareTo(a)).toList()) {
+        if (!file.equals(copy)) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+}

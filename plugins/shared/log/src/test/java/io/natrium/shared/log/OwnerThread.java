@@ -1,0 +1,41 @@
+package io.natrium.shared.log;
+
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** Runs the tasks of a log's owner on the thread of the test, when the test says so. */
+final class OwnerThread implements Executor {
+
+  private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+
+  @Override
+  public void execute(Runnable task) {
+    tasks.add(task);
+  }
+
+  /** Runs what is there. */
+  void run() {
+    for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+      task.run();
+    }
+  }
+
+  /** Runs tasks until something is so. */
+  void runUntil(BooleanSupplier condition) throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() > end) {
+        throw new AssertionError("It does not become so");
+      }
+      // A worker can make the condition true without a task for the owner, as when it deletes a
+      // file.
+      Runnable task = tasks.poll(10, TimeUnit.MILLISECONDS);
+      if (task != null) {
+        task.run();
+      }
+    }
+  }
+}

@@ -1,0 +1,212 @@
+package io.natrium.shared.log;
+
+import io.natrium.spi.store.Journal;
+import io.natrium.spi.store.JournalProvider;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A disk in memory on which a process can be killed and the power can go: then a page that was
+ * written since the last force is there as it is now or as it was forced, at random.
+ */
+final class SimulatedDisk implements JournalProvider {
+
+  private static final int PAGE = 4096;
+
+  private static final class File {
+    byte[] bytes = new byte[PAGE];
+    int size;
+    byte[] forced = {};
+  }
+
+  private final Map<Path, TreeMap<Integer, File>> directories = new ConcurrentHashMap<>();
+  private int generation;
+
+  /** Bytes that can still be written. */
+  long room = Long.MAX_VALUE;
+
+  /** A file on the true disk whose size can be written too once it shrinks. */
+  Path reserve;
+
+  long reserved;
+
+  boolean isForceFailing;
+
+  /** Offset of a page that cannot be read, in any file, or -1. */
+  long badPage = -1;
+
+  private long room() {
+    return reserve == null ? room : room + reserved - reserve.toFile().length();
+  }
+
+  @Override
+  public String kind() {
+    return "simulated";
+  }
+
+  @Override
+  public Journal open(Path directory, long segmentSize) {
+    return new SimulatedJournal(directories.computeIfAbsent(directory, path -> new TreeMap<>()));
+  }
+
+  /** Ends the process: what it has open is of no effect any more. */
+  synchronized void kill() {
+    generation++;
+  }
+
+  /** Ends the process and the system. */
+  synchronized void cutPower(Random random) {
+    generation++;
+    for (TreeMap<Integer, File> files : directories.values()) {
+      files.values().removeIf(file -> file.forced.length == 0 && random.nextBoolean());
+      for (File file : files.values()) {
+        byte[] image = Arrays.copyOf(file.forced, file.size);
+        int size = file.forced.length;
+        for (int page = 0; page < file.size; page += PAGE) {
+          int end = Math.min(page + PAGE, file.size);
+          if (random.nextBoolean()) {
+            System.arraycopy(file.bytes, page, image, page, end - page);
+            size = Math.max(size, end);
+          }
+        }
+        file.bytes = Arrays.copyOf(image, Math.max(size, PAGE));
+        file.size = size;
+        file.forced = Arrays.copyOf(image, size);
+      }
+    }
+  }
+
+  /** Ends the process and the system before the last bytes of all segments were written. */
+  synchronized void cutEnd(int bytes) {
+    generation++;
+    for (TreeMap<Integer, File> files : directories.values()) {
+      if (!files.isEmpty()) {
+        File last = files.lastEntry().getValue();
+        last.size = Math.max(0, last.size - bytes);
+        last.bytes = Arrays.copyOf(last.bytes, Math.max(last.size, PAGE));
+        last.forced = Arrays.copyOf(last.bytes, last.size);
+      }
+    }
+  }
+
+  private final class SimulatedJournal implements Journal {
+    private final TreeMap<Integer, File> files;
+    private final int born = generation;
+    private int current;
+
+    SimulatedJournal(TreeMap<Integer, File> files) {
+      this.files = files;
+      synchronized (SimulatedDisk.this) {
+        files.values().forEach(file -> file.forced = Arrays.copyOf(file.bytes, file.size));
+      }
+    }
+
+    private void check() throws IOException {
+      if (born != generation) {
+        throw new IOException("The process was killed");
+      }
+    }
+
+    @Override
+    public List<Segment> segments() {
+      synchronized (SimulatedDisk.this) {
+        List<Segment> all = new ArrayList<>();
+        files.forEach((number, file) -> all.add(new Segment(number, file.size)));
+        return all;
+      }
+    }
+
+    @Override
+    public long append(ByteBuffer batch) throws IOException {
+      synchronized (SimulatedDisk.this) {
+        check();
+        if (batch.remaining() > room()) {
+          throw new IOException("No space left on device");
+        }
+        room -= batch.remaining();
+        if (current == 0) {
+          current = files.isEmpty() ? 1 : files.lastKey() + 1;
+          files.put(current, new File());
+        }
+        File file = files.get(current);
+        int at = file.size;
+        file.size += batch.remaining();
+        if (file.bytes.length < file.size) {
+          file.bytes = Arrays.copyOf(file.bytes, file.size * 2);
+        }
+        batch.get(file.bytes, at, batch.remaining());
+        return Journal.position(current, at);
+      }
+    }
+
+    @Override
+    public void roll() {
+      current = 0;
+    }
+
+    @Override
+    public void force() throws IOException {
+      synchronized (SimulatedDisk.this) {
+        check();
+        if (isForceFailing) {
+          throw new IOException("Input/output error");
+        }
+        files.values().stream()
+            .filter(file -> file.forced.length != file.size)
+            .forEach(file -> file.forced = Arrays.copyOf(file.bytes, file.size));
+      }
+    }
+
+    @Override
+    public int read(long position, ByteBuffer into) throws IOException {
+      synchronized (SimulatedDisk.this) {
+        check();
+        File file = files.get(Journal.segment(position));
+        int from = (int) Journal.offset(position);
+        if (file == null || from >= file.size) {
+          return -1;
+        }
+        int length = Math.min(into.remaining(), file.size - from);
+        if (badPage >= 0 && from < badPage + PAGE && from + length > badPage) {
+          throw new IOException("Input/output error");
+        }
+        into.put(file.bytes, from, length);
+        return length;
+      }
+    }
+
+    @Override
+    public void overwrite(long position, ByteBuffer with) throws IOException {
+      synchronized (SimulatedDisk.this) {
+        check();
+        File file = files.get(Journal.segment(position));
+        int from = (int) Journal.offset(position);
+        int length = with.remaining();
+        with.get(file.bytes, from, length);
+        if (file.forced.length >= from + length) {
+          System.arraycopy(file.bytes, from, file.forced, from, length);
+        }
+      }
+    }
+
+    @Override
+    public void delete(int segment) throws IOException {
+      synchronized (SimulatedDisk.this) {
+        check();
+        File file = files.remove(segment);
+        room += file == null || room == Long.MAX_VALUE ? 0 : file.size;
+      }
+    }
+
+    @Override
+    public void close() {}
+  }
+}

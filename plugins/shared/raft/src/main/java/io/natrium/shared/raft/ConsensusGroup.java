@@ -1,0 +1,61 @@
+package io.natrium.shared.raft;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * This server's member of a Raft group. Thread: any; no method blocks. The stages complete on the
+ * thread of a shard. They fail with a {@link NotLeaderException} if this member does not lead, or
+ * stops leading before it knows the result.
+ */
+public interface ConsensusGroup {
+
+  /** The name of the group, the same on all servers. */
+  String name();
+
+  /** What this member knows of the group; at most one heartbeat old. */
+  GroupStatus status();
+
+  /**
+   * Replicates a command for the {@link StateMachine}. The group of a stream takes no commands.
+   *
+   * @return completes with the result of {@link StateMachine#apply} on this server
+   */
+  CompletionStage<Object> propose(byte[] command);
+
+  /**
+   * Completes when all earlier proposals are applied and no other member can have a later state.
+   * Fails during a transfer of leadership, which each further entry would delay.
+   */
+  CompletionStage<Void> barrier();
+
+  /**
+   * Finishes what is in flight and makes another member the leader.
+   *
+   * @param peer a current voter; empty for the voter that has the most entries
+   * @return completes when another member leads; fails with an IllegalStateException if the peer
+   *     cannot lead
+   */
+  CompletionStage<Void> transferLeadership(String peer);
+
+  /**
+   * Adds a learner. The leader makes it a voter once it has caught up. Idempotent.
+   *
+   * @return completes when the peer is a voter
+   */
+  CompletionStage<Void> addMember(String peer);
+
+  /**
+   * Removes a member other than the leader, once a majority of the others is current. The group
+   * does not tell that member. Idempotent.
+   */
+  CompletionStage<Void> removeMember(String peer);
+
+  /**
+   * Replaces the members on this server without consensus, to rescue a group that has lost its
+   * majority for good. Entries that only the lost members had are lost.
+   *
+   * @param voters the surviving peers; each of them needs the same call
+   */
+  CompletionStage<Void> forceMembers(List<String> voters);
+}

@@ -1,0 +1,171 @@
+package io.natrium.shared.raft;
+
+import io.natrium.shared.raft.PeerMessage.Append;
+import io.natrium.shared.raft.PeerMessage.Appended;
+import io.natrium.shared.raft.PeerMessage.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Sends the leader's entries to one follower. Heartbeats first find where the logs match. From then
+ * on entries go out without waiting for answers, within a window. A lost message shows when the
+ * next one does not match. Owner: the shard.
+ */
+final class Feed {
+
+  /** The bytes that a follower may have outstanding are this part of the largest entry. */
+  private static final int WINDOW_PART = 6;
+
+  /** Bytes at which a message takes no more entries. */
+  private static final long FULL = 24 << 10;
+
+  private final Group group;
+  private final GroupHost host;
+  private final RecentEntries entries;
+  private final String peer;
+  private final Throttle throttle;
+
+  private boolean isMatched;
+  private boolean isLowOnSpace;
+  private boolean isDue = true;
+  private long sent;
+  private long stored;
+  private long counted;
+  private long told;
+  private long sentAt;
+
+  /** Answers to messages before this stamp say nothing about the present attempt. */
+  private long attempt;
+
+  /** When the leader sent the last message that the follower has answered; 0 for none. */
+  private long confirmedAt;
+
+  Feed(Group group, String peer) {
+    this.group = group;
+    this.peer = peer;
+    host = group.host();
+    throttle = new Throttle(host);
+    entries = group.log().recent();
+    sent = entries.last().index() - 1;
+    attempt = host.now();
+  }
+
+  /** The index up to which the follower has stored the log. */
+  long stored() {
+    return stored;
+  }
+
+  Throttle throttle() {
+    return throttle;
+  }
+
+  long confirmedAt() {
+    return confirmedAt;
+  }
+
+  /** Whether the follower answers and has been sent every committed entry. */
+  boolean isCurrent() {
+    return isMatched
+        && sent >= group.log().committed()
+        && host.now() - confirmedAt < 3 * host.heartbeat();
+  }
+
+  /** Whether the disk of the follower was nearly full at its last answer. */
+  boolean isLowOnSpace() {
+    return isLowOnSpace;
+  }
+
+  /** Sends a message at the next chance, even without entries. */
+  void heartbeat() {
+    isDue = true;
+  }
+
+  /** Sends a heartbeat if the follower does not know the committed index. */
+  void tell(long committed) {
+    isDue |= isMatched && told < committed;
+  }
+
+  void take(Appended answer) {
+    if (answer.stamp() > sentAt) {
+      return;
+    }
+    confirmedAt = Math.max(confirmedAt, answer.stamp());
+    if (answer.stamp() < attempt) {
+      return;
+    }
+    long index = Math.min(answer.index(), entries.last().index());
+    switch (answer.outcome()) {
+      case STORED, STORED_LOW_ON_SPACE -> {
+        isLowOnSpace = answer.outcome() == Outcome.STORED_LOW_ON_SPACE;
+        stored = Math.max(stored, index);
+        sent = Math.max(sent, stored);
+        isMatched = true;
+        throttle.end();
+      }
+      case MISMATCH -> {
+        retryFrom(index);
+        isDue = true;
+      }
+      case CATCHING_UP -> retryFrom(0);
+      case BUSY -> {}
+    }
+  }
+
+  private void retryFrom(long index) {
+    isMatched = false;
+    attempt = sentAt + 1;
+    sent = index;
+    stored = Math.min(stored, index);
+  }
+
+  /**
+   * Tells the library how far the follower is.
+   *
+   * @param limit the library must commit no entry behind this index
+   * @param always whether to tell it also without progress, since it watches for silent followers
+   */
+  void count(long limit, boolean always) {
+    long index = Math.min(stored, limit);
+    if (index > counted || always) {
+      counted = Math.max(counted, index);
+      group.engine().matched(peer, counted);
+    }
+  }
+
+  /** Sends what the window allows. */
+  void send(long committed, long everywhere) {
+    long base = entries.base().index();
+    if (sent < base) {
+      isDue |= isMatched;
+      isMatched = false;
+      sent = base;
+    }
+    while (isDue || hasMore()) {
+      long previous = sent;
+      List<Entry> batch = new ArrayList<>();
+      while (hasMore() && entries.bytes(previous, sent) < FULL) {
+        batch.add(entries.get(++sent));
+      }
+      isDue = false;
+      told = committed;
+      sentAt = Math.max(sentAt + 1, host.now());
+      group.send(
+          peer,
+          new Append(
+              group.log().term(),
+              entries.position(previous),
+              previous == base,
+              committed,
+              everywhere,
+              sentAt,
+              batch));
+    }
+  }
+
+  private boolean hasMore() {
+    return isMatched
+        && sent < entries.last().index()
+        && sent - stored < WireFormat.MOST_ENTRIES
+        && entries.bytes(stored, sent) < host.limits().entry() / WINDOW_PART;
+  }
+}

@@ -1,0 +1,303 @@
+package io.natrium.shared.raft;
+
+import io.natrium.shared.log.RecordLog;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the groups of one shard share: thread, clock, timers, frames, and limits on heap and
+ * catch-up. Times are in ns on a clock that never jumps. Owner: the shard.
+ */
+public final class GroupHost {
+
+  /**
+   * Limits for all groups of a shard.
+   *
+   * @param retained bytes of entries on the heap over which applied ones are dropped; a follower
+   *     that lacks those needs a snapshot
+   * @param backlog bytes from peers that may wait for the shard, and again for its disk
+   * @param piece bytes at which a piece of a snapshot is full
+   * @param entry most bytes of records that must stay in one entry; a route has to take it whole
+   * @param metaEntries most applied entries that the meta group keeps, 0 for no limit of its own
+   * @param metaBytes most bytes of these, 0 for no limit of its own
+   */
+  public record Limits(
+      long retained, long backlog, int piece, long entry, long metaEntries, long metaBytes) {
+
+    /** Limits without any for the backlog and the meta group. */
+    public Limits(long retained, int piece) {
+      this(retained, Long.MAX_VALUE / 2, piece, LARGEST_ENTRY, 0, 0);
+    }
+
+    /**
+     * The limits for a configuration and the heap of this JVM.
+     *
+     * @param maxCatchup bytes that may be in flight to replicas that catch up, 0 for the default
+     * @param maxPending bytes that may wait for a route, 0 for the default
+     * @param shards how many shards share the heap for entries
+     */
+    public static Limits of(
+        long maxCatchup, long maxPending, long metaEntries, long metaBytes, int shards) {
+      long retained = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16) / shards;
+      long piece = maxCatchup > 0 ? maxCatchup / MOST_FETCHES : 2 << 20;
+      long entry = maxPending > 0 ? Math.min(maxPending / 4 * 3, LARGEST_ENTRY) : LARGEST_ENTRY;
+      return new Limits(
+          retained,
+          Math.max(
+              MIN_BACKLOG, Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 24) / shards),
+          (int) Math.max(1, Math.min(piece, entry / 6)),
+          entry,
+          metaEntries,
+          metaBytes);
+    }
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
+
+  /** Three quarters of the default of {@code max_pending}. No route reads much longer frames. */
+  private static final long LARGEST_ENTRY = 48 << 20;
+
+  /** Room for a few messages of the default {@code max_payload}. */
+  private static final long MIN_BACKLOG = 2 << 20;
+
+  /** Timers fire on a grid of so many steps in a heartbeat, so that idle groups share frames. */
+  private static final int GRID = 16;
+
+  /** Pieces of snapshots that may be on their way to the shard. */
+  private static final int MOST_FETCHES = 4;
+
+  /** What a message of a peer takes on the heap beside its bytes, roughly. */
+  private static final int OVERHEAD = 256;
+
+  /** Messages up to this size, such as heartbeats and votes, may use twice the backlog. */
+  private static final int SMALL = 256;
+
+  private record Timer(Group group, Runnable task) {}
+
+  private final PeerExchange exchange;
+  private final Executor owner;
+  private final LongSupplier clock;
+  private final Random random;
+  private final Limits limits;
+  private final Frames frames;
+  private final long heartbeat;
+  private final long started;
+
+  private final TreeMap<Long, List<Timer>> timers = new TreeMap<>();
+  private final ArrayDeque<Group> awake = new ArrayDeque<>();
+  private final Set<Group> fetching = new HashSet<>();
+  private final Set<Group> waitingToFetch = new LinkedHashSet<>();
+  private final AtomicLong waiting = new AtomicLong();
+  private UncleanElection.Policy uncleanElections = UncleanElection.Policy.SILENT;
+  private long retained;
+  private long proposed;
+  private long spaceDue;
+  private boolean isLowOnSpace;
+
+  /**
+   * Makes the host of a shard.
+   *
+   * @param owner runs tasks on the thread of the shard
+   * @param uptime ns since the server began to replicate
+   */
+  public GroupHost(
+      PeerExchange exchange, Executor owner, LongSupplier uptime, Random random, Limits limits) {
+    this.exchange = exchange;
+    this.owner = owner;
+    this.clock = uptime;
+    this.random = random;
+    this.limits = limits;
+    frames = new Frames(exchange);
+    heartbeat = exchange.local().heartbeat().toNanos();
+    // A late answer to the former process must not pass for one to this process.
+    started = random.nextLong(1L << 50, 1L << 55);
+  }
+
+  /** The limits of the shard. */
+  public Limits limits() {
+    return limits;
+  }
+
+  /** Sets who decides on unclean elections. Call it before a group is opened. */
+  public void uncleanElections(UncleanElection.Policy policy) {
+    uncleanElections = policy;
+  }
+
+  UncleanElection.Policy uncleanElections() {
+    return uncleanElections;
+  }
+
+  String self() {
+    return exchange.local().id();
+  }
+
+  PeerExchange exchange() {
+    return exchange;
+  }
+
+  Executor owner() {
+    return owner;
+  }
+
+  Random random() {
+    return random;
+  }
+
+  Frames frames() {
+    return frames;
+  }
+
+  long now() {
+    return started + clock.getAsLong();
+  }
+
+  long started() {
+    return started;
+  }
+
+  long heartbeat() {
+    return heartbeat;
+  }
+
+  /** How long a follower stays with a silent leader. */
+  long timeout() {
+    return RaftEngine.TIMEOUT * heartbeat;
+  }
+
+  /** Counts bytes of entries on the heap. */
+  void retain(long bytes) {
+    retained += bytes;
+  }
+
+  /** Whether a group that keeps so many applied entries and bytes has to drop one. */
+  boolean retainsTooMuch(long number, long entries, long bytes) {
+    boolean isOverMeta =
+        limits.metaEntries() > 0 && entries > limits.metaEntries()
+            || limits.metaBytes() > 0 && bytes > limits.metaBytes();
+    return retained > limits.retained() || number == ReplicatedLog.META && isOverMeta;
+  }
+
+  /** Counts bytes that leaders have taken and not applied. */
+  void propose(long bytes) {
+    proposed += bytes;
+  }
+
+  long proposed() {
+    return proposed;
+  }
+
+  /** Whether a group may ask for a piece now. If not, it is woken when it is its turn. */
+  boolean beginFetch(Group group) {
+    if (!fetching.contains(group)) {
+      (fetching.size() < MOST_FETCHES ? fetching : waitingToFetch).add(group);
+    }
+    return fetching.contains(group);
+  }
+
+  void endFetch(Group group) {
+    waitingToFetch.remove(group);
+    if (fetching.remove(group) && !waitingToFetch.isEmpty()) {
+      Group next = waitingToFetch.iterator().next();
+      waitingToFetch.remove(next);
+      fetching.add(next);
+      wake(next);
+    }
+  }
+
+  /** Looks at the free space of the disk, at most once in a step of the grid. */
+  void watchSpace(RecordLog journal) {
+    if (now() >= spaceDue) {
+      spaceDue = now() + heartbeat / GRID;
+      boolean wasLow = isLowOnSpace;
+      isLowOnSpace = journal.isLowOnSpace();
+      if (isLowOnSpace && !wasLow) {
+        LOG.warn(
+            "The disk is nearly full. Replicated streams move their leaders or refuse messages");
+      }
+    }
+  }
+
+  boolean isLowOnSpace() {
+    return isLowOnSpace;
+  }
+
+  /** Passes a message to a group, or drops it if too much waits. Thread: any. */
+  void deliver(Group group, String sender, PeerMessage message, int bytes) {
+    if (waiting.get() < (bytes <= SMALL ? 2 : 1) * limits.backlog()) {
+      waiting.addAndGet(bytes + OVERHEAD);
+      owner.execute(
+          () -> {
+            waiting.addAndGet(-bytes - OVERHEAD);
+            guard(group, () -> group.receive(sender, message));
+            wake(group);
+          });
+    }
+  }
+
+  /** Runs a task, and then its group, at the point of the grid that is nearest to a delay. */
+  void schedule(Group group, long delay, Runnable task) {
+    long step = heartbeat / GRID;
+    long due = (now() + Math.max(step, delay + step / 2)) / step * step;
+    timers.computeIfAbsent(due, any -> new ArrayList<>()).add(new Timer(group, task));
+  }
+
+  void wake(Group group) {
+    if (!group.isAwake) {
+      group.isAwake = true;
+      awake.add(group);
+    }
+  }
+
+  boolean isIdle() {
+    return awake.isEmpty();
+  }
+
+  /** The ns until there is something to do. */
+  long delay() {
+    if (!isIdle()) {
+      return 0;
+    }
+    return timers.isEmpty() ? Long.MAX_VALUE : Math.max(0, timers.firstKey() - now());
+  }
+
+  void fireTimers() {
+    long now = now();
+    while (!timers.isEmpty() && timers.firstKey() <= now) {
+      for (Timer timer : timers.pollFirstEntry().getValue()) {
+        guard(timer.group(), timer.task());
+        wake(timer.group());
+      }
+    }
+  }
+
+  /** Runs the groups that are awake, and sends their messages. */
+  void run() {
+    for (int left = awake.size(); left > 0; left--) {
+      Group group = awake.poll();
+      group.isAwake = false;
+      guard(group, group::run);
+    }
+    frames.flush();
+  }
+
+  /** A fault in one group must not stop the others. */
+  private static void guard(Group group, Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException e) {
+      LOG.error("Group {} failed and starts again", group.name(), e);
+      group.pause();
+    }
+  }
+}

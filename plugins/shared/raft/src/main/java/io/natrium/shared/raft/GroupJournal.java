@@ -1,0 +1,394 @@
+package io.natrium.shared.raft;
+
+import io.natrium.shared.log.Packed;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.RecordType;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a member's log to the journal of its shard, and takes the records when the journal has
+ * stored them. An entry is a head record and then its records as a single server would write them.
+ * So a message is written once, and the stream later takes it where it lies. The sequence of each
+ * record of the group is the committed index at that time. Its time is a serial number, so a
+ * recovery knows whether damage has taken a record of this group. Owner: the shard.
+ */
+final class GroupJournal {
+
+  /** The version of these records. A server does not start on a later one. */
+  static final int VERSION = 1;
+
+  private static final Logger LOG = LoggerFactory.getLogger(GroupJournal.class);
+
+  /** What a record of a group says. The order is part of the file format: add at the end. */
+  enum Kind {
+    /** The whole {@link GroupLog}, when the member is created and in checkpoints. */
+    STATE,
+    /** Term and vote. */
+    VOTE,
+    /** The head of an entry, which replaces the entries from its index on. */
+    ENTRY,
+    /** The head of a piece of a snapshot. */
+    PIECE,
+    /** Only the committed index. */
+    COMMIT,
+    /** See {@link GroupLog#rescue}. */
+    RESCUE,
+    /** The member of the meta group is deleted. */
+    END,
+    /** The head of parts of the state that a {@link Salvage} has brought. */
+    SALVAGE;
+
+    private static final Kind[] ALL = values();
+
+    static Kind read(Packed from) {
+      long version = from.get();
+      if (version > VERSION) {
+        throw new UncheckedIOException(
+            new IOException(
+                "The store has Raft groups of version "
+                    + version
+                    + ", and this server reads version "
+                    + VERSION
+                    + ". Start the release that wrote the store"));
+      }
+      return ALL[from.getCount(ALL.length - 1)];
+    }
+  }
+
+  private final Group group;
+  private final GroupLog log;
+  private final RecordLog journal;
+  private final Packed packed = new Packed();
+  private final Record head = new Record();
+
+  /** Entries that are written and not stored yet. */
+  private final ArrayDeque<Entry> flying = new ArrayDeque<>();
+
+  private long written;
+  private long landed;
+  private long voteTicket;
+  private long noted;
+  private boolean isFounded;
+
+  /** Whether the recovery has met damage since the last record of the group. */
+  private boolean isSuspect;
+
+  /** Whether the recovery has missed records of the group that no snapshot has made up for. */
+  private boolean hasMissed;
+
+  /** The entry or piece whose records come now, null between them. */
+  private Arrival arrival;
+
+  /** The records behind a head. */
+  private static final class Arrival {
+    /** Null for a piece. */
+    Entry entry;
+
+    /** Rebuilds the body in a recovery, else null. */
+    Records body;
+
+    int expected;
+    int count;
+    long lastSequence;
+    long lastTime;
+    boolean isBroken;
+    boolean hasFailed;
+
+    /** Behind damage, records of a later entry may follow whose head is lost. */
+    boolean has(Record record) {
+      return !isBroken
+          || record.type() == RecordType.MESSAGE
+              && record.sequence() <= lastSequence
+              && record.time() <= lastTime;
+    }
+  }
+
+  GroupJournal(Group group, GroupLog log, RecordLog journal) {
+    this.group = group;
+    this.log = log;
+    this.journal = journal;
+  }
+
+  /** Stands for all that was written until now. */
+  long ticket() {
+    return written;
+  }
+
+  boolean isStored(long ticket) {
+    return landed >= Math.min(ticket, written);
+  }
+
+  boolean isSettled() {
+    return isStored(written);
+  }
+
+  boolean isVoteStored() {
+    return isStored(voteTicket);
+  }
+
+  /** The recovery lacks records of an entry or of a checkpoint. */
+  void missed() {
+    hasMissed = true;
+    log.forgot();
+  }
+
+  /** Whether the journal has the member. */
+  boolean isFounded() {
+    return isFounded;
+  }
+
+  /**
+   * Whether a follower may write entries or a piece now. A slow disk would fill the heap. A full
+   * one would reject a message together with the records of all other groups.
+   */
+  boolean hasRoomFor(List<Entry> entries) {
+    return entries.isEmpty()
+        || journal.waiting() < group.host().limits().backlog()
+            && (!journal.isFull() && group.state().hasRoom()
+                || entries.stream().noneMatch(Entry::hasMessages));
+  }
+
+  private Packed begin(Kind kind) {
+    packed.clear();
+    packed.put(VERSION);
+    packed.put(kind.ordinal());
+    return packed;
+  }
+
+  private void add() {
+    noted = log.committed();
+    journal.add(packed.asPayload(head.set(RecordType.GROUP, group.number(), noted, ++written)));
+  }
+
+  /** Writes a new member; twice, because its later records are useless without this one. */
+  void writeState() {
+    packState();
+    add();
+    add();
+  }
+
+  void checkpoint() {
+    if (isFounded) {
+      packState();
+      journal.add(packed.asPayload(head.set(RecordType.GROUP, group.number(), 0, landed)));
+    }
+  }
+
+  private void packState() {
+    begin(Kind.STATE).putText(group.name());
+    log.write(packed);
+  }
+
+  void writeVote(int term, String peer) {
+    log.vote(term, peer);
+    begin(Kind.VOTE).put(term);
+    packed.putText(peer);
+    add();
+    voteTicket = written;
+  }
+
+  void writeEntry(Entry entry) {
+    log.recent().add(entry);
+    flying.add(entry);
+    entry.write(begin(Kind.ENTRY), Records.NONE);
+    addWith(entry.body);
+  }
+
+  void writePiece(Entry piece, LogPosition promise) {
+    writeVote(log.term(), log.vote()); // damage may have taken the former record
+    piece.write(begin(Kind.PIECE), Records.NONE);
+    promise.write(packed);
+    addWith(piece.body);
+  }
+
+  void writeSalvage(byte[] parts) {
+    begin(Kind.SALVAGE);
+    addWith(parts);
+  }
+
+  private void addWith(byte[] body) {
+    long lastSequence = 0;
+    long lastTime = 0;
+    Records.Cursor at = new Records.Cursor(body, group.number());
+    while (at.next()) {
+      if (at.isMessage()) {
+        lastSequence = at.record().sequence();
+        lastTime = at.record().time();
+      }
+    }
+    packed.put(at.ordinal() + 1L);
+    packed.put(lastSequence);
+    packed.put(lastTime);
+    add();
+    for (at = new Records.Cursor(body, group.number()); at.next(); ) {
+      group.state().prepare(at.record());
+      journal.add(at.record());
+    }
+  }
+
+  /** Writes the committed index unless a record has it, so that a restart applies as much. */
+  void writeCommitted() {
+    if (isFounded && log.committed() > noted) {
+      begin(Kind.COMMIT);
+      add();
+    }
+  }
+
+  void writeRescue(Members forced) {
+    begin(Kind.RESCUE).putFlag(forced != null);
+    if (forced != null) {
+      forced.write(packed);
+    }
+    add();
+  }
+
+  void writeEnd() {
+    begin(Kind.END);
+    add();
+  }
+
+  /** Takes a stored record of the group. */
+  void take(Kind kind, Record record, Packed from) {
+    endArrival();
+    if (isFounded && record.time() != landed + 1) {
+      hasMissed = true;
+      log.lost();
+    }
+    isSuspect = false;
+    landed = record.time();
+    if (kind == Kind.ENTRY) {
+      beginEntry(from);
+    }
+    log.commit(record.sequence());
+    switch (kind) {
+      case STATE -> isFounded = true;
+      case VOTE -> log.vote((int) from.get(), from.getText());
+      case PIECE -> {
+        log.beginPiece(Entry.read(from), LogPosition.read(from));
+        expect(from);
+      }
+      case SALVAGE -> expect(from);
+      case RESCUE -> {
+        log.rescue(from.getFlag() ? Members.read(from) : null);
+        if (hasMissed) { // the damage may be younger than the rescue
+          log.forgot();
+        }
+      }
+      default -> {}
+    }
+    if (arrival != null && arrival.expected == 0) {
+      endArrival();
+    }
+  }
+
+  private void beginEntry(Packed from) {
+    Entry entry = Entry.read(from);
+    log.vote(entry.position.term(), "");
+    log.stored().settleDoubts(entry.position.term());
+    log.stored().truncate(entry.index());
+
+    expect(from);
+    arrival.body = flying.isEmpty() ? new Records() : null;
+    arrival.entry = flying.isEmpty() ? entry : flying.poll();
+    arrival.entry.places = new long[arrival.expected];
+    Arrays.fill(arrival.entry.places, -1);
+    arrival.entry.firstSequence = Long.MAX_VALUE;
+  }
+
+  private void expect(Packed from) {
+    arrival = new Arrival();
+    arrival.expected = (int) from.get();
+    arrival.lastSequence = from.get();
+    arrival.lastTime = from.get();
+  }
+
+  /** Takes a stored record of an entry or a piece. */
+  void take(Record record, long position) {
+    boolean isMessage = record.type() == RecordType.MESSAGE;
+    Arrival to = arrival;
+    if (to == null || !to.has(record)) { // damage has taken its head
+      if (isMessage) {
+        journal.release(position);
+      }
+      return;
+    }
+    if (to.entry == null) {
+      install(record, position);
+    } else if (isMessage) {
+      to.entry.places[to.count] = position;
+      to.entry.firstSequence = Math.min(to.entry.firstSequence, record.sequence());
+    }
+    if (to.body != null) {
+      to.body.add(record);
+    }
+    if (++to.count == to.expected) {
+      endArrival();
+    }
+  }
+
+  /** A record that fails must not keep the journal from giving the other streams theirs. */
+  private void install(Record record, long position) {
+    try {
+      group.state().install(record, position);
+    } catch (RuntimeException e) {
+      LOG.error("Group {} cannot install a snapshot: {}", group.name(), e.toString());
+      arrival.hasFailed = true;
+      group.pause();
+    }
+  }
+
+  /** Ends the entry or piece whose records came last. */
+  void endArrival() {
+    Arrival ended = arrival;
+    if (ended == null) {
+      return;
+    }
+    arrival = null;
+    if (ended.entry == null) {
+      log.endPiece(group.state().installed() && !ended.isBroken && !ended.hasFailed);
+      hasMissed &= log.isPartial();
+    } else {
+      ended.entry.body = ended.body == null ? ended.entry.body : ended.body.take();
+
+      log.stored().queue().add(ended.entry);
+    }
+    if (ended.count < ended.expected) {
+      missed();
+    }
+  }
+
+  /** The journal has given all that it has. */
+  void recovered() {
+    endArrival();
+    if (isSuspect) {
+      log.lost();
+      landed++; // the next recovery must see a gap here too
+    }
+    written = landed;
+    hasMissed = false;
+    log.commit(0);
+    log.reload();
+  }
+
+  /** Damage has taken records of unknown streams at this point of the recovery. */
+  void lost() {
+    isSuspect = true;
+    if (arrival != null) {
+      arrival.isBroken = true;
+    }
+  }
+
+  /** The journal has stored nothing of what was in flight. */
+  void rejected() {
+    flying.clear();
+    written = landed;
+    log.reload();
+  }
+}

@@ -1,0 +1,41 @@
+package io.natrium.shared.raft;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What one member knows of its group at one moment.
+ *
+ * @param leader peer id of the leader, empty if none is known
+ * @param isLeader whether this member leads and has applied all entries of former leaders
+ * @param term the Raft term
+ * @param last index of the last entry in this member's log
+ * @param committed index of the last entry that is known to be committed
+ * @param applied index of the last entry that is applied here
+ * @param isCatchingUp whether this member is new, damaged or far behind, and needs the leader's
+ *     state
+ * @param members all members, this one included
+ */
+public record GroupStatus(
+    String leader,
+    boolean isLeader,
+    long term,
+    long last,
+    long committed,
+    long applied,
+    boolean isCatchingUp,
+    List<Member> members) {
+
+  /**
+   * One member. Only the leader knows how far the others are.
+   *
+   * @param peer its peer id
+   * @param isVoter false for a learner
+   * @param isCurrent whether it answers and keeps up with the leader
+   * @param lag committed entries that it has not stored
+   * @param silence time since it was last heard; empty if it was never heard
+   */
+  public record Member(
+      String peer, boolean isVoter, boolean isCurrent, long lag, Optional<Duration> silence) {}
+}

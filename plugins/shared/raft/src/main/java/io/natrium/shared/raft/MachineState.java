@@ -1,0 +1,97 @@
+package io.natrium.shared.raft;
+
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.RecordType;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A {@link StateMachine} as the state of a group. A record is a snapshot if its sequence is 0, else
+ * a command. The journal recovers before the machine is there, so records wait for it. Owner: the
+ * shard.
+ */
+final class MachineState implements ReplicatedState {
+
+  private static final long SNAPSHOT = 0;
+
+  private record Waiting(long index, byte[] content) {}
+
+  private final List<Waiting> waiting = new ArrayList<>();
+  private StateMachine machine;
+  private boolean isInstalled;
+
+  /** The body of an entry with a command. */
+  static byte[] body(byte[] command) {
+    Records records = new Records();
+    records.add(record(1, command));
+    return records.take();
+  }
+
+  private static Record record(long index, byte[] content) {
+    Record record = new Record().set(RecordType.GROUP_DATA, ReplicatedLog.META, index, 0);
+    record.message().wrap(content).payload(0, content.length);
+    return record;
+  }
+
+  void attach(StateMachine given) {
+    if (machine == null) {
+      machine = given;
+      waiting.forEach(each -> take(each.index(), each.content()));
+      waiting.clear();
+      machine.recovered();
+    }
+  }
+
+  private Object take(long index, byte[] content) {
+    if (machine == null) {
+      waiting.add(new Waiting(index, content));
+    } else if (index == SNAPSHOT) {
+      machine.restore(content);
+    } else {
+      return machine.apply(index, content);
+    }
+    return null;
+  }
+
+  void checkpoint(RecordLog journal) {
+    waiting.forEach(each -> journal.add(record(each.index(), each.content())));
+    if (machine != null) {
+      journal.add(record(SNAPSHOT, machine.snapshot()));
+    }
+  }
+
+  /** Takes a record of a checkpoint. */
+  void restore(Record record) {
+    take(record.sequence(), record.message().payload());
+  }
+
+  @Override
+  public Object apply(long index, Record record, long position) {
+    return take(index, record.message().payload());
+  }
+
+  @Override
+  public byte[] wish() {
+    return Records.NONE;
+  }
+
+  @Override
+  public boolean serve(byte[] wish, Records piece) {
+    piece.add(record(SNAPSHOT, machine.snapshot()));
+    return true;
+  }
+
+  @Override
+  public void install(Record record, long position) {
+    restore(record);
+    isInstalled = true;
+  }
+
+  @Override
+  public boolean installed() {
+    boolean isComplete = isInstalled;
+    isInstalled = false;
+    return isComplete;
+  }
+}

@@ -1,0 +1,111 @@
+package io.natrium.shared.raft;
+
+import io.natrium.shared.log.Packed;
+import io.natrium.spi.Registration;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries the frames of all groups of a server over one subject of the system account, or of the
+ * account of a stream if that asks for it (ACC-23). Frames may get lost or arrive out of order.
+ * Thread: any.
+ */
+public final class PeerExchange {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PeerExchange.class);
+
+  private static final long WARNING_INTERVAL = TimeUnit.MINUTES.toNanos(1);
+
+  private final LocalPeer local;
+  private final Map<String, Group> groups = new ConcurrentHashMap<>();
+  private final Map<String, InternalClient> owners = new ConcurrentHashMap<>();
+  private volatile long warned = System.nanoTime() - WARNING_INTERVAL;
+
+  /** Subscribes. The subscription ends with the peer's client. */
+  public PeerExchange(LocalPeer local) {
+    this.local = local;
+    local.system().subscribe(subject(local.id()), null, frame -> receive(Optional.empty(), frame));
+  }
+
+  /**
+   * Lets the groups of an account use that account.
+   *
+   * @param client of the account
+   * @return closes the client, and returns the groups to the system account
+   */
+  public Registration carryIn(String account, InternalClient client) {
+    client.subscribe(subject(local.id()), null, frame -> receive(Optional.of(account), frame));
+    owners.put(account, client);
+    return () -> {
+      owners.remove(account);
+      client.close();
+    };
+  }
+
+  /** The account in which the groups of an account send; empty for the system account. */
+  String carrier(String account) {
+    return owners.containsKey(account) ? account : "";
+  }
+
+  /** Sends a frame. A peer that does not listen in the carrier gets it in the system account. */
+  void send(String carrier, String subject, Message frame) {
+    InternalClient owner = owners.get(carrier);
+    (owner != null && owner.hasLiteralInterest(subject) ? owner : local.system()).publish(frame);
+  }
+
+  LocalPeer local() {
+    return local;
+  }
+
+  String subject(String peer) {
+    return local.prefix() + '.' + peer;
+  }
+
+  void add(Group group) {
+    groups.put(group.name(), group);
+  }
+
+  void remove(Group group) {
+    groups.remove(group.name(), group);
+  }
+
+  private void receive(Optional<String> owner, Message frame) {
+    if (frame.headerLength() > 0 || frame.replyLength() > 0) {
+      warn("a stream or a consumer has sent it");
+      return;
+    }
+    Packed from = new Packed(frame.buffer(), frame.payloadOffset(), frame.payloadLength());
+    try {
+      long version = from.get();
+      String sender = from.getText();
+      if (version != WireFormat.VERSION) {
+        warn("the peer uses version " + version + ", this server " + WireFormat.VERSION);
+        return;
+      }
+      while (from.hasMore()) {
+        Group group = groups.get(from.getText());
+        int start = from.position();
+        PeerMessage message = WireFormat.read(from);
+        if (group != null && (owner.isEmpty() || owner.get().equals(group.account()))) {
+          group.host().deliver(group, sender, message, from.position() - start);
+        }
+      }
+    } catch (RuntimeException e) {
+      warn(e.toString());
+    }
+  }
+
+  private void warn(String problem) {
+    long now = System.nanoTime();
+    if (now - warned >= WARNING_INTERVAL) {
+      warned = now;
+      LOG.warn("JetStream drops a replication message: {}", problem);
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package io.natrium.shared.raft;
+
+import io.natrium.shared.log.Record;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What a leader wants to replicate, until it is applied. Records gather while the disk is busy, so
+ * one force serves all that waits. Owner: the shard.
+ */
+final class Proposals {
+
+  /** Bytes at which an entry ends at the next boundary. */
+  private static final int FULL = 64 << 10;
+
+  /** Entries that may be in the log and not applied. */
+  private static final int MOST_FLYING = 128;
+
+  private static final class Proposal {
+    final byte[] body;
+
+    /** Null if nobody waits. */
+    final CompletableFuture<Object> result;
+
+    long index;
+
+    Proposal(byte[] body, CompletableFuture<Object> result) {
+      this.body = body;
+      this.result = result;
+    }
+  }
+
+  private final Group group;
+  private final Records open = new Records();
+  private final ArrayDeque<Proposal> ready = new ArrayDeque<>();
+  private final ArrayDeque<Proposal> flying = new ArrayDeque<>();
+
+  Proposals(Group group) {
+    this.group = group;
+  }
+
+  void add(Record record) {
+    if (open.size() + Records.length(record) > group.host().limits().entry() + FULL) {
+      cut(); // such as among many schedules that are due at once; no atomic batch is that long
+    }
+    int before = open.size();
+    open.add(record);
+    group.host().propose(open.size() - before);
+  }
+
+  /** Adds an entry of its own, behind the records that were added. */
+  void add(byte[] body, CompletableFuture<Object> result) {
+    cut();
+    ready.add(new Proposal(body, result));
+    group.host().propose(body.length);
+  }
+
+  /** The records until now need not be in one entry with the next ones. */
+  void boundary() {
+    if (open.size() >= FULL) {
+      cut();
+    }
+  }
+
+  private void cut() {
+    if (open.size() > 0) {
+      ready.add(new Proposal(open.take(), null));
+    }
+  }
+
+  boolean isEmpty() {
+    return open.size() == 0 && ready.isEmpty() && flying.isEmpty();
+  }
+
+  /** Appends the next entry to the log; returns its bytes, or -1 if none can be appended now. */
+  long appendNext() {
+    boundary();
+    if (flying.size() >= MOST_FLYING) {
+      return -1;
+    }
+    if (group.journal().isSettled()) {
+      cut();
+    }
+    if (ready.isEmpty() || !group.engine().propose(ready.peek().body)) {
+      return -1;
+    }
+    Proposal next = ready.poll();
+    next.index = group.log().last().index();
+    flying.add(next);
+    return next.body.length;
+  }
+
+  /** An entry is applied; returns whether somebody has waited for its result. */
+  boolean applied(long index, Object result) {
+    if (flying.isEmpty() || flying.peek().index != index) {
+      return false;
+    }
+    Proposal done = flying.poll();
+    end(done, result);
+    return done.result != null;
+  }
+
+  private void end(Proposal proposal, Object result) {
+    group.host().propose(-proposal.body.length);
+    if (proposal.result == null) {
+      return;
+    }
+    if (result instanceof RuntimeException failure) {
+      proposal.result.completeExceptionally(failure);
+    } else {
+      proposal.result.complete(result);
+    }
+  }
+
+  void trim() {
+    open.trim();
+  }
+
+  /** Forgets everything. */
+  void fail(RuntimeException cause) {
+    cut();
+    flying.addAll(ready);
+    ready.clear();
+    while (!flying.isEmpty()) {
+      end(flying.poll(), cause);
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package io.natrium.shared.raft;
+
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
+import io.natrium.spi.session.Message;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+
+/**
+ * Records of one stream in one array: the body of an entry or of a piece of a snapshot. A record
+ * has its type (1 byte), the lengths of subject, headers and payload (4 bytes each), sequence and
+ * time (8 bytes each), then the three parts. The stream's number is left out, because each server
+ * has its own. Belongs to one thread.
+ */
+public final class Records {
+
+  static final byte[] NONE = {};
+
+  private static final int HEAD = 29;
+  private static final RecordType[] TYPES = RecordType.values();
+
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+  private byte[] bytes = NONE;
+  private int size;
+
+  /** Bytes that a record takes in a body. */
+  static int length(Record record) {
+    Message message = record.message();
+    return HEAD + message.subjectLength() + message.headerLength() + message.payloadLength();
+  }
+
+  /** Copies a record. */
+  public void add(Record record) {
+    Message message = record.message();
+    int subject = message.subjectLength();
+    int headers = message.headerLength();
+    int payload = message.payloadLength();
+    int length = length(record);
+    if (bytes.length - size < length) {
+      bytes = Arrays.copyOf(bytes, Math.max(size + length, size * 2));
+    }
+    bytes[size] = (byte) record.type().ordinal();
+    INT.set(bytes, size + 1, subject);
+    INT.set(bytes, size + 5, headers);
+    INT.set(bytes, size + 9, payload);
+    LONG.set(bytes, size + 13, record.sequence());
+    LONG.set(bytes, size + 21, record.time());
+    size += HEAD;
+    copy(message, message.subjectOffset(), subject);
+    copy(message, message.headerOffset(), headers);
+    copy(message, message.payloadOffset(), payload);
+  }
+
+  private void copy(Message from, int offset, int length) {
+    if (length > 0) {
+      System.arraycopy(from.buffer(), offset, bytes, size, length);
+      size += length;
+    }
+  }
+
+  /** Bytes of the records that were added. */
+  public int size() {
+    return size;
+  }
+
+  /** Returns the records and begins anew. */
+  byte[] take() {
+    byte[] body = Arrays.copyOf(bytes, size);
+    size = 0;
+    return body;
+  }
+
+  /** Frees the buffer if it is empty. */
+  void trim() {
+    if (size == 0) {
+      bytes = NONE;
+    }
+  }
+
+  /**
+   * Checks a body from a peer and returns it.
+   *
+   * @throws IllegalArgumentException if it is malformed or has a record that no group replicates
+   */
+  static byte[] checked(byte[] body) {
+    for (int at = 0; at < body.length; ) {
+      require(body.length - at >= HEAD && body[at] >= 0 && body[at] < TYPES.length);
+      require(TYPES[body[at]] != RecordType.GROUP && TYPES[body[at]] != RecordType.STREAM_DELETED);
+      int subject = (int) INT.get(body, at + 1);
+      int headers = (int) INT.get(body, at + 5);
+      int payload = (int) INT.get(body, at + 9);
+      long end = (long) at + HEAD + subject + headers + payload;
+      require((subject | headers | payload) >= 0 && subject <= 0xffff && end <= body.length);
+      at = (int) end;
+    }
+    return body;
+  }
+
+  private static void require(boolean condition) {
+    if (!condition) {
+      throw new IllegalArgumentException("An entry has a malformed record");
+    }
+  }
+
+  /** Reads the records of a body in order. */
+  static final class Cursor {
+
+    private final byte[] body;
+    private final long stream;
+    private final Record record = new Record();
+    private int at;
+    private int ordinal = -1;
+
+    Cursor(byte[] body, long stream) {
+      this.body = body;
+      this.stream = stream;
+    }
+
+    /** Goes to the next record; false at the end. */
+    boolean next() {
+      if (at == body.length) {
+        return false;
+      }
+      int subject = at + HEAD;
+      int headers = subject + (int) INT.get(body, at + 1);
+      int payload = headers + (int) INT.get(body, at + 5);
+      int end = payload + (int) INT.get(body, at + 9);
+      record.set(
+          TYPES[body[at]], stream, (long) LONG.get(body, at + 13), (long) LONG.get(body, at + 21));
+      record.message().wrap(body).subject(subject, headers - subject);
+      record.message().headers(headers, payload - headers).payload(payload, end - payload);
+      at = end;
+      ordinal++;
+      return true;
+    }
+
+    Record record() {
+      return record;
+    }
+
+    boolean isMessage() {
+      return record.type() == RecordType.MESSAGE;
+    }
+
+    /** How many records come before this one. */
+    int ordinal() {
+      return ordinal;
+    }
+  }
+}

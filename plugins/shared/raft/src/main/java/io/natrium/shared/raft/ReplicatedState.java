@@ -1,0 +1,122 @@
+package io.natrium.shared.raft;
+
+import io.natrium.shared.log.Record;
+
+/**
+ * What a group replicates, as records. The state writes its own checkpoints; the group notes beside
+ * them which entries they include. Owner: the shard.
+ */
+public interface ReplicatedState {
+
+  /**
+   * Applies a record of a committed entry.
+   *
+   * @param index of the entry
+   * @param record borrowed for the call
+   * @param position where the journal has it, if it is a message
+   * @return the result for who proposed it; may be null
+   */
+  Object apply(long index, Record record, long position);
+
+  /** The entries that could be applied are applied. */
+  default void applied() {}
+
+  /** Sets how the journal stores a record of an entry. */
+  default void prepare(Record record) {}
+
+  /** False if only a newer release can apply the entries. The member then takes no part. */
+  default boolean canFollow() {
+    return true;
+  }
+
+  /** False if only a newer release can serve clients. The member then lets others lead first. */
+  default boolean canServe() {
+    return true;
+  }
+
+  /** This member leads, and all entries of former leaders are applied. It may add records now. */
+  default void lead() {}
+
+  /** Adds the records that it has held back, because the leader is about to make an entry. */
+  default void flush() {}
+
+  /** The first step of a transfer of leadership: stops taking new work. */
+  default void withdraw() {}
+
+  /** The second step of a transfer of leadership: adds its last records. */
+  default void finish() {}
+
+  /** After {@link #finish}: the successor serves or is overdue, so clients may ask again. */
+  default void redirect() {}
+
+  /** This member has stopped leading. Records in flight may still come to {@link #apply}. */
+  default void follow() {}
+
+  /** The leader or the members have changed, or this member has caught up. */
+  default void changed(GroupStatus status) {}
+
+  /** The group has ended, and the state goes on without it. */
+  default void dissolved() {}
+
+  /** What an operator calls the state. */
+  default String title() {
+    return "";
+  }
+
+  /** False while the heap has no room for more messages of the leader. */
+  default boolean hasRoom() {
+    return true;
+  }
+
+  /** False if the recovery has found that parts of the state are missing. */
+  default boolean isWhole() {
+    return true;
+  }
+
+  /**
+   * Says which parts are missing; empty if that is not known.
+   *
+   * @param isUnfinished whether the member has only the first pieces of a snapshot
+   */
+  default byte[] losses(boolean isUnfinished) {
+    return new byte[0];
+  }
+
+  /** Repeats the last failed read of the state, and returns whether it fails again. */
+  default boolean isUnreadable() {
+    return false;
+  }
+
+  /**
+   * Adds those of another member's {@link #losses} that this one has intact, for {@link #install}.
+   *
+   * @return false if a read has failed, so that this member cannot tell what it has
+   */
+  default boolean supply(byte[] losses, Records parts) {
+    return true;
+  }
+
+  /** Adds what the state is, and what it is known to lack, to the report of an election. */
+  default UncleanElection describe(UncleanElection election) {
+    return election;
+  }
+
+  /** Goes on without the parts that are missing, because no member can supply them. */
+  default void acceptLoss() {}
+
+  /** Says which parts of a snapshot this member needs next. */
+  byte[] wish();
+
+  /**
+   * Adds the next piece of a snapshot of the applied state, for a member with a wish.
+   *
+   * @return false if a read has failed, so that the piece is not to be sent
+   */
+  boolean serve(byte[] wish, Records piece);
+
+  /** Takes a record of a piece, which is in the journal. */
+  void install(Record record, long position);
+
+  /** Ends a piece; returns true if the state now equals that of the member that served it. */
+  boolean installed();
+}

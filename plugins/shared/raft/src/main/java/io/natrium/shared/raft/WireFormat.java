@@ -1,0 +1,133 @@
+package io.natrium.shared.raft;
+
+import io.natrium.shared.log.Packed;
+import io.natrium.shared.raft.PeerMessage.Append;
+import io.natrium.shared.raft.PeerMessage.Appended;
+import io.natrium.shared.raft.PeerMessage.Ballot;
+import io.natrium.shared.raft.PeerMessage.Condition;
+import io.natrium.shared.raft.PeerMessage.Fetch;
+import io.natrium.shared.raft.PeerMessage.Outcome;
+import io.natrium.shared.raft.PeerMessage.Piece;
+import io.natrium.shared.raft.PeerMessage.Probe;
+import io.natrium.shared.raft.PeerMessage.Step;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The bytes between servers. A frame has the version, the sender's peer id, and messages of any
+ * groups. A message has the name of its group, its kind, its term, and the other components of its
+ * record in order. All numbers are {@link Packed}.
+ */
+final class WireFormat {
+
+  /** A server drops frames of any other version and logs that. */
+  static final int VERSION = 1;
+
+  /** Most entries in one message. */
+  static final int MOST_ENTRIES = 256;
+
+  private static final int APPEND = 1;
+  private static final int APPENDED = 2;
+  private static final int BALLOT = 3;
+  private static final int PROBE = 4;
+  private static final int FETCH = 5;
+  private static final int PIECE = 6;
+
+  private static final Outcome[] OUTCOMES = Outcome.values();
+  private static final Step[] STEPS = Step.values();
+  private static final Condition[] CONDITIONS = Condition.values();
+
+  private WireFormat() {}
+
+  static void write(PeerMessage message, Packed to) {
+    if (message instanceof Append append) {
+      begin(APPEND, message, to);
+      append.previous().write(to);
+      to.putFlag(append.isOldest());
+      to.put(append.committed());
+      to.put(append.everywhere());
+      to.put(append.stamp());
+      to.put(append.entries().size());
+      append.entries().forEach(entry -> entry.write(to, entry.body));
+    } else if (message instanceof Appended answer) {
+      begin(APPENDED, message, to);
+      to.put(answer.outcome().ordinal());
+      to.put(answer.index());
+      to.put(answer.stamp());
+    } else if (message instanceof Ballot ballot) {
+      begin(BALLOT, message, to);
+      to.put(ballot.step().ordinal());
+      ballot.last().write(to);
+      to.putFlag(ballot.flag());
+    } else if (message instanceof Probe probe) {
+      begin(PROBE, message, to);
+      to.put(probe.condition().ordinal());
+      to.put(probe.committed());
+      probe.last().write(to);
+      probe.members().write(to);
+      to.put(probe.stamp());
+      to.put(probe.echo());
+    } else if (message instanceof Fetch fetch) {
+      begin(FETCH, message, to);
+      to.put(fetch.id());
+      to.put(fetch.committed());
+      to.put(fetch.wish());
+    } else if (message instanceof Piece piece) {
+      begin(PIECE, message, to);
+      to.put(piece.id());
+      piece.last().write(to);
+      piece.content().write(to, piece.content().body);
+    }
+  }
+
+  private static void begin(int kind, PeerMessage message, Packed to) {
+    to.put(kind);
+    to.put(message.term());
+  }
+
+  /**
+   * Reads a message.
+   *
+   * @throws RuntimeException if it is malformed
+   */
+  static PeerMessage read(Packed from) {
+    int kind = from.getCount(PIECE);
+    int term = from.getCount(Integer.MAX_VALUE - 1);
+    return switch (kind) {
+      case APPEND ->
+          new Append(
+              term,
+              LogPosition.read(from),
+              from.getFlag(),
+              from.get(),
+              from.get(),
+              from.get(),
+              entries(from));
+      case APPENDED ->
+          new Appended(term, OUTCOMES[from.getCount(OUTCOMES.length - 1)], from.get(), from.get());
+      case BALLOT ->
+          new Ballot(
+              term, STEPS[from.getCount(STEPS.length - 1)], LogPosition.read(from), from.getFlag());
+      case PROBE ->
+          new Probe(
+              term,
+              CONDITIONS[from.getCount(CONDITIONS.length - 1)],
+              from.get(),
+              LogPosition.read(from),
+              Members.read(from),
+              from.get(),
+              from.get());
+      case FETCH -> new Fetch(term, from.get(), from.get(), from.getBlock());
+      case PIECE -> new Piece(term, from.get(), LogPosition.read(from), Entry.read(from));
+      default -> throw new IllegalArgumentException("Unknown kind of message: " + kind);
+    };
+  }
+
+  private static List<Entry> entries(Packed from) {
+    List<Entry> entries = new ArrayList<>();
+    for (int left = from.getCount(MOST_ENTRIES); left > 0; left--) {
+      entries.add(Entry.read(from));
+    }
+    return entries;
+  }
+}
