@@ -75,7 +75,7 @@ final class RecordEncoder {
       stored.headers(0, 1 + headLength).payload(1 + headLength, length);
       return encoded;
     }
-    DataKey key = keys.of(plain.stream());
+    DataKey key = keys.of(ShadowStream.owner(plain.stream()));
     out[0] = (byte) (flags | Envelope.ENCRYPTED);
     RecordFormat.putInt(out, Envelope.KEY_AT, key.id());
     RecordFormat.putLong(nonce, 0, (RecordFormat.getLong(nonce, 0) | 1) + 1);

@@ -61,7 +61,7 @@ final class Replay implements Recovery.Receiver {
   @Override
   public void restore(Record stored, long position) {
     boolean isState = position < 0;
-    if (!isState && !decoder.hasKey(stored) && !streams.contains(stored.stream())) {
+    if (!isState && !decoder.hasKey(stored) && !hasStream(stored)) {
       log.release(position); // its stream is deleted
     } else if (decode(stored, position, isState)) {
       applier.restore(stored, position);
@@ -78,11 +78,15 @@ final class Replay implements Recovery.Receiver {
     }
   }
 
+  private boolean hasStream(Record stored) {
+    return streams.contains(ShadowStream.owner(stored.stream()));
+  }
+
   private boolean decode(Record stored, long position, boolean hasPayload) {
     boolean isMessage = stored.type() == RecordType.MESSAGE;
     if (stored.type() == RecordType.STREAM) {
       streams.add(stored.stream());
-    } else if (isDamaged && isMessage && !streams.contains(stored.stream())) {
+    } else if (isDamaged && isMessage && !hasStream(stored)) {
       orphaned.set(Position.slot(position));
     }
     if (Envelope.isEncrypted(stored)) {

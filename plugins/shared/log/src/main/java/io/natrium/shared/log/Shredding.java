@@ -68,7 +68,7 @@ final class Shredding {
     if (!deleted.isEmpty()) {
       checkpoint.streams(deleted::remove); // another stream has the number now
       Set<Long> gone = new HashSet<>(deleted);
-      following.streams(gone::remove);
+      following.streams(number -> gone.remove(ShadowStream.owner(number)));
       deleted.removeAll(gone);
       dueKeys = keys.retire(key -> gone.contains(key.stream()));
     }

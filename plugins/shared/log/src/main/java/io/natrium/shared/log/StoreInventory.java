@@ -163,6 +163,9 @@ final class StoreInventory implements Recovery.Receiver, AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    if (ShadowStream.isShadow(record.stream())) {
+      return;
+    }
     Contents stream = stream(record.stream());
     if (record.type() == RecordType.MESSAGE) {
       count(stream, record.sequence(), position);
@@ -203,7 +206,9 @@ final class StoreInventory implements Recovery.Receiver, AutoCloseable {
 
   @Override
   public void lost(long stream, long sequence) {
-    stream(stream).lose(sequence, sequence);
+    if (!ShadowStream.isShadow(stream)) {
+      stream(stream).lose(sequence, sequence);
+    }
   }
 
   @Override
