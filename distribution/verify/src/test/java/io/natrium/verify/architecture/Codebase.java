@@ -61,6 +61,9 @@ record Codebase(String root) {
     }
     List<String> segments = List.of(name.substring(root.length() + 1).split("\\."));
     String first = segments.get(0);
+    if (in("shared.log", "shared.raft").test(type)) {
+      return "jetstream"; // which alone bundles them, so they keep the rules of a plugin
+    }
     if (NOT_PLUGINS.contains(first)) {
       return "";
     }

@@ -2,8 +2,8 @@ package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.jetstream.stream.AccountStreams.Get;
-import io.natrium.jetstream.stream.Timestamp;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;

@@ -1,6 +1,6 @@
 package io.natrium.jetstream.backup;
 
-import io.natrium.jetstream.stream.StreamInfo;
+import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.spi.session.InternalClient;
 import java.io.IOException;
 import java.util.concurrent.CompletionException;

@@ -1,9 +1,9 @@
 package io.natrium.jetstream.cluster;
 
+import io.natrium.jetstream.host.StreamHost;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
-import io.natrium.jetstream.stream.Replicas;
-import io.natrium.jetstream.stream.StreamHost;
+import io.natrium.jetstream.replica.Replicas;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;

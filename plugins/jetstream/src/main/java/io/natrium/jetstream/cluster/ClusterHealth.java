@@ -4,7 +4,7 @@ import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.MetaGroup;
 import io.natrium.jetstream.meta.MetaMembership;
 import io.natrium.jetstream.meta.StreamId;
-import io.natrium.jetstream.stream.Replicas;
+import io.natrium.jetstream.replica.Replicas;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;

@@ -1,14 +1,14 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.meta.AssignedConfig;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.CopyingStream;
-import io.natrium.jetstream.stream.StoredMessages;
-import io.natrium.jetstream.stream.StreamInfo;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import java.util.Base64;

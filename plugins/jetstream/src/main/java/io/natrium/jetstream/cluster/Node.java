@@ -11,7 +11,7 @@ import io.natrium.jetstream.peer.ControlThread;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.peer.PeerCalls;
 import io.natrium.jetstream.peer.Peers;
-import io.natrium.jetstream.stream.Replicas;
+import io.natrium.jetstream.replica.Replicas;
 import io.natrium.shared.raft.ConsensusGroup;
 import java.util.Optional;
 import java.util.function.Supplier;

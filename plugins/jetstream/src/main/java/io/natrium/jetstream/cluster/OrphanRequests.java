@@ -6,7 +6,7 @@ import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.peer.PeerCalls;
-import io.natrium.jetstream.stream.Replicas;
+import io.natrium.jetstream.replica.Replicas;
 import io.natrium.spi.json.JsonObject;
 import java.time.Instant;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.KnownServer;
 import io.natrium.jetstream.meta.Reconfiguration;
 import io.natrium.jetstream.meta.StreamId;
-import io.natrium.jetstream.stream.Replicas;
+import io.natrium.jetstream.replica.Replicas;
 import io.natrium.shared.raft.GroupStatus;
 import java.util.List;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import io.natrium.jetstream.meta.KnownServer;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.meta.Tombstone;
 import io.natrium.jetstream.peer.Deadline;
-import io.natrium.jetstream.stream.Replicas;
+import io.natrium.jetstream.replica.Replicas;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupSpec;
 import io.natrium.shared.raft.GroupStatus;

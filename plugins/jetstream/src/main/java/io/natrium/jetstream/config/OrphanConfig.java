@@ -14,6 +14,10 @@ public final class OrphanConfig {
   /** Why an orphan is offline. */
   public static final String REASON = "orphan - the cluster does not assign it to this server";
 
+  /** What an operator can do about an orphan, for the log. */
+  public static final String REMEDY =
+      "Its data stays until $JS.API.ORPHAN.DELETE or $JS.API.ORPHAN.ADOPT names it";
+
   static final String FIELD = "natrium_orphan";
 
   private static final char SEPARATOR = '/';

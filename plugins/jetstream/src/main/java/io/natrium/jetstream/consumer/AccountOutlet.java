@@ -1,9 +1,9 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.advisory.Advisories;
+import io.natrium.jetstream.ingest.Outbox;
+import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;
-import io.natrium.jetstream.stream.Outbox;
-import io.natrium.jetstream.stream.Shard;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.AccountHash;
 

@@ -8,10 +8,10 @@ import io.natrium.jetstream.config.DeliverPolicy;
 import io.natrium.jetstream.config.PriorityPolicy;
 import io.natrium.jetstream.config.ReplayPolicy;
 import io.natrium.jetstream.consumer.Progress.Step;
-import io.natrium.jetstream.stream.ReadResult;
-import io.natrium.jetstream.stream.Requester;
-import io.natrium.jetstream.stream.StoredMessages;
-import io.natrium.jetstream.stream.Timestamp;
+import io.natrium.jetstream.ingest.Requester;
+import io.natrium.jetstream.messages.ReadResult;
+import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 

@@ -1,6 +1,6 @@
 package io.natrium.jetstream.consumer;
 
-import io.natrium.jetstream.stream.ByteKey;
+import io.natrium.jetstream.ingest.ByteKey;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 

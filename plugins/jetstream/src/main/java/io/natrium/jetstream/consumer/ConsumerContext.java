@@ -1,7 +1,7 @@
 package io.natrium.jetstream.consumer;
 
-import io.natrium.jetstream.stream.HeapBudget;
-import io.natrium.jetstream.stream.StoredMessages;
+import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;

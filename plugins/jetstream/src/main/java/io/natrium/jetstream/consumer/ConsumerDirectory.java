@@ -1,7 +1,7 @@
 package io.natrium.jetstream.consumer;
 
-import io.natrium.jetstream.stream.Shard;
-import io.natrium.jetstream.stream.StoredMessages;
+import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.shard.Shard;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,8 +2,8 @@ package io.natrium.jetstream.consumer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.stream.ByteKey;
-import io.natrium.jetstream.stream.StoredMessages;
+import io.natrium.jetstream.ingest.ByteKey;
+import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayDeque;

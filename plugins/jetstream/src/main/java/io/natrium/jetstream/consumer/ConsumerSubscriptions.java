@@ -1,7 +1,7 @@
 package io.natrium.jetstream.consumer;
 
-import io.natrium.jetstream.stream.Receiver;
-import io.natrium.jetstream.stream.Shard;
+import io.natrium.jetstream.ingest.Receiver;
+import io.natrium.jetstream.shard.Shard;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Subscription;
 import java.util.ArrayList;

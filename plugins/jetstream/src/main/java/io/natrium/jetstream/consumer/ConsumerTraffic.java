@@ -3,7 +3,7 @@ package io.natrium.jetstream.consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.Versions;
-import io.natrium.jetstream.stream.Requester;
+import io.natrium.jetstream.ingest.Requester;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.consumer.Progress.Step;
-import io.natrium.jetstream.stream.ReadResult;
+import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;

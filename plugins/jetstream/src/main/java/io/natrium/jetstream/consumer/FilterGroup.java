@@ -1,6 +1,6 @@
 package io.natrium.jetstream.consumer;
 
-import io.natrium.jetstream.stream.StoredMessages;
+import io.natrium.jetstream.messages.StoredMessages;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,12 +2,12 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.StreamListener;
+import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.ConsumerReplica;
 import io.natrium.jetstream.stream.HostedStream;
-import io.natrium.jetstream.stream.Shard;
 import io.natrium.jetstream.stream.ShardConsumers;
-import io.natrium.jetstream.stream.StreamListener;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;

@@ -1,7 +1,7 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.PriorityPolicy;
-import io.natrium.jetstream.stream.Timestamp;
+import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.spi.session.Message;
 import java.util.function.Supplier;
 

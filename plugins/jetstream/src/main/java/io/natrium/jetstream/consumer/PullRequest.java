@@ -1,7 +1,7 @@
 package io.natrium.jetstream.consumer;
 
-import io.natrium.jetstream.stream.Requester;
-import io.natrium.jetstream.stream.Timestamp;
+import io.natrium.jetstream.ingest.Requester;
+import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;

@@ -2,8 +2,8 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.PriorityPolicy;
-import io.natrium.jetstream.stream.Requester;
-import io.natrium.jetstream.stream.Timestamp;
+import io.natrium.jetstream.ingest.Requester;
+import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.session.Message;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
-import io.natrium.jetstream.stream.Timestamp;
+import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.spi.session.Message;
 
 /**

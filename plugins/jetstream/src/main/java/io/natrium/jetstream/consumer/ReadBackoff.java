@@ -1,6 +1,6 @@
 package io.natrium.jetstream.consumer;
 
-import io.natrium.jetstream.stream.ReadResult;
+import io.natrium.jetstream.messages.ReadResult;
 
 /**
  * When a consumer tries again to read a message after a failed read. Times are in ns since 1970.

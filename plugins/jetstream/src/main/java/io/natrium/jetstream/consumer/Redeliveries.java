@@ -1,7 +1,7 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
-import io.natrium.jetstream.stream.Timestamp;
+import io.natrium.jetstream.messages.Timestamp;
 
 /**
  * The messages that are to be delivered again, in the order in which they get their turn. Times are

@@ -1,7 +1,7 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.ConsumerReplica;
-import io.natrium.jetstream.stream.Shard;
 import io.natrium.shared.log.Record;
 import java.io.IOException;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.consumer.Consumer.Outcome;
-import io.natrium.jetstream.stream.HeapBudget;
+import io.natrium.jetstream.ingest.HeapBudget;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

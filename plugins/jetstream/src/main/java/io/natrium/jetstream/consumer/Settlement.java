@@ -3,7 +3,7 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.consumer.Progress.Step;
-import io.natrium.jetstream.stream.Timestamp;
+import io.natrium.jetstream.messages.Timestamp;
 
 /**
  * Decides what becomes of messages that a consumer delivered: whether they are acknowledged,

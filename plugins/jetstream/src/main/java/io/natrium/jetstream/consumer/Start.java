@@ -2,9 +2,9 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.stream.HeapBudget;
-import io.natrium.jetstream.stream.StoredMessages;
-import io.natrium.jetstream.stream.Timestamp;
+import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.messages.Timestamp;
 import java.time.Instant;
 
 /**

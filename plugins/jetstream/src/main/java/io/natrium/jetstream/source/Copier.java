@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.stream.CopyingStream;
 import io.natrium.jetstream.stream.CopyingStream.Copied;
-import io.natrium.jetstream.stream.Outbox;
 import io.natrium.jetstream.stream.SourcePosition;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;

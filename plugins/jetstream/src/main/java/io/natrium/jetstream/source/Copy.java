@@ -3,8 +3,8 @@ package io.natrium.jetstream.source;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.stream.Answer;
-import io.natrium.jetstream.stream.ScratchBuffer;
+import io.natrium.jetstream.ingest.Answer;
+import io.natrium.jetstream.ingest.ScratchBuffer;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 

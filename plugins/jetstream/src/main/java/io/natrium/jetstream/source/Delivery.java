@@ -2,7 +2,7 @@ package io.natrium.jetstream.source;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.natrium.jetstream.stream.ScratchBuffer;
+import io.natrium.jetstream.ingest.ScratchBuffer;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 

@@ -2,8 +2,8 @@ package io.natrium.jetstream.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.stream.CopyingStream;
-import io.natrium.jetstream.stream.Outbox;
 import io.natrium.spi.session.Message;
 import java.util.ArrayDeque;
 import java.util.Deque;

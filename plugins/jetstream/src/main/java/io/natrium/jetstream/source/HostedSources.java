@@ -2,10 +2,10 @@ package io.natrium.jetstream.source;
 
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamSource;
+import io.natrium.jetstream.messages.SourceInfo;
+import io.natrium.jetstream.shard.Shard;
+import io.natrium.jetstream.shard.ShardSources;
 import io.natrium.jetstream.stream.CopyingStream;
-import io.natrium.jetstream.stream.Shard;
-import io.natrium.jetstream.stream.ShardSources;
-import io.natrium.jetstream.stream.SourceInfo;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -5,7 +5,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamSource;
 import io.natrium.jetstream.config.SubjectTransform;
-import io.natrium.jetstream.stream.TransformedSubjects;
+import io.natrium.jetstream.ingest.TransformedSubjects;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.AccountHash;
 import java.util.List;

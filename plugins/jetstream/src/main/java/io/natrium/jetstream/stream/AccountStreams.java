@@ -3,6 +3,8 @@ package io.natrium.jetstream.stream;
 import io.natrium.jetstream.config.ConfiguredStreams;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import java.util.concurrent.CompletionStage;

@@ -2,13 +2,20 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.stream.Publishing.Outcome;
+import io.natrium.jetstream.ingest.Answer;
+import io.natrium.jetstream.ingest.Ingest;
+import io.natrium.jetstream.ingest.PublishCheck;
+import io.natrium.jetstream.ingest.PublishHeaders;
+import io.natrium.jetstream.ingest.Publishing;
+import io.natrium.jetstream.ingest.Publishing.Outcome;
+import io.natrium.jetstream.ingest.ScratchBuffer;
+import io.natrium.jetstream.messages.Removal;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
 
 /** Stores what a stream copies from others. Owner: the shard. */
-final class Copying implements CopyingStream {
+public final class Copying implements CopyingStream {
 
   private final Stream stream;
   private final RecordLog log;
@@ -94,11 +101,11 @@ final class Copying implements CopyingStream {
   }
 
   /** Whether a mirror had nearly all of its origin at some time since the start. */
-  boolean isCaughtUp() {
+  public boolean isCaughtUp() {
     return isCaughtUp;
   }
 
-  void onCaughtUp(Runnable listener) {
+  public void onCaughtUp(Runnable listener) {
     onCaughtUp = listener;
   }
 

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.messages.StreamMessages;
 import java.util.Arrays;
 
 /** When messages with a time to live end, as a heap of 16 bytes a message. Owner: the shard. */

@@ -4,8 +4,17 @@ import static io.natrium.jetstream.stream.Stream.NEVER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.stream.MessageIndex.Entry;
-import io.natrium.jetstream.stream.Publishing.Outcome;
+import io.natrium.jetstream.index.MessageIds;
+import io.natrium.jetstream.index.MessageIndex.Entry;
+import io.natrium.jetstream.index.SubjectIndex;
+import io.natrium.jetstream.ingest.Answer;
+import io.natrium.jetstream.ingest.PublishHeaders;
+import io.natrium.jetstream.ingest.Publishing;
+import io.natrium.jetstream.ingest.Publishing.Outcome;
+import io.natrium.jetstream.messages.ReadResult;
+import io.natrium.jetstream.messages.Removal;
+import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.config.GoDuration;
@@ -21,7 +30,7 @@ import java.util.stream.LongStream;
  * Removes the messages of a stream that are too old, by the age that the stream allows or by a time
  * of their own, and leaves markers for subjects that become empty. Owner: the shard.
  */
-final class Expiry {
+public final class Expiry {
 
   /** In records of expired messages in place of a ticket. */
   static final long TICKET = -1;
@@ -93,11 +102,11 @@ final class Expiry {
   }
 
   /** When the shard looks for expired messages; {@link Stream#NEVER} if it does not. */
-  long alarmed() {
+  public long alarmed() {
     return alarmed;
   }
 
-  void alarmed(long time) {
+  public void alarmed(long time) {
     alarmed = time;
   }
 

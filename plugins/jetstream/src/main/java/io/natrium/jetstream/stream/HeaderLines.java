@@ -2,6 +2,8 @@ package io.natrium.jetstream.stream;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.natrium.jetstream.ingest.Answer;
+import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Wire;
 import java.util.Arrays;

@@ -1,6 +1,8 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.messages.StoredMessages;
 
 /**
  * A stream as its consumers are given it.

@@ -2,6 +2,7 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.Removal;
 import io.natrium.shared.log.NewStore;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.shared.log.Record;
 import java.io.IOException;
 import java.util.function.Consumer;

@@ -1,5 +1,10 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.ingest.PublishHeader;
+import io.natrium.jetstream.ingest.PublishHeaders;
+import io.natrium.jetstream.messages.ReadResult;
+import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
 import java.util.List;
 import java.util.Set;
@@ -8,7 +13,7 @@ import java.util.Set;
  * Lets a source that is added again with a start begin there. If the stream still has copies of it,
  * the source goes on behind the last one, so that none is stored twice. Owner: the shard.
  */
-final class SourceRewind {
+public final class SourceRewind {
   // All streams of the shard wait for the search, so it covers only the newest messages.
   private static final int MAX_SEARCHED = 50_000;
   private static final long MAX_SEARCHED_BYTES = 32 << 20;
@@ -16,7 +21,7 @@ final class SourceRewind {
   private SourceRewind() {}
 
   /** Adds a record for each source that has been copied before, ahead of the update. */
-  static void rewind(Stream stream, Set<String> added) {
+  public static void rewind(Stream stream, Set<String> added) {
     List<String> known =
         added.stream().filter(name -> stream.copying().position(name).sequence() > 0).toList();
     if (!known.isEmpty()) {

@@ -5,6 +5,26 @@ import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.index.MessageIds;
+import io.natrium.jetstream.index.SubjectIndex;
+import io.natrium.jetstream.ingest.Answer;
+import io.natrium.jetstream.ingest.Answers;
+import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.ingest.InFlight;
+import io.natrium.jetstream.ingest.Ingest;
+import io.natrium.jetstream.ingest.OpenBatches;
+import io.natrium.jetstream.ingest.Outbox;
+import io.natrium.jetstream.ingest.PublishCheck;
+import io.natrium.jetstream.ingest.PublishHeader;
+import io.natrium.jetstream.ingest.PublishHeaders;
+import io.natrium.jetstream.ingest.PublishTarget;
+import io.natrium.jetstream.ingest.Publishing;
+import io.natrium.jetstream.ingest.Removals;
+import io.natrium.jetstream.ingest.StorageUsage;
+import io.natrium.jetstream.messages.SourceInfo;
+import io.natrium.jetstream.messages.StreamInfo;
+import io.natrium.jetstream.messages.StreamListener;
+import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
@@ -20,9 +40,7 @@ import java.util.function.LongConsumer;
  * into effect here. Everything that changes it comes as a record, while the server runs and when
  * the log recovers alike. Owner: the shard.
  */
-final class Stream {
-
-  static final long NEVER = Long.MAX_VALUE;
+public final class Stream implements PublishTarget {
 
   private final long number;
   private final String account;
@@ -56,7 +74,7 @@ final class Stream {
   private Republisher republisher;
 
   /** Null unless the stream has a group. */
-  private volatile StreamReplica replica;
+  private volatile Replica replica;
 
   private byte[] acknowledgement;
   private byte[] lastId = {};
@@ -73,7 +91,7 @@ final class Stream {
   private int tier;
 
   /** Makes a stream from its state, behind which its messages are restored. */
-  Stream(
+  public Stream(
       long number,
       StreamState state,
       RecordLog log,
@@ -110,66 +128,68 @@ final class Stream {
     acknowledgement = Answer.start(config.name(), domain);
   }
 
-  long number() {
+  public long number() {
     return number;
   }
 
-  String account() {
+  public String account() {
     return account;
   }
 
   /** When it was created, in ns since 1970. */
-  long created() {
+  public long created() {
     return created;
   }
 
-  String name() {
+  @Override
+  public String name() {
     return config.name();
   }
 
-  StreamConfig config() {
+  @Override
+  public StreamConfig config() {
     return config;
   }
 
-  StreamMessages messages() {
+  public StreamMessages messages() {
     return messages;
   }
 
   /** Its part in a group, null if it has none. Thread: any. */
-  StreamReplica replica() {
+  public Replica replica() {
     return replica;
   }
 
-  void replica(StreamReplica newReplica) {
+  public void replica(Replica newReplica) {
     replica = newReplica;
   }
 
   /** Why it only keeps what it has (VER-03), empty if it runs. Thread: any. */
-  String offline() {
+  public String offline() {
     return offline;
   }
 
-  void offline(String reason) {
+  public void offline(String reason) {
     offline = reason;
   }
 
   /** Why this release cannot run its configuration, empty if it can. */
-  String unsupported() {
+  public String unsupported() {
     return storedConfig.reason();
   }
 
   /** Whether it may add records. */
-  boolean decides() {
+  public boolean decides() {
     return offline.isEmpty() && (replica == null || replica.decides());
   }
 
   /** Whether no other replica can have a later state. */
-  boolean isLatest() {
+  public boolean isLatest() {
     return replica == null || replica.isLatest();
   }
 
   /** Whether its deletion is in flight or in effect. */
-  boolean isEnding() {
+  public boolean isEnding() {
     return upcoming == null;
   }
 
@@ -179,16 +199,17 @@ final class Stream {
   }
 
   /** What stores copies of other streams. */
-  Copying copying() {
+  public Copying copying() {
     return copying;
   }
 
   /** What sends answers, null while the account is not there. */
-  Outbox outbox() {
+  @Override
+  public Outbox outbox() {
     return outbox;
   }
 
-  void outbox(Outbox newOutbox) {
+  public void outbox(Outbox newOutbox) {
     if (outbox != newOutbox) {
       outbox = newOutbox;
       ingest.advisories(new Advisories(newOutbox.client(), domain));
@@ -196,7 +217,7 @@ final class Stream {
   }
 
   /** Whether the heap has room for more of its messages from a leader. */
-  boolean admitsReplicated() {
+  public boolean admitsReplicated() {
     return publishing.check().heap().admitsReplicated();
   }
 
@@ -204,31 +225,33 @@ final class Stream {
     return usage.heap();
   }
 
-  Expiry expiry() {
+  public Expiry expiry() {
     return expiry;
   }
 
   /** What an acknowledgement begins with, up to the sequence. */
-  byte[] acknowledgement() {
+  @Override
+  public byte[] acknowledgement() {
     return acknowledgement;
   }
 
   /** Whether a message is in effect, or was; true for 0. */
-  boolean hasApplied(long sequence) {
+  @Override
+  public boolean hasApplied(long sequence) {
     return sequence <= messages.lastSequence();
   }
 
   /** The last sequence that was given to a message, in effect or not. */
-  long lastGiven() {
+  public long lastGiven() {
     return inFlight.next() - 1;
   }
 
-  boolean isBusy() {
+  public boolean isBusy() {
     return inFlight.isBusy() || !removals.settling().isEmpty();
   }
 
   /** The sequence of the message that was published with an id, 0 if it is not known. */
-  long duplicate(byte[] id) {
+  public long duplicate(byte[] id) {
     return ids.find(id, 0, id.length);
   }
 
@@ -251,17 +274,17 @@ final class Stream {
    *
    * @return false if it has to come again once what is in flight is applied
    */
-  boolean publish(Message message, long now, Answers answers) {
+  public boolean publish(Message message, long now, Answers answers) {
     return isDeleted || ingest.publish(message, now, answers);
   }
 
   /** Tells a publisher that too much waits for the stream already. */
-  void refuse(Message publish) {
+  public void refuse(Message publish) {
     ingest.refuse(publish);
   }
 
   /** Adds records of what became too old; gives the time at which to look again. */
-  long expire(long now) {
+  public long expire(long now) {
     if (!decides()) {
       schedules.tidy();
       return isDeleted ? NEVER : expiry.forgetIds(now);
@@ -302,12 +325,12 @@ final class Stream {
   }
 
   /** Adds a record of the messages that consumers have settled since the last one. */
-  void writeSettled(long now) {
+  public void writeSettled(long now) {
     removals.writeSettled(now);
   }
 
   /** Takes a message that was there at the last checkpoint. */
-  void restore(Record stored, long position) {
+  public void restore(Record stored, long position) {
     messages.restore(stored, position);
     Message message = stored.message();
     if (message.headerLength() > 0) {
@@ -320,7 +343,7 @@ final class Stream {
   }
 
   /** All that was there at the last checkpoint is restored. */
-  void restored() {
+  public void restored() {
     if (found != null) {
       messages.restored(found.messages(), found.last(), found.lastTime(), found.lost());
       found = null;
@@ -337,7 +360,7 @@ final class Stream {
   }
 
   /** Brings the usage of its account up to date. */
-  void count() {
+  public void count() {
     tier = counted == 0 ? StorageUsage.tierOf(config) : tier;
     usage.add(config.storage(), tier, messages.bytes() - counted);
     counted = messages.bytes();
@@ -456,7 +479,7 @@ final class Stream {
   }
 
   /** Adds a record of a purge, whose result has the ticket. */
-  void purge(AccountStreams.Purge purge, long ticket, long now) {
+  public void purge(AccountStreams.Purge purge, long ticket, long now) {
     writeSettled(now);
     log.add(PurgeRecord.write(purge, record, number, ticket, now));
     if (PurgeRecord.isAll(purge.subject())) {
@@ -465,17 +488,17 @@ final class Stream {
   }
 
   /** Adds a record of a message that is deleted, whose result has the ticket. */
-  void deleteMessage(long sequence, boolean erase, long ticket, long now) {
+  public void deleteMessage(long sequence, boolean erase, long ticket, long now) {
     removals.writeDeletion(sequence, erase, ticket, now);
   }
 
   /** Adds a record that changes nothing: its result says that those before it are in effect. */
-  void mark(long ticket, long now) {
+  public void mark(long ticket, long now) {
     removals.writeEmpty(ticket, now);
   }
 
   /** Adds a record of another configuration, whose result has the ticket. */
-  void update(StreamConfig changed, long ticket, long now) {
+  public void update(StreamConfig changed, long ticket, long now) {
     writeSettled(now);
     upcoming = changed;
     log.add(StreamState.of(account, created, changed).write(record, number, ticket, now));
@@ -490,7 +513,7 @@ final class Stream {
   }
 
   /** Adds a record of the end of the stream, whose result has the ticket. */
-  void delete(long ticket, long now) {
+  public void delete(long ticket, long now) {
     upcoming = null;
     record.set(RecordType.STREAM_DELETED, number, ticket, now);
     record.message().wrap(new byte[0]).subject(0, 0).headers(0, 0).payload(0, 0);
@@ -531,7 +554,7 @@ final class Stream {
   }
 
   /** Nothing that was added to the log and not applied is stored. */
-  void rejected() {
+  public void rejected() {
     upcoming = config;
     publishing.reset(lastId);
     removals.settling().unwrite();
@@ -544,13 +567,13 @@ final class Stream {
   }
 
   /** Forgets what it has decided and its open batches, because another replica leads. */
-  void follow() {
+  public void follow() {
     rejected();
     ingest.close();
   }
 
   /** Takes the state of another replica, whose messages it has. */
-  void install(StreamState state) {
+  public void install(StreamState state) {
     messages.restored(0, state.last(), state.lastTime(), 0);
     lastId = state.lastId();
     ids.read(state.ids());
@@ -566,7 +589,7 @@ final class Stream {
   }
 
   /** Makes a record with all there is to say of the stream beside its messages. */
-  Record state(Record into) {
+  public Record state(Record into) {
     return new StreamState(
             account,
             created,
@@ -584,7 +607,7 @@ final class Stream {
   }
 
   /** The stream at this moment. */
-  StreamInfo info(boolean isNew, int consumers, List<SourceInfo> copied) {
+  public StreamInfo info(boolean isNew, int consumers, List<SourceInfo> copied) {
     return new StreamInfo(
         config,
         Instant.ofEpochSecond(created / 1_000_000_000, created % 1_000_000_000),

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
+import io.natrium.jetstream.messages.Ranges;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
@@ -27,7 +28,7 @@ import io.natrium.spi.session.Message;
  * @param sources how far its sources are copied, as {@link SourcePositions} writes it
  * @param erased see {@link StreamMessages#erased()}
  */
-record StreamState(
+public record StreamState(
     String account,
     long created,
     StoredConfig<StreamConfig> stored,
@@ -44,7 +45,7 @@ record StreamState(
   private static final byte[] NONE = {};
 
   /** The state of a stream that is created. */
-  static StreamState of(String account, long created, StreamConfig config) {
+  public static StreamState of(String account, long created, StreamConfig config) {
     return of(account, created, config, NONE);
   }
 
@@ -66,12 +67,12 @@ record StreamState(
         new Ranges());
   }
 
-  StreamConfig config() {
+  public StreamConfig config() {
     return stored.known();
   }
 
   /** Makes a record of the state. */
-  Record write(Record into, long stream, long ticket, long time) {
+  public Record write(Record into, long stream, long ticket, long time) {
     Packed packed = new Packed();
     packed.put(account.getBytes(UTF_8));
     packed.put(created);
@@ -97,7 +98,7 @@ record StreamState(
   }
 
   /** Reads the state from a record. */
-  static StreamState read(Record record) {
+  public static StreamState read(Record record) {
     Message message = record.message();
     Packed packed = new Packed(message.buffer(), message.payloadOffset(), message.payloadLength());
     return new StreamState(

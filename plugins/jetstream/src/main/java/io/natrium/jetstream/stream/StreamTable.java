@@ -4,6 +4,8 @@ import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.ingest.Answer;
+import io.natrium.jetstream.ingest.Answers;
 import io.natrium.shared.log.ApplyError;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -25,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The streams of a shard by number, to which the log gives its records. Owner: the shard. */
-final class StreamTable implements RecordLog.Applier {
+public final class StreamTable implements RecordLog.Applier {
 
   private static final Logger LOG = LoggerFactory.getLogger(StreamTable.class);
 
@@ -33,7 +35,7 @@ final class StreamTable implements RecordLog.Applier {
    * Learns of streams that come and go, and of copies that failed. Called on the thread of the
    * shard.
    */
-  interface Listener {
+  public interface Listener {
 
     /** Makes a stream from what a record says. */
     Stream make(long number, StreamState state);
@@ -78,32 +80,32 @@ final class StreamTable implements RecordLog.Applier {
   /** Why the log stores nothing any more, empty while it does. */
   private volatile String logFailure = "";
 
-  StreamTable(RecordLog log, Answers answers, Listener listener) {
+  public StreamTable(RecordLog log, Answers answers, Listener listener) {
     this.log = log;
     this.answers = answers;
     this.listener = listener;
   }
 
-  void consumers(ShardConsumers newConsumers) {
+  public void consumers(ShardConsumers newConsumers) {
     consumers = newConsumers;
   }
 
-  ShardConsumers consumers() {
+  public ShardConsumers consumers() {
     return consumers;
   }
 
   /** Sets who is told of a new stream before the listener is. */
-  void onAdded(Consumer<Stream> newListener) {
+  public void onAdded(Consumer<Stream> newListener) {
     onAdded = newListener;
   }
 
   /** Why the log stores nothing any more, empty while it does. Thread: any. */
-  String logFailure() {
+  public String logFailure() {
     return logFailure;
   }
 
   /** All streams. */
-  List<Stream> all() {
+  public List<Stream> all() {
     List<Stream> all = new ArrayList<>();
     for (Stream stream : streams) {
       if (stream != null) {
@@ -114,13 +116,13 @@ final class StreamTable implements RecordLog.Applier {
   }
 
   /** A ticket for the result of a record that is about to be added. */
-  long ticket(CompletableFuture<Long> result) {
+  public long ticket(CompletableFuture<Long> result) {
     tickets.put(++ticketsGiven, result);
     return ticketsGiven;
   }
 
   /** Adds a record of a new stream, and returns its number, which will be the result too. */
-  long create(StreamState state, CompletableFuture<Long> result, long now) {
+  public long create(StreamState state, CompletableFuture<Long> result, long now) {
     log.add(state.write(record, end, ticket(result), now));
     if (state.config().storage() == Storage.FILE) {
       // Until the next checkpoint, one flipped bit would take the whole stream.
@@ -130,30 +132,30 @@ final class StreamTable implements RecordLog.Applier {
   }
 
   /** The stream with a number. */
-  Stream get(long number) {
+  public Stream get(long number) {
     return streams[(int) number];
   }
 
   /** True if consumers have settled messages that the log still has. */
-  boolean hasSettled() {
+  public boolean hasSettled() {
     return !settled.isEmpty();
   }
 
   /** Adds records of the messages that consumers have settled. */
-  void writeSettled(long now) {
+  public void writeSettled(long now) {
     settled.forEach(stream -> stream.writeSettled(now));
     settled.clear();
   }
 
   /** Tells the listener of a stream again. */
-  void announce(Stream stream) {
+  public void announce(Stream stream) {
     if (streams[(int) stream.number()] == stream) {
       listener.changed(stream);
     }
   }
 
   /** The log has given everything. */
-  void recovered(long now) {
+  public void recovered(long now) {
     isRecovering = false;
     for (Stream stream : all()) {
       stream.recovered();
@@ -171,7 +173,7 @@ final class StreamTable implements RecordLog.Applier {
   }
 
   /** Takes a stream offline if it or one of its consumers needs a newer release; true if it is. */
-  boolean stopIfUnsupported(Stream stream) {
+  public boolean stopIfUnsupported(Stream stream) {
     stream.offline(consumers.stopIfUnsupported(stream.number(), stream.unsupported()));
     if (stream.offline().isEmpty()) {
       return false;
@@ -182,7 +184,7 @@ final class StreamTable implements RecordLog.Applier {
         stream.name(),
         stream.offline(),
         OrphanConfig.isOrphan(stream.name())
-            ? Orphans.REMEDY
+            ? OrphanConfig.REMEDY
             : "Start the release that wrote it, or delete what is unsupported and restart");
     return true;
   }
@@ -211,7 +213,7 @@ final class StreamTable implements RecordLog.Applier {
   }
 
   /** Sets a stream up again that has lost its group or has another name. */
-  void rehost(Stream stream, long now) {
+  public void rehost(Stream stream, long now) {
     stream.listener(consumers.rehost(hosted(stream)));
     if (!isRecovering) {
       stream.follow();
@@ -230,7 +232,7 @@ final class StreamTable implements RecordLog.Applier {
     rehost(stream, now);
   }
 
-  static boolean isOfConsumer(RecordType type) {
+  public static boolean isOfConsumer(RecordType type) {
     return type == RecordType.CONSUMER
         || type == RecordType.CONSUMER_PROGRESS
         || type == RecordType.CONSUMER_DELETED;
@@ -266,7 +268,7 @@ final class StreamTable implements RecordLog.Applier {
   }
 
   /** The stream with a number, null if there is none. */
-  Stream find(long number) {
+  public Stream find(long number) {
     return number < streams.length ? streams[(int) number] : null;
   }
 
@@ -301,7 +303,7 @@ final class StreamTable implements RecordLog.Applier {
     }
     long ticket = stored.sequence();
     long result = at;
-    if (stream != null && type == RecordType.STREAM && Orphans.isRenamed(stream, stored)) {
+    if (stream != null && type == RecordType.STREAM && isRenamed(stream, stored)) {
       rename(stream, stored, position);
     } else if (stream != null) {
       result = put(stream, stored, position);
@@ -315,7 +317,7 @@ final class StreamTable implements RecordLog.Applier {
   }
 
   /** Puts a record of a stream into effect, and returns its result. */
-  long put(Stream stream, Record stored, long position) {
+  public long put(Stream stream, Record stored, long position) {
     long result = stream.apply(stored, position);
     follow(stream, stored.type());
     alarm(stream);
@@ -391,7 +393,7 @@ final class StreamTable implements RecordLog.Applier {
   /**
    * Passes the state of each stream without replicas and of its consumers; false if there is none.
    */
-  boolean describe(Consumer<Record> states) {
+  public boolean describe(Consumer<Record> states) {
     List<Stream> own = all().stream().filter(stream -> stream.replica() == null).toList();
     for (Stream stream : own) {
       states.accept(stream.state(record));
@@ -436,5 +438,10 @@ final class StreamTable implements RecordLog.Applier {
         stream.account(),
         stream.name(),
         stream.messages().losses());
+  }
+
+  /** Whether a record of a stream's configuration gives it another name. */
+  private static boolean isRenamed(Stream stream, Record stored) {
+    return !StreamState.read(stored).config().name().equals(stream.name());
   }
 }

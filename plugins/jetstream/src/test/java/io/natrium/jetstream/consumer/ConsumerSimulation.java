@@ -10,7 +10,7 @@ import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.stream.HeapBudget;
+import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import java.io.IOException;

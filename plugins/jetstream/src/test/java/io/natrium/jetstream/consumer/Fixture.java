@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
-import io.natrium.jetstream.stream.HeapBudget;
+import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
-import io.natrium.jetstream.stream.StoredMessages;
+import io.natrium.jetstream.messages.StoredMessages;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -2,9 +2,9 @@ package io.natrium.jetstream.consumer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.stream.ReadResult;
-import io.natrium.jetstream.stream.StoredMessages;
-import io.natrium.jetstream.stream.SubjectPage;
+import io.natrium.jetstream.index.SubjectPage;
+import io.natrium.jetstream.messages.ReadResult;
+import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;

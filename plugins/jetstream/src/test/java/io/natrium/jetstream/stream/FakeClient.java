@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A client inside a server that keeps what is published as lines of text. */
-final class FakeClient {
+public final class FakeClient {
 
   private final List<String> sent = new ArrayList<>();
   private boolean isShowingHeaders;
@@ -40,7 +40,7 @@ final class FakeClient {
     isShowingHeaders = true;
   }
 
-  InternalClient client() {
+  public InternalClient client() {
     MessagePublisher publisher =
         proxy(
             MessagePublisher.class,

@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A log whose disk is as slow as a test wants: records are applied, or rejected, when it says. */
-final class HeldLog implements RecordLog {
+public final class HeldLog implements RecordLog {
 
   private final MemoryLog log = new MemoryLog();
   private final List<Record> held = new ArrayList<>();
   private Applier applier;
 
   /** Has everything stored that was added. */
-  void store() {
+  public void store() {
     List<Record> stored = List.copyOf(held);
     held.clear();
     stored.forEach(log::add);
@@ -24,7 +24,7 @@ final class HeldLog implements RecordLog {
   }
 
   /** Has everything rejected that was added. */
-  void reject() {
+  public void reject() {
     held.clear();
     applier.rejected(new IOException("No space left on device"), false);
   }

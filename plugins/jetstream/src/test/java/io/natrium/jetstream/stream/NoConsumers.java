@@ -1,12 +1,13 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.shared.log.Record;
 import java.io.IOException;
 import java.util.function.Consumer;
 
 /** For tests of streams that have neither consumers nor replicas. */
-class NoConsumers implements ShardConsumers {
+public class NoConsumers implements ShardConsumers {
 
   @Override
   public StreamListener add(HostedStream stream) {

@@ -4,6 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.ingest.Answers;
+import io.natrium.jetstream.ingest.OpenBatches;
+import io.natrium.jetstream.ingest.Outbox;
+import io.natrium.jetstream.ingest.StorageUsage;
+import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
@@ -12,22 +18,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /** One stream without a server and without threads. Time is what the test says. */
-final class StreamFixture implements StreamTable.Listener {
+public final class StreamFixture implements StreamTable.Listener {
 
   static final long SECOND = 1_000_000_000L;
 
-  final HeldLog log = new HeldLog();
-  final Answers answers = new Answers();
+  public final HeldLog log = new HeldLog();
+  public final Answers answers = new Answers();
   final StreamTable table = new StreamTable(log, answers, this);
   final FakeClient client = new FakeClient();
   long mostBytes = -1;
   final StorageUsage usage = new StorageUsage(null, (kind, copies) -> mostBytes);
   final OpenBatches batches = new OpenBatches(() -> BatchLimits.DEFAULT, 1 << 20);
-  long now = 1_700_000_000L * SECOND;
+  public long now = 1_700_000_000L * SECOND;
   long alarm = Stream.NEVER;
-  Stream stream;
+  public Stream stream;
 
-  StreamFixture(UnaryOperator<StreamConfig.Builder> config) {
+  public StreamFixture(UnaryOperator<StreamConfig.Builder> config) {
     table.consumers(new NoConsumers());
     log.recover(table);
     table.recovered(now);
@@ -87,14 +93,14 @@ final class StreamFixture implements StreamTable.Listener {
   }
 
   /** Publishes, has it stored, and gives the answer without the name of the stream. */
-  String store(String subject, String... headers) {
+  public String store(String subject, String... headers) {
     publish("r", subject, headers);
     log.store();
     return answer();
   }
 
   /** The answers since the last call, each behind its reply subject. */
-  String answer() {
+  public String answer() {
     answers.send();
     return String.join(" ", client.take())
         .replace("{\"stream\":\"S\",\"seq\":", "")

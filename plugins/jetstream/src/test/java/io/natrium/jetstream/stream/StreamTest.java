@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
 import java.util.List;

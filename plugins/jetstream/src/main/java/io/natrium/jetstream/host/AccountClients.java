@@ -1,0 +1,88 @@
+package io.natrium.jetstream.host;
+
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Sessions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/** The clients of all shards, which follow their accounts. Thread: any. */
+final class AccountClients {
+
+  private final Sessions sessions;
+  private final Predicate<String> isEntitled;
+  private final Map<String, List<AccountClient>> byAccount = new HashMap<>();
+
+  /** Accounts with streams that the server has not had since the start. */
+  private final Set<String> missing = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Begins without clients.
+   *
+   * @param isEntitled whether an account is there and may use JetStream
+   */
+  AccountClients(Sessions sessions, Predicate<String> isEntitled) {
+    this.sessions = sessions;
+    this.isEntitled = isEntitled;
+  }
+
+  /**
+   * Opens a client. That of a missing account subscribes when the account comes, before its first
+   * user.
+   */
+  synchronized InternalClient open(String account) {
+    AccountClient client = new AccountClient();
+    byAccount.computeIfAbsent(account, name -> new ArrayList<>()).add(client);
+    try {
+      client.resume(() -> connect(account));
+    } catch (IllegalArgumentException unknown) {
+      missing.add(account);
+      return client;
+    }
+    if (!isEntitled.test(account)) {
+      client.suspend();
+    }
+    return client;
+  }
+
+  /** Asks the server for the missing accounts, which makes its resolver look for them again. */
+  void findMissing() {
+    missing.removeIf(this::exists);
+  }
+
+  private boolean exists(String account) {
+    try {
+      connect(account).close();
+      return true;
+    } catch (IllegalArgumentException unknown) {
+      return false;
+    }
+  }
+
+  private InternalClient connect(String account) {
+    return sessions.internal(account, "JetStream");
+  }
+
+  /** Suspends or resumes the clients of an account that has changed. */
+  void follow(String account) {
+    for (AccountClient client : of(account)) {
+      if (isEntitled.test(account)) {
+        client.resume(() -> connect(account));
+      } else {
+        client.suspend();
+      }
+    }
+  }
+
+  synchronized List<String> accounts() {
+    return List.copyOf(byAccount.keySet());
+  }
+
+  private synchronized List<AccountClient> of(String account) {
+    return List.copyOf(byAccount.getOrDefault(account, List.of()));
+  }
+}

@@ -1,0 +1,184 @@
+package io.natrium.jetstream.host;
+
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.OrphanConfig;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.replica.LocalReplicas;
+import io.natrium.jetstream.replica.Orphans;
+import io.natrium.jetstream.replica.Replicas;
+import io.natrium.jetstream.shard.Shard;
+import io.natrium.jetstream.shard.ShardReplicas;
+import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.stream.StreamState;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.raft.ConsensusGroup;
+import io.natrium.shared.raft.GroupHost;
+import io.natrium.shared.raft.GroupSpec;
+import io.natrium.shared.raft.LocalPeer;
+import io.natrium.shared.raft.PeerExchange;
+import io.natrium.shared.raft.StateMachine;
+import io.natrium.spi.Registration;
+import io.natrium.spi.session.InternalClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** Brings requests about replicas to their shards. Thread: any. */
+final class HostedReplicas implements Replicas {
+
+  private final StreamHost streams;
+  private final PeerExchange exchange;
+  private final Listener listener;
+  private final long started = System.nanoTime();
+
+  HostedReplicas(StreamHost streams, LocalPeer peer, Listener listener) {
+    this.streams = streams;
+    this.listener = listener;
+    exchange = new PeerExchange(peer);
+  }
+
+  /** Makes the replicas of a shard that is being opened. */
+  ShardReplicas of(Shard shard, RecordLog journal, GroupHost.Limits limits) {
+    GroupHost host =
+        new GroupHost(exchange, shard, () -> System.nanoTime() - started, new Random(), limits);
+    host.uncleanElections(streams.uncleanElections());
+    return new LocalReplicas(shard, journal, host, listener);
+  }
+
+  private static <T> CompletionStage<T> on(
+      Shard shard, Function<ShardReplicas, CompletionStage<T>> call) {
+    return CompletableFuture.supplyAsync(() -> call.apply(shard.replicas()), shard)
+        .thenCompose(Function.identity());
+  }
+
+  @Override
+  public boolean hasMeta() {
+    return streams.files().replicas().log().hasMeta();
+  }
+
+  @Override
+  public CompletionStage<ConsensusGroup> openMeta(GroupSpec spec, StateMachine machine) {
+    return on(streams.files(), replicas -> replicas.log().openMeta(spec, machine));
+  }
+
+  @Override
+  public CompletionStage<Void> deleteMeta() {
+    return on(streams.files(), replicas -> replicas.log().deleteMeta());
+  }
+
+  @Override
+  public CompletionStage<Void> create(String account, StreamConfig config, long created) {
+    StreamState state = StreamState.of(account, created, config);
+    return on(streams.shard(account, config), replicas -> stream(replicas, state, null))
+        .thenRun(() -> {});
+  }
+
+  @Override
+  public CompletionStage<ConsensusGroup> open(
+      String account, StreamConfig config, long created, GroupSpec spec) {
+    StreamState state = StreamState.of(account, created, config);
+    return on(
+        streams.shard(account, config),
+        replicas ->
+            stream(replicas, state, spec).thenCompose(stream -> replicas.group(stream, spec)));
+  }
+
+  private CompletionStage<Stream> stream(
+      ShardReplicas replicas, StreamState state, GroupSpec spec) {
+    Optional<Stream> known = streams.local(state.account()).find(state.config().name());
+    if (known.isEmpty()) {
+      return replicas.create(state, spec);
+    }
+    if (known.get().created() != state.created()) {
+      throw ErrorCode.STREAM_NAME_IN_USE.exception();
+    }
+    return CompletableFuture.completedStage(known.get());
+  }
+
+  @Override
+  public Optional<Local> find(String account, String name) {
+    return streams
+        .local(account)
+        .find(name)
+        .map(
+            stream ->
+                new Local(
+                    account,
+                    name,
+                    stream.created(),
+                    Optional.ofNullable(stream.replica())
+                        .map(replica -> replica.group().handle())));
+  }
+
+  @Override
+  public List<Local> all() {
+    List<Local> all = new ArrayList<>();
+    for (String account : streams.accounts()) {
+      streams.local(account).names().forEach(name -> find(account, name).ifPresent(all::add));
+    }
+    all.removeIf(each -> OrphanConfig.isOrphan(each.stream()));
+    return all;
+  }
+
+  @Override
+  public CompletionStage<List<Orphan>> orphans() {
+    CompletionStage<List<Orphan>> all = CompletableFuture.completedStage(List.of());
+    for (String account : streams.accounts()) {
+      for (String name : streams.local(account).names()) {
+        if (OrphanConfig.isOrphan(name)) {
+          all =
+              all.thenCombine(
+                  with(account, name, (shard, stream) -> describe(stream)), HostedReplicas::plus);
+        }
+      }
+    }
+    return all;
+  }
+
+  private static CompletionStage<Orphan> describe(Stream stream) {
+    StreamMessages messages = stream.messages();
+    return CompletableFuture.completedStage(
+        new Orphan(
+            stream.account(),
+            stream.name(),
+            stream.created(),
+            messages.count(),
+            messages.bytes(),
+            messages.lastSequence()));
+  }
+
+  private static List<Orphan> plus(List<Orphan> some, Orphan another) {
+    List<Orphan> all = new ArrayList<>(some);
+    all.add(another);
+    return all;
+  }
+
+  @Override
+  public CompletionStage<?> setAside(String account, String name) {
+    return with(
+        account, name, (shard, stream) -> new Orphans(shard).setAside(stream).thenRun(() -> {}));
+  }
+
+  @Override
+  public CompletionStage<?> reinstate(String account, String orphan) {
+    ErrorCode.STREAM_NAME_IN_USE.when(find(account, OrphanConfig.formerName(orphan)).isPresent());
+    return with(
+        account, orphan, (shard, stream) -> new Orphans(shard).reinstate(stream).thenRun(() -> {}));
+  }
+
+  private <T> CompletionStage<T> with(
+      String account, String name, BiFunction<Shard, Stream, CompletionStage<T>> call) {
+    return streams.local(account).onShard(name, call);
+  }
+
+  @Override
+  public Registration carryIn(String account, InternalClient client) {
+    return exchange.carryIn(account, client);
+  }
+}

@@ -1,0 +1,382 @@
+package io.natrium.jetstream.host;
+
+import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.StreamConfigJson;
+import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.ingest.StorageUsage;
+import io.natrium.jetstream.messages.ReadResult;
+import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.messages.StreamInfo;
+import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.shard.Shard;
+import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.jetstream.stream.CopyingStream;
+import io.natrium.jetstream.stream.Replica;
+import io.natrium.jetstream.stream.SourceRewind;
+import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.stream.StreamState;
+import io.natrium.shared.log.Record;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.MessageSink;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The streams of one account on this server. Thread: any. */
+final class LocalStreams implements AccountStreams {
+
+  /** Gives the shard for a new stream, which is opened if need be. */
+  @FunctionalInterface
+  interface Shards {
+    Shard of(StreamConfig config);
+  }
+
+  /** A stream as other threads know it; the sinks take publishes and direct gets. */
+  private record Place(
+      Shard shard, Stream stream, StreamConfig config, MessageSink publishes, MessageSink gets) {}
+
+  /** Bytes of heap that an empty stream takes. */
+  private static final int EMPTY_STREAM = 16 << 10;
+
+  private final String account;
+  private final StorageUsage bytes;
+  private final Shards shards;
+  private final Map<String, Place> places = new ConcurrentSkipListMap<>();
+
+  LocalStreams(String account, StorageUsage bytes, Shards shards) {
+    this.account = account;
+    this.bytes = bytes;
+    this.shards = shards;
+  }
+
+  StorageUsage bytes() {
+    return bytes;
+  }
+
+  /** A stream is there, or has another configuration. On the thread of its shard. */
+  void put(Shard shard, Stream stream, MessageSink publishes, MessageSink gets) {
+    Place former =
+        places.put(stream.name(), new Place(shard, stream, stream.config(), publishes, gets));
+    bytes.heap().add(growth(former, stream.config()));
+  }
+
+  /** Bytes of heap that a configuration takes more than that of a place, which may be null. */
+  private static long growth(Place former, StreamConfig config) {
+    if (former == null) {
+      return weight(config);
+    }
+    return former.config().equals(config) ? 0 : weight(config) - weight(former.config());
+  }
+
+  private static long weight(StreamConfig config) {
+    JsonOut json = new JsonOut();
+    StreamConfigJson.write(config, json);
+    return EMPTY_STREAM + HeapBudget.weight(json.bytes());
+  }
+
+  /** A stream is gone. On the thread of its shard. */
+  void remove(Stream stream) {
+    Place place = places.get(stream.name());
+    if (place != null && place.stream() == stream && places.remove(stream.name(), place)) {
+      bytes.heap().add(-weight(place.config()));
+    }
+  }
+
+  /** A stream; other threads may read only what never changes, and its replica. */
+  Optional<Stream> find(String name) {
+    return Optional.ofNullable(places.get(name)).map(Place::stream);
+  }
+
+  @Override
+  public List<String> names() {
+    return List.copyOf(places.keySet());
+  }
+
+  @Override
+  public List<StreamConfig> configs() {
+    return places.values().stream().map(Place::config).toList();
+  }
+
+  @Override
+  public Optional<StreamConfig> config(String name) {
+    return Optional.ofNullable(places.get(name)).map(Place::config);
+  }
+
+  @Override
+  public String offline(String name) {
+    Place place = places.get(name);
+    if (place == null) {
+      return "";
+    }
+    return place.shard().failure().isEmpty() ? place.stream().offline() : place.shard().failure();
+  }
+
+  @Override
+  public Usage usage() {
+    return new Usage(
+        bytes.get(Storage.MEMORY),
+        bytes.get(Storage.FILE),
+        places.values().stream().mapToInt(place -> place.shard().consumers(place.stream())).sum());
+  }
+
+  @Override
+  public CompletionStage<StreamInfo> create(StreamConfig config) {
+    Place known = places.get(config.name());
+    if (known != null) {
+      return known.config().equals(config)
+          ? info(config.name())
+          : CompletableFuture.failedStage(ErrorCode.STREAM_NAME_IN_USE.exception());
+    }
+    bytes.heap().require(weight(config));
+    Shard shard = shards.of(config);
+    ErrorCode.STREAM_OFFLINE_REASON.when(!shard.failure().isEmpty(), shard.failure());
+    CompletableFuture<Long> created = new CompletableFuture<>();
+    // Before the task, so that the thread of the shard reads the state.
+    CompletionStage<StreamInfo> info =
+        created.thenApply(number -> shard.info(shard.table().get(number), true));
+    shard.execute(
+        () ->
+            shard
+                .table()
+                .create(StreamState.of(account, shard.now(), config), created, shard.now()));
+    return info;
+  }
+
+  /** Does something with a running stream on the thread of its shard. */
+  private <T> CompletionStage<T> with(String name, Function<Place, CompletionStage<T>> body) {
+    String offline = offline(name);
+    return offline.isEmpty()
+        ? evenOffline(name, body)
+        : CompletableFuture.failedStage(ErrorCode.STREAM_OFFLINE_REASON.exception(offline));
+  }
+
+  private <T> CompletionStage<T> evenOffline(
+      String name, Function<Place, CompletionStage<T>> body) {
+    Place place = places.get(name);
+    if (place == null) {
+      return CompletableFuture.failedStage(ErrorCode.STREAM_NOT_FOUND.exception());
+    }
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Shard shard = place.shard();
+    if (!shard.failure().isEmpty()) {
+      return CompletableFuture.failedStage(
+          ErrorCode.STREAM_OFFLINE_REASON.exception(shard.failure()));
+    }
+    Runnable request =
+        () -> {
+          try {
+            body.apply(place)
+                .whenComplete(
+                    (value, failure) -> {
+                      if (failure == null) {
+                        result.complete(value);
+                      } else {
+                        result.completeExceptionally(failure);
+                      }
+                    });
+          } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+          }
+        };
+    shard.execute(() -> shard.follow(place.stream(), request));
+    return result;
+  }
+
+  /** Does something with a stream, also an offline one, on the thread of its shard. */
+  <T> CompletionStage<T> onShard(String name, BiFunction<Shard, Stream, CompletionStage<T>> body) {
+    return evenOffline(name, place -> body.apply(place.shard(), place.stream()));
+  }
+
+  /** Adds a record to the log whose result is that of the request. */
+  private CompletionStage<Long> change(String name, Change change) {
+    return with(name, place -> write(place, change));
+  }
+
+  private static CompletionStage<Long> write(Place place, Change change) {
+    CompletableFuture<Long> result = new CompletableFuture<>();
+    Shard shard = place.shard();
+    Replica replica = place.stream().replica();
+    long ticket = replica == null ? shard.table().ticket(result) : replica.ticket(result);
+    change.write(place.stream(), ticket, shard.now());
+    return result;
+  }
+
+  @FunctionalInterface
+  private interface Change {
+    void write(Stream stream, long ticket, long now);
+  }
+
+  @Override
+  public CompletionStage<StreamInfo> update(StreamConfig config) {
+    return change(
+            config.name(),
+            (stream, ticket, now) -> {
+              bytes.heap().require(weight(config) - weight(stream.config()));
+              SourceRewind.rewind(
+                  stream,
+                  places
+                      .get(stream.name())
+                      .shard()
+                      .sources()
+                      .addedWithStart(stream.config(), config));
+              stream.update(config, ticket, now);
+            })
+        .thenCompose(changed -> info(config.name()));
+  }
+
+  @Override
+  public CompletionStage<Void> delete(String name) {
+    return evenOffline(name, place -> place.shard().delete(place.stream()))
+        .thenAccept(ignored -> {});
+  }
+
+  @Override
+  public <T> CompletionStage<T> info(String name, BiFunction<StreamInfo, StoredMessages, T> body) {
+    return with(
+        name,
+        place ->
+            CompletableFuture.completedStage(
+                body.apply(place.shard().info(place.stream(), false), place.stream().messages())));
+  }
+
+  @Override
+  public CompletionStage<Long> purge(String name, Purge purge) {
+    return change(name, (stream, ticket, now) -> stream.purge(purge, ticket, now));
+  }
+
+  @Override
+  public CompletionStage<Void> deleteMessage(String name, long sequence, boolean erase) {
+    return with(
+            name,
+            place ->
+                place.stream().messages().contains(sequence)
+                    ? write(
+                        place,
+                        (stream, ticket, now) -> stream.deleteMessage(sequence, erase, ticket, now))
+                    : CompletableFuture.<Long>failedStage(notThere(place.stream(), sequence)))
+        .thenAccept(
+            count -> {
+              if (count == 0) {
+                throw ErrorCode.SEQUENCE_NOT_FOUND.exception(sequence);
+              }
+            });
+  }
+
+  /** Why a message cannot be deleted, in the words of nats-server for each kind of storage. */
+  private static ApiException notThere(Stream stream, long sequence) {
+    boolean isFile = stream.config().storage() == Storage.FILE;
+    if (isFile && sequence > stream.messages().lastSequence()) {
+      return ErrorCode.MESSAGE_DELETE_FAILED.exception("stream store EOF");
+    }
+    return isFile && sequence < stream.messages().firstSequence()
+        ? ErrorCode.MESSAGE_DELETE_FAILED.exception("no message found")
+        : ErrorCode.SEQUENCE_NOT_FOUND.exception(sequence);
+  }
+
+  @Override
+  public boolean publish(String name, Message message) {
+    Place place = places.get(name);
+    boolean takes = place != null && place.stream().offline().isEmpty();
+    if (takes) {
+      place.publishes().onMessage(message);
+      place.publishes().onBatchEnd();
+    }
+    return takes;
+  }
+
+  /** Has a stream answer a direct get; false unless its only replica is here and allows that. */
+  boolean directGet(String name, Message request) {
+    Place place = places.get(name);
+    boolean answers =
+        place != null
+            && place.stream().offline().isEmpty()
+            && place.config().allowDirect()
+            && place.config().numReplicas() <= 1;
+    if (answers) {
+      place.gets().onMessage(request);
+      place.gets().onBatchEnd();
+    }
+    return answers;
+  }
+
+  @Override
+  public CompletionStage<Void> copy(String name, Consumer<CopyingStream> body) {
+    return change(
+            name,
+            (stream, ticket, now) -> {
+              body.accept(stream.copying());
+              stream.mark(ticket, now);
+            })
+        .thenAccept(ignored -> {});
+  }
+
+  @Override
+  public <T> CompletionStage<T> get(String name, Get get, Function<Record, T> reader) {
+    return with(
+        name,
+        place -> {
+          if (!place.stream().isLatest()) {
+            throw ErrorCode.CLUSTER_NOT_AVAILABLE.exception();
+          }
+          Record record = new Record();
+          StreamMessages messages = place.stream().messages();
+          long sequence = find(messages, get);
+          ReadResult read = sequence == 0 ? ReadResult.DELETED : messages.read(sequence, record);
+          if (read == ReadResult.FAILED && place.stream().isLatest()) {
+            throw ReadResult.failure(sequence);
+          }
+          if (read != ReadResult.FOUND) {
+            // A replica that meets damage stops leading, and the next leader has the message.
+            throw (place.stream().isLatest()
+                    ? ErrorCode.NO_MESSAGE_FOUND
+                    : ErrorCode.CLUSTER_NOT_AVAILABLE)
+                .exception();
+          }
+          return CompletableFuture.completedStage(reader.apply(record));
+        });
+  }
+
+  private static long find(StreamMessages messages, Get get) {
+    if (!get.lastOf().isEmpty()) {
+      return messages.last(get.lastOf());
+    }
+    long from = get.since() > 0 ? messages.firstSince(get.since()) : get.sequence();
+    if (get.nextOf().isEmpty()) {
+      return from;
+    }
+    return get.since() > 0 && from == 0
+        ? 0
+        : messages.next(from, messages.choice(List.of(get.nextOf())));
+  }
+
+  @Override
+  public <T> CompletionStage<T> read(String name, Function<StoredMessages, T> body) {
+    return with(
+        name, place -> CompletableFuture.completedStage(body.apply(place.stream().messages())));
+  }
+
+  @Override
+  public <T> CompletionStage<T> peek(String name, Function<StoredMessages, T> body) {
+    Place place = places.get(name);
+    if (place == null) {
+      return CompletableFuture.failedStage(ErrorCode.STREAM_NOT_FOUND.exception());
+    }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          ErrorCode.STREAM_NOT_FOUND.when(
+              place.shard().table().get(place.stream().number()) != place.stream());
+          return body.apply(place.stream().messages());
+        },
+        place.shard());
+  }
+}

@@ -1,0 +1,463 @@
+package io.natrium.jetstream.host;
+
+import io.natrium.jetstream.config.AccountLimits;
+import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.ingest.OpenBatches;
+import io.natrium.jetstream.ingest.StorageUsage;
+import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.replica.Replicas;
+import io.natrium.jetstream.shard.Shard;
+import io.natrium.jetstream.shard.ShardReplicas;
+import io.natrium.jetstream.shard.ShardSources;
+import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.jetstream.stream.ShardConsumers;
+import io.natrium.jetstream.stream.StoreHasGroupsException;
+import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.shared.log.FileJournals;
+import io.natrium.shared.log.JournalLog;
+import io.natrium.shared.log.MemoryLog;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.raft.LocalPeer;
+import io.natrium.shared.raft.UncleanElection;
+import io.natrium.spi.monitor.HealthCheck;
+import io.natrium.spi.monitor.MonitorRequest;
+import io.natrium.spi.plugin.Handover;
+import io.natrium.spi.plugin.PluginExecutors;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Sessions;
+import io.natrium.spi.store.JournalProvider;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The streams of the server: one shard for those in files, several for those in memory. A shard
+ * begins with its first stream. Thread: any.
+ */
+public final class StreamHost implements HealthCheck {
+
+  /** The share of an account's limits that is left to this server. */
+  public interface Allowance {
+    /**
+     * The max bytes for streams with a number of replicas, -1 for none. With tiers it is compared
+     * with the bytes of that tier here; without, with the bytes of each stream here times its
+     * replicas.
+     */
+    long bytes(String account, Storage kind, int replicas);
+
+    boolean hasTiers(String account);
+  }
+
+  /** What the blocks of a shard in memory are left as, with the version of their format. */
+  private static final String LEFT = "jetstream/memory-v1/";
+
+  private final Supplier<JetStreamOptions> options;
+  private final Path directory;
+  private final AccountClients clients;
+  private final PluginExecutors executors;
+  private final Function<String, Optional<AccountLimits>> limits;
+
+  /** Null unless the server is in a cluster. */
+  private volatile Allowance allowance;
+
+  private final Function<Shard, ShardConsumers> consumers;
+  private final Function<Shard, ShardSources> sources;
+  private final StorageUsage usage;
+  private final OpenBatches batches;
+  private final Map<String, LocalStreams> accounts = new ConcurrentHashMap<>();
+  private final Shard[] memory = new Shard[Shard.MEMORY_SHARDS];
+  private final MemoryLog[] memoryLogs = new MemoryLog[Shard.MEMORY_SHARDS];
+  private JournalProvider journals = new FileJournals();
+  private JournalLog journal;
+  private ScheduledExecutorService workers;
+  private Shard files;
+
+  /** Null unless the server is in a cluster. */
+  private HostedReplicas replicas;
+
+  private UncleanElection.Policy uncleanElections = UncleanElection.Policy.SILENT;
+
+  /** The shards that are open, for threads that must not wait for one to be opened. */
+  private final List<Shard> shards = new CopyOnWriteArrayList<>();
+
+  /** Null unless a server without a cluster opens the store of a cluster's member. */
+  private HostedReplicas leaving;
+
+  private CompletionStage<Void> leftCluster;
+  private volatile boolean isPaused;
+  private boolean isClosed;
+
+  /**
+   * Makes the host. Nothing is opened yet.
+   *
+   * @param options in force
+   * @param directory where streams in files are
+   * @param limits what an account may use, empty if it may not use JetStream
+   * @param sources makes what copies other streams into those of a shard
+   */
+  public StreamHost(
+      Supplier<JetStreamOptions> options,
+      Path directory,
+      Sessions sessions,
+      PluginExecutors executors,
+      Function<String, Optional<AccountLimits>> limits,
+      Function<Shard, ShardConsumers> consumers,
+      Function<Shard, ShardSources> sources) {
+    this.options = options;
+    this.directory = directory;
+    clients =
+        new AccountClients(sessions, account -> !isPaused && limits.apply(account).isPresent());
+    this.executors = executors;
+    this.limits = limits;
+
+    this.consumers = consumers;
+    this.sources = sources;
+    usage = new StorageUsage(null, (kind, copies) -> limit(kind));
+    batches = new OpenBatches(() -> options.get().limits().batches());
+  }
+
+  /**
+   * Sets the kind of journals for streams in files. Those that are open change to it. Blocks until
+   * nothing uses the former kind any more.
+   */
+  public synchronized void use(JournalProvider provider) {
+    journals = provider;
+    if (files != null && !isClosed) {
+      CompletableFuture<Void> changed = new CompletableFuture<>();
+      JournalLog open = journal;
+      files.execute(() -> open.use(provider).thenAccept(changed::complete));
+      files.whenEnded().thenAccept(changed::complete);
+      changed.join();
+    }
+  }
+
+  /**
+   * Recovers the streams in files, if there are any. A server that could not keep any must not
+   * start. Blocks.
+   *
+   * @param peer the id that this server has, or had, in a cluster
+   */
+  public synchronized void open(String peer) throws IOException {
+    try {
+      Files.createDirectories(directory.getParent());
+    } catch (IOException e) {
+      throw new IOException("could not create storage directory: " + e, e);
+    }
+    try {
+      if (replicas != null || !Files.notExists(directory)) {
+        files = openFiles();
+      }
+    } catch (IOException | UncheckedIOException e) {
+      if (!StoreHasGroupsException.isCauseOf(e)) {
+        throw e;
+      }
+      leaveCluster(peer);
+    }
+  }
+
+  /** Recovers the groups, whose client never connects, only to dissolve them. */
+  private void leaveCluster(String peer) throws IOException {
+    workers.shutdown();
+    LocalPeer alone = new LocalPeer(peer, new AccountClient(), "_", LocalPeer.HEARTBEAT);
+    leaving = new HostedReplicas(this, alone, (account, stream, status) -> {});
+    files = openFiles();
+    try {
+      leftCluster.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      files.close().toCompletableFuture().join();
+      throw new IOException("could not take the streams out of their groups", e.getCause());
+    }
+  }
+
+  /** Keeps all streams and consumers unsubscribed. Call it before {@link #open}. */
+  public void pauseClients() {
+    isPaused = true;
+  }
+
+  /** Ends {@link #pauseClients}. */
+  public void resumeClients() {
+    isPaused = false;
+    clients.accounts().forEach(clients::follow);
+  }
+
+  /** Lets the streams have Raft groups. Call it before {@link #open}, and use the result after. */
+  public synchronized Replicas replicate(LocalPeer peer, Replicas.Listener listener) {
+    replicas = new HostedReplicas(this, peer, listener);
+    return replicas;
+  }
+
+  /** Sets who decides on unclean elections. Call it before {@link #open}. */
+  public synchronized void uncleanElections(UncleanElection.Policy policy) {
+    uncleanElections = policy;
+  }
+
+  synchronized UncleanElection.Policy uncleanElections() {
+    return uncleanElections;
+  }
+
+  /** The shard of the store, which a server in a cluster always has. */
+  synchronized Shard files() {
+    return files;
+  }
+
+  /** The accounts that may have streams. */
+  public Set<String> accounts() {
+    return accounts.keySet();
+  }
+
+  private Shard openFiles() throws IOException {
+    Shard shard = new Shard(new FileSetting(), false, named("files"));
+    shard.open();
+    shards.add(shard);
+    return shard;
+  }
+
+  private void openMemory(int at, MemoryLog log) throws IOException {
+    Shard shard = new Shard(new MemorySetting(log), true, named("memory-" + (at + 1)));
+    shard.open();
+    shards.add(shard);
+    memory[at] = shard;
+    memoryLogs[at] = log;
+  }
+
+  /** Goes on with the streams in memory that an earlier start of the plugin has left. Blocks. */
+  public synchronized void takeOver(Handover handover) throws IOException {
+    for (int at = 0; at < memory.length; at++) {
+      List<ByteBuffer> blocks = handover.exchange(LEFT + at, List.of());
+      if (!blocks.isEmpty()) {
+        openMemory(at, new MemoryLog(blocks));
+      }
+    }
+  }
+
+  /**
+   * Leaves the streams in memory with their consumers, once the host is closed. Replicas are not
+   * among them: they come back from their groups.
+   */
+  public synchronized void handOver(Handover handover) {
+    for (int at = 0; at < memory.length; at++) {
+      if (memory[at] != null && memory[at].table().describe(memoryLogs[at]::add)) {
+        handover.exchange(LEFT + at, memoryLogs[at].blocks());
+      }
+    }
+  }
+
+  private ThreadFactory named(String name) {
+    return executors.threads(name);
+  }
+
+  /**
+   * Lets the streams of an account rest while it is gone or may not use JetStream, and go on then.
+   */
+  public void onAccountChanged(String account) {
+    clients.follow(account);
+  }
+
+  /** The streams of an account. */
+  public AccountStreams streams(String account) {
+    return local(account);
+  }
+
+  LocalStreams local(String account) {
+    return accounts.computeIfAbsent(
+        account, name -> new LocalStreams(name, usageOf(name), config -> shard(name, config)));
+  }
+
+  private StorageUsage usageOf(String account) {
+    Allowance share = allowance;
+    return share == null
+        ? new StorageUsage(
+            usage, (kind, copies) -> limits.apply(account).map(each -> each.max(kind)).orElse(-1L))
+        : new StorageUsage(
+            usage,
+            (kind, copies) -> share.bytes(account, kind, copies),
+            () ->
+                share.hasTiers(account)
+                    ? StorageUsage.Billing.BY_TIER
+                    : StorageUsage.Billing.EACH_REPLICA);
+  }
+
+  /** Bytes that an account has on this server in streams with a number of replicas. */
+  public long used(String account, Storage kind, int replicas) {
+    return local(account).bytes().get(kind, replicas);
+  }
+
+  /**
+   * Most bytes of all streams of a kind. Those in memory get half of the heap at most: without room
+   * there the server would end.
+   */
+  public long limit(Storage kind) {
+    long configured = options.get().limits().max(kind);
+    if (kind == Storage.FILE) {
+      return configured;
+    }
+    long room = Runtime.getRuntime().maxMemory() / 2;
+    return configured < 0 ? room : Math.min(configured, room);
+  }
+
+  /** The heap that all streams and consumers take. */
+  public HeapBudget heap() {
+    return usage.heap();
+  }
+
+  /** Bytes that all streams of a kind take. */
+  public long used(Storage kind) {
+    return usage.get(kind);
+  }
+
+  /** Only a restart ends these failures, so they count for every request. */
+  @Override
+  public Optional<Problem> problem(MonitorRequest request) {
+    return shards.stream()
+        .map(shard -> shard.failure().isEmpty() ? shard.table().logFailure() : shard.failure())
+        .filter(failure -> !failure.isEmpty())
+        .findFirst()
+        .map(
+            failure ->
+                new Problem("JetStream " + failure).remedy("see the log, and restart the server"));
+  }
+
+  /** Replaces the limits of accounts by this server's share of them, before {@link #open}. */
+  public void allow(Allowance share) {
+    allowance = share;
+  }
+
+  synchronized Shard shard(String account, StreamConfig config) {
+    if (isClosed) {
+      throw new IllegalStateException("JetStream is ending");
+    }
+    try {
+      if (config.storage() == Storage.FILE) {
+        files = files == null ? openFiles() : files;
+        return files;
+      }
+      int at = Math.floorMod(31 * account.hashCode() + config.name().hashCode(), memory.length);
+      if (memory[at] == null) {
+        openMemory(at, new MemoryLog());
+      }
+      return memory[at];
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Stores what has come, and ends.
+   *
+   * @return completes when all logs are closed
+   */
+  public synchronized CompletionStage<Void> close() {
+    isClosed = true;
+    List<CompletableFuture<Void>> closed = new ArrayList<>();
+    for (Shard shard : memory) {
+      if (shard != null) {
+        closed.add(shard.close().toCompletableFuture());
+      }
+    }
+    if (files != null) {
+      closed.add(files.close().toCompletableFuture());
+    }
+    return CompletableFuture.allOf(closed.toArray(new CompletableFuture<?>[0]))
+        .whenComplete(
+            (done, failure) -> {
+              if (workers != null) {
+                workers.shutdown();
+              }
+            });
+  }
+
+  private abstract class HostSetting implements Shard.Setting {
+
+    @Override
+    public InternalClient client(String account) {
+      return clients.open(account);
+    }
+
+    @Override
+    public ShardConsumers consumers(Shard shard) {
+      return consumers.apply(shard);
+    }
+
+    @Override
+    public ShardReplicas replicas(Shard shard, RecordLog journal) {
+      int sharing = journal instanceof MemoryLog ? Shard.MEMORY_SHARDS : 1;
+      return replicas == null
+          ? null
+          : replicas.of(shard, journal, options.get().cluster().limits(sharing));
+    }
+
+    @Override
+    public ShardSources sources(Shard shard) {
+      return sources.apply(shard);
+    }
+
+    @Override
+    public StreamTable.Listener listener(Shard shard) {
+      return new Subscriptions(shard, StreamHost.this::local, options, batches);
+    }
+  }
+
+  private final class MemorySetting extends HostSetting {
+
+    private final MemoryLog log;
+
+    MemorySetting(MemoryLog log) {
+      this.log = log;
+    }
+
+    @Override
+    public RecordLog open(Executor owner) {
+      return log;
+    }
+  }
+
+  private final class FileSetting extends HostSetting {
+    @Override
+    public ShardReplicas replicas(Shard shard, RecordLog journal) {
+      if (leaving == null) {
+        return super.replicas(shard, journal);
+      }
+      ShardReplicas former = leaving.of(shard, journal, options.get().cluster().limits(1));
+      leftCluster = former.log().leaveCluster();
+      return former;
+    }
+
+    @Override
+    public RecordLog open(Executor owner) throws IOException {
+      workers = executors.pool("store", 2);
+      workers.scheduleWithFixedDelay(clients::findMissing, 1, 1, TimeUnit.SECONDS);
+      journal =
+          new JournalLog(
+              directory,
+              journals,
+              new JournalLog.Settings(
+                  JournalLog.Settings.durable().segmentSize(),
+                  options.get().syncInterval().toMillis(),
+                  options.get().scrubInterval().toMillis(),
+                  options.get().encryption()),
+              owner,
+              workers);
+      return journal;
+    }
+  }
+}

@@ -1,0 +1,190 @@
+package io.natrium.jetstream.host;
+
+import io.natrium.jetstream.config.PersistMode;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.StreamSource;
+import io.natrium.jetstream.direct.DirectGets;
+import io.natrium.jetstream.ingest.OpenBatches;
+import io.natrium.jetstream.ingest.Outbox;
+import io.natrium.jetstream.ingest.Receiver;
+import io.natrium.jetstream.ingest.StorageUsage;
+import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.shard.Shard;
+import io.natrium.jetstream.stream.Replica;
+import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.stream.StreamState;
+import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.MessageSink;
+import io.natrium.spi.session.Subscription;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Subscribes the streams of a shard to their subjects while they are there. Owner: the shard. */
+final class Subscriptions implements StreamTable.Listener {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
+  private static final String DIRECT_GET = "$JS.API.DIRECT.GET.";
+
+  /** The queue group of the replicas and mirrors that answer direct gets. */
+  private static final String READERS = "_sys_";
+
+  private static final int MOST_MESSAGES = 100_000;
+  private static final long MOST_BYTES = 128 << 20;
+
+  /** What a stream is subscribed to. Only a mirror has {@code originGets}. */
+  private record Interest(
+      MessageSink publishes,
+      MessageSink gets,
+      MessageSink originGets,
+      Map<String, Subscription> bySubject) {
+
+    /** What is to be subscribed to with the configuration and the role of a stream. */
+    Map<String, MessageSink> wanted(Stream stream) {
+      StreamConfig config = stream.config();
+      Replica replica = stream.replica();
+      Map<String, MessageSink> wanted = new LinkedHashMap<>();
+      if (!stream.offline().isEmpty()) {
+        return wanted;
+      }
+      if (replica == null || replica.takesPublishes()) {
+        config.subjects().forEach(subject -> wanted.put(subject, publishes));
+      }
+      if (config.allowDirect() && (replica == null || replica.takesGets())) {
+        wanted.put(DIRECT_GET + config.name(), gets);
+        wanted.put(DIRECT_GET + config.name() + ".>", gets);
+      }
+      if (config.mirrorDirect()
+          && stream.copying().isCaughtUp()
+          && (replica == null || replica.takesGets())) {
+        // A mirror of some subjects would say that the others have no message.
+        config
+            .mirror()
+            .filter(
+                origin -> origin.filterSubject().isEmpty() && origin.subjectTransforms().isEmpty())
+            .ifPresent(
+                origin -> {
+                  wanted.putIfAbsent(DIRECT_GET + origin.name(), originGets);
+                  wanted.putIfAbsent(DIRECT_GET + origin.name() + ".>", originGets);
+                });
+      }
+      return wanted;
+    }
+  }
+
+  private final Shard shard;
+  private final Function<String, LocalStreams> accounts;
+  private final Supplier<JetStreamOptions> options;
+  private final OpenBatches batches;
+  private final Map<Stream, Interest> interests = new HashMap<>();
+
+  Subscriptions(
+      Shard shard,
+      Function<String, LocalStreams> accounts,
+      Supplier<JetStreamOptions> options,
+      OpenBatches batches) {
+    this.shard = shard;
+    this.accounts = accounts;
+    this.options = options;
+    this.batches = batches;
+  }
+
+  @Override
+  public Stream make(long number, StreamState state) {
+    StorageUsage usage = accounts.apply(state.account()).bytes();
+    return new Stream(number, state, shard.log(), usage, batches, options.get().domain());
+  }
+
+  @Override
+  public void changed(Stream stream) {
+    Interest interest = interests.computeIfAbsent(stream, this::interest);
+    Outbox outbox = shard.outbox(stream.account());
+    stream.outbox(outbox);
+    subscribe(outbox.client(), stream, interest);
+    if (stream.decides()) {
+      shard.sources().changed(stream.copying());
+    } else {
+      shard.sources().paused(stream.copying());
+    }
+    accounts.apply(stream.account()).put(shard, stream, interest.publishes(), interest.gets());
+  }
+
+  private static void subscribe(InternalClient client, Stream stream, Interest interest) {
+    Map<String, Subscription> present = interest.bySubject();
+    Map<String, MessageSink> wanted = interest.wanted(stream);
+
+    for (String subject : List.copyOf(present.keySet())) {
+      if (!wanted.containsKey(subject)) {
+        client.unsubscribe(present.remove(subject));
+      }
+    }
+    wanted.forEach(
+        (subject, sink) ->
+            present.computeIfAbsent(
+                subject,
+                any ->
+                    client.subscribe(
+                        subject, sink == interest.publishes() ? null : READERS, sink)));
+  }
+
+  private Interest interest(Stream stream) {
+    int messages = options.get().maxBufferedMsgs();
+    long bytes = options.get().maxBufferedSize();
+    stream.copying().onCaughtUp(() -> shard.execute(() -> shard.table().announce(stream)));
+    if (stream.config().persistMode() == PersistMode.ASYNC) {
+      LOG.info(
+          "Stream '{} > {}' may lose its last acknowledged messages with the power, as persist_mode says",
+          stream.account(),
+          stream.name());
+    }
+    return new Interest(
+        shard.entrance(
+            stream, messages > 0 ? messages : MOST_MESSAGES, bytes > 0 ? bytes : MOST_BYTES),
+        shard.readerSink(new DirectGets(stream, shard)),
+        stream.config().mirror().isPresent() || stream.config().isRestoring()
+            ? originGets(stream)
+            : null,
+        new HashMap<>());
+  }
+
+  /**
+   * A mirror passes a get on to an origin on this server, which has the later messages (DGET-08).
+   */
+  private MessageSink originGets(Stream mirror) {
+    LocalStreams streams = accounts.apply(mirror.account());
+    Receiver own = new DirectGets(mirror, shard);
+    return shard.sink(
+        (request, now) -> {
+          String origin = mirror.config().mirror().map(StreamSource::name).orElse(mirror.name());
+          if (!streams.directGet(origin, request)) {
+            own.receive(request, now);
+          }
+        });
+  }
+
+  @Override
+  public void rejected() {
+    shard.sources().rejected();
+  }
+
+  @Override
+  public void removed(Stream stream) {
+    shard.sources().removed(stream.copying());
+    accounts.apply(stream.account()).remove(stream);
+    Interest interest = interests.remove(stream);
+    if (interest != null) {
+      interest.bySubject().values().forEach(each -> stream.outbox().client().unsubscribe(each));
+    }
+  }
+
+  @Override
+  public void alarm(Stream stream, long time) {
+    shard.alarm(stream, time);
+  }
+}

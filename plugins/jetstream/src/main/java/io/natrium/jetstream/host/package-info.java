@@ -1,0 +1,2 @@
+/** The streams of a server: its shards, its accounts and their subscriptions. */
+package io.natrium.jetstream.host;

@@ -1,0 +1,197 @@
+package io.natrium.jetstream.ingest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.jetstream.advisory.Advisories;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.ingest.Publishing.Outcome;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.spi.session.Message;
+import java.util.function.LongConsumer;
+
+/**
+ * Takes what clients publish to a stream: single messages, and those of batches. Owner: the shard.
+ */
+public final class Ingest {
+
+  private static final byte[] NO_SUBJECT = {};
+  private static final int EMPTY_HEADERS = "NATS/1.0\r\n\r\n".length();
+
+  private final PublishTarget stream;
+  private final RecordLog log;
+  private final Publishing publishing;
+  private final AtomicBatches atomic;
+  private final FastBatches fast;
+  private final PublishHeaders headers = new PublishHeaders();
+  private final Record record = new Record();
+  private final Message transformed = new Message();
+  private final Message imported = new Message();
+  private final ScratchBuffer scratch = new ScratchBuffer();
+
+  /** What subjects become, null if they stay as they are. */
+  private TransformedSubjects subjects;
+
+  private Advisories advisories;
+  private LongConsumer onDue = time -> {};
+
+  public Ingest(PublishTarget stream, RecordLog log, Publishing publishing, OpenBatches batches) {
+    this.stream = stream;
+    this.log = log;
+    this.publishing = publishing;
+    subjects = subjects(stream.config());
+    atomic =
+        new AtomicBatches(
+            stream.config(), log, publishing, batches, this::abandoned, time -> onDue.accept(time));
+    fast = new FastBatches(stream, log, publishing, batches, time -> onDue.accept(time));
+  }
+
+  private static TransformedSubjects subjects(StreamConfig config) {
+    return config.subjectTransform().map(TransformedSubjects::new).orElse(null);
+  }
+
+  public void configure(StreamConfig changed) {
+    subjects = subjects(changed);
+    atomic.configure(changed);
+    fast.configure(changed);
+  }
+
+  /** Takes what tells the clients of the account. */
+  public void advisories(Advisories ofAccount) {
+    advisories = ofAccount;
+  }
+
+  /** Sets who is told when a batch may have to be abandoned. */
+  public void onDue(LongConsumer newListener) {
+    onDue = newListener;
+  }
+
+  private void abandoned(String batch, String reason) {
+    if (advisories != null) {
+      String name = stream.name();
+      advisories.tell(
+          "STREAM.BATCH_ABANDONED." + name,
+          "stream_batch_abandoned",
+          out -> {
+            out.name("stream").value(name).name("batch").value(batch);
+            out.name("reason").value(reason);
+          });
+    }
+  }
+
+  /**
+   * Takes a publish.
+   *
+   * @return false if it has to come again once what is in flight is applied
+   */
+  public boolean publish(Message message, long now, Answers answers) {
+    boolean isTaken = take(message, now, answers);
+    release();
+    return isTaken;
+  }
+
+  /** Lets go of the last message, or each stream would keep an array of the inbox alive. */
+  public void release() {
+    headers.release();
+    record.message().wrap(ScratchBuffer.NONE);
+    transformed.wrap(ScratchBuffer.NONE);
+    publishing.check().release();
+    atomic.release();
+    fast.release();
+  }
+
+  private boolean take(Message message, long now, Answers answers) {
+    Message clean = clean(message);
+    if (subjects != null) {
+      clean = transform(clean);
+      headers.read(clean);
+    }
+    Message asked = FastReply.isIn(message) ? message : withOriginalReply(message);
+    if (FastReply.isIn(asked)) {
+      return fast.take(message, asked, clean, headers, now, answers);
+    }
+    Answer answer = answers.next();
+    Outcome outcome;
+    if (headers.has(PublishHeader.BATCH_ID)) {
+      outcome = atomic.take(clean, headers, now, answer);
+    } else {
+      outcome = publishing.decide(clean, headers, now, record, answer);
+      if (outcome == Outcome.STORE) {
+        log.add(record);
+      }
+    }
+    if (outcome == Outcome.WAIT) {
+      return false;
+    }
+    if (message.replyLength() > 0 && !stream.config().noAck()) {
+      answers.add(stream, message);
+    }
+    return true;
+  }
+
+  /** A message with the reply subject that the publisher chose, before any service import. */
+  private Message withOriginalReply(Message message) {
+    Requester requester = Requester.of(message);
+    return requester == null
+        ? message
+        : imported.wrap(requester.reply()).reply(0, requester.reply().length);
+  }
+
+  /** Takes off what is for the server only, and reads the other headers. */
+  private Message clean(Message message) {
+    Message clean = message;
+    byte[] block = message.headerLength() == 0 ? null : PublishHeaders.withoutStatus(message);
+    if (block != null) {
+      clean = Message.of(message.subject(), message.reply(), block, message.payload());
+    }
+    if (headers.read(clean).has(PublishHeader.REQUEST_INFO)) {
+      block = headers.without(PublishHeader.REQUEST_INFO, clean);
+      block = block.length > EMPTY_HEADERS ? block : null;
+      clean = Message.of(message.subject(), message.reply(), block, message.payload());
+      headers.read(clean);
+    }
+    return clean;
+  }
+
+  /** Gives the message the subject that the stream knows it by. */
+  public Message transform(Message message) {
+    byte[] subject = subjects == null ? NO_SUBJECT : subjects.of(message);
+    if (subject.length == 0) {
+      return message;
+    }
+    int headers = message.headerLength();
+    int payload = message.payloadLength();
+    int length = subject.length + headers + payload;
+    byte[] bytes = scratch.of(length);
+    System.arraycopy(subject, 0, bytes, 0, subject.length);
+    int at = subject.length;
+    System.arraycopy(message.buffer(), message.headerOffset(), bytes, at, headers);
+    System.arraycopy(message.buffer(), message.payloadOffset(), bytes, at + headers, payload);
+    transformed.wrap(bytes).subject(0, at).headers(at, headers);
+    return transformed.payload(at + headers, payload);
+  }
+
+  /** Tells a publisher that too much waits for the stream already. */
+  public void refuse(Message publish) {
+    byte[] body = new Answer().rejected(ErrorCode.STREAM_TOO_MANY_REQUESTS.with()).body(stream);
+    byte[] block = "NATS/1.0 429 Too Many Requests\r\n\r\n".getBytes(UTF_8);
+    stream.outbox().send(Message.of(publish.reply(), null, block, body));
+  }
+
+  /** Abandons batches for which nothing came in time; gives when to look again. */
+  public long expire(long now) {
+    return Math.min(atomic.expire(now), fast.expire(now));
+  }
+
+  /** Nothing behind a sequence was stored. */
+  public void rejected(long last) {
+    fast.rejected(last);
+  }
+
+  /** The stream is gone. */
+  public void close() {
+    atomic.close();
+    fast.close();
+  }
+}

@@ -1,0 +1,131 @@
+package io.natrium.jetstream.ingest;
+
+import io.natrium.spi.session.Message;
+import java.util.Arrays;
+
+/** Messages one behind the other, and where their parts are. Belongs to whoever has taken it. */
+public final class Parcel {
+
+  private static final int HEAD = 5;
+
+  /** In place of the length of the payload of a message of which only the reply was kept. */
+  private static final int REFUSED = -1;
+
+  private final byte[] bytes;
+  private int[] heads = new int[32 * HEAD];
+  private Receiver[] receivers = new Receiver[32];
+  private int used;
+  private int count;
+  private Parcel next;
+
+  /** An empty one with room for some bytes. */
+  public Parcel(int size) {
+    bytes = new byte[size];
+  }
+
+  /** Bytes that it has room for when it is empty. */
+  public int size() {
+    return bytes.length;
+  }
+
+  /** Bytes that it still has room for. */
+  public int room() {
+    return bytes.length - used;
+  }
+
+  public int count() {
+    return count;
+  }
+
+  /** The one that came behind it, null for none. */
+  public Parcel next() {
+    return next;
+  }
+
+  public void next(Parcel behind) {
+    next = behind;
+  }
+
+  /** Points a flyweight at a message. */
+  void get(int number, Message into) {
+    int at = number * HEAD;
+    int subject = heads[at];
+    int reply = subject + heads[at + 1];
+    int headers = reply + heads[at + 2];
+    int payload = headers + heads[at + 3];
+    into.wrap(bytes).subject(subject, reply - subject).reply(reply, headers - reply);
+    into.headers(headers, payload - headers).payload(payload, Math.max(0, heads[at + 4]));
+  }
+
+  /** Gives a message to its receiver. */
+  public void pass(int number, Message message, long now) {
+    get(number, message);
+    if (heads[number * HEAD + 4] == REFUSED) {
+      receivers[number].refuse(message);
+    } else {
+      receivers[number].receive(message, now);
+    }
+  }
+
+  /** See {@link Receiver#tryAnswer}. */
+  public boolean tryAnswer(int number, Message message) {
+    get(number, message);
+    return heads[number * HEAD + 4] != REFUSED && receivers[number].tryAnswer(message);
+  }
+
+  /** Copies a message for a receiver. */
+  public void add(Receiver receiver, Message message) {
+    int reply = message.replyLength();
+    int headers = message.headerLength();
+    int at = add(receiver, message.subjectLength(), reply, headers, message.payloadLength());
+    byte[] from = message.buffer();
+    copy(from, message.subjectOffset(), heads[at + 1]);
+    copy(from, message.replyOffset(), reply);
+    copy(from, message.headerOffset(), headers);
+    copy(from, message.payloadOffset(), message.payloadLength());
+  }
+
+  /** Copies a message without its reply, for nobody. */
+  void add(Message message) {
+    int headers = message.headerLength();
+    int at = add(null, message.subjectLength(), 0, headers, message.payloadLength());
+    byte[] from = message.buffer();
+    copy(from, message.subjectOffset(), heads[at + 1]);
+    copy(from, message.headerOffset(), headers);
+    copy(from, message.payloadOffset(), message.payloadLength());
+  }
+
+  /** Copies only the reply of a message that its receiver has to refuse. */
+  public void refuse(Receiver receiver, Message message) {
+    add(receiver, 0, message.replyLength(), 0, REFUSED);
+    copy(message.buffer(), message.replyOffset(), message.replyLength());
+  }
+
+  /** Gives where its head is. */
+  private int add(Receiver receiver, int subject, int reply, int headers, int payload) {
+    if (count == receivers.length) {
+      heads = Arrays.copyOf(heads, heads.length * 2);
+      receivers = Arrays.copyOf(receivers, count * 2);
+    }
+    receivers[count] = receiver;
+    int at = count++ * HEAD;
+    heads[at] = used;
+    heads[at + 1] = subject;
+    heads[at + 2] = reply;
+    heads[at + 3] = headers;
+    heads[at + 4] = payload;
+    return at;
+  }
+
+  private void copy(byte[] from, int offset, int length) {
+    System.arraycopy(from, offset, bytes, used, length);
+    used += length;
+  }
+
+  public void clear() {
+    Arrays.fill(receivers, 0, count, null);
+    used = 0;
+    count = 0;
+    next = null;
+  }
+}

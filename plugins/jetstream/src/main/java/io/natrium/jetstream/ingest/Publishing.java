@@ -1,0 +1,159 @@
+package io.natrium.jetstream.ingest;
+
+import static io.natrium.jetstream.ingest.PublishHeader.MSG_ID;
+
+import io.natrium.jetstream.config.Compression;
+import io.natrium.jetstream.config.PersistMode;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.index.MessageIds;
+import io.natrium.jetstream.index.SubjectIndex;
+import io.natrium.jetstream.messages.Removal;
+import io.natrium.jetstream.messages.StreamListener;
+import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
+import io.natrium.spi.session.Message;
+
+/**
+ * Decides what becomes of a publish: {@link PublishCheck checks} it, and gives it a sequence.
+ * Owner: the shard.
+ */
+public final class Publishing {
+
+  /** What is to be done. */
+  public enum Outcome {
+    /** The record is to be stored, and the answer given then. */
+    STORE,
+    /** The answer is to be given. */
+    ANSWER,
+    /** What is in flight has to be applied first; then the publish is decided again. */
+    WAIT
+  }
+
+  private final long stream;
+  private final StreamMessages messages;
+  private final SubjectIndex subjects;
+  private final InFlight inFlight;
+  private final MessageIds ids;
+  private final PublishCheck check;
+  private final Removal removal = new Removal();
+  private StreamConfig config;
+  private StreamListener listener = StreamListener.NOBODY;
+
+  public Publishing(
+      long stream,
+      StreamConfig config,
+      StreamMessages messages,
+      MessageIds ids,
+      StorageUsage usage) {
+    this.stream = stream;
+    this.config = config;
+    this.messages = messages;
+    this.ids = ids;
+    subjects = messages.subjects();
+    inFlight = new InFlight(messages);
+    check = new PublishCheck(config, messages, inFlight, ids, usage);
+  }
+
+  public void configure(StreamConfig changed) {
+    config = changed;
+    check.configure(changed);
+  }
+
+  public void listener(StreamListener newListener) {
+    listener = newListener;
+  }
+
+  /** What is decided and not in effect yet. */
+  public InFlight inFlight() {
+    return inFlight;
+  }
+
+  /** The checks, for who decides on several messages at once. */
+  public PublishCheck check() {
+    return check;
+  }
+
+  /** Whether the messages of an atomic batch are too long to be stored as a whole. */
+  boolean isTooLong(BatchCheck batch) {
+    return messages.isTooLong(batch.count(), batch.bytes());
+  }
+
+  /** What a message counts for the limits. */
+  long size(Message message) {
+    return messages.size(message);
+  }
+
+  /**
+   * Decides.
+   *
+   * @param message borrowed for the call
+   * @param headers its headers
+   * @param into is made the record to store, valid as long as the message
+   * @param answer is made what the publisher is told
+   */
+  public Outcome decide(
+      Message message, PublishHeaders headers, long now, Record into, Answer answer) {
+    Outcome outcome = check.check(message, headers, now, BatchCheck.NONE, answer);
+    if (outcome == Outcome.STORE) {
+      long sequence = number(check.passed(), headers, now, into);
+      if (config.allowMsgCounter()) {
+        answer.counted(sequence, check.counters().value());
+      } else {
+        answer.stored(sequence);
+      }
+    }
+    return outcome;
+  }
+
+  /** Decides likewise on a message that the server itself makes. */
+  public Outcome accept(
+      Message message, PublishHeaders headers, long now, Record into, Answer answer) {
+    check.trust(true);
+    try {
+      return decide(message, headers, now, into, answer);
+    } finally {
+      check.trust(false);
+    }
+  }
+
+  /** Gives a message that has passed its sequence, and makes the record to store. */
+  public long number(Message message, PublishHeaders headers, long now, Record into) {
+    long sequence = inFlight.take();
+    into.set(RecordType.MESSAGE, stream, sequence, inFlight.time(now));
+    into.async(config.persistMode() == PersistMode.ASYNC);
+    into.compress(config.compression() == Compression.S2);
+    into.with(message);
+    remember(headers, sequence, now);
+    if (config.dropsUnwanted() && !hasEffect(headers) && !listener.wants(into)) {
+      removal.begin().add(sequence, sequence).finish(into, stream, 0, into.time());
+      return sequence;
+    }
+    int subject =
+        subjects.number(message.buffer(), message.subjectOffset(), message.subjectLength());
+    inFlight.add(subject, sequence, messages.size(message));
+    return sequence;
+  }
+
+  /** Whether a message means something to the stream, if nobody else wants it. */
+  private static boolean hasEffect(PublishHeaders headers) {
+    return headers.has(PublishHeader.SCHEDULE)
+        || headers.has(PublishHeader.SCHEDULE_NEXT)
+        || headers.has(PublishHeader.ROLLUP);
+  }
+
+  private void remember(PublishHeaders headers, long sequence, long now) {
+    int length = headers.length(MSG_ID);
+    inFlight.lastId(headers.bytes(), length == 0 ? 0 : headers.offset(MSG_ID), length);
+    if (length > 0 && !config.duplicateWindow().isZero()) {
+      ids.add(headers.bytes(), headers.offset(MSG_ID), length, sequence, now);
+    }
+  }
+
+  /** Nothing that is in flight was stored: goes on from what the stream has. */
+  public void reset(byte[] lastId) {
+    inFlight.reset(lastId);
+    ids.forgetBehind(messages.lastSequence());
+    check.counters().reset();
+  }
+}

@@ -1,0 +1,39 @@
+package io.natrium.jetstream.ingest;
+
+import io.natrium.spi.session.Message;
+
+/** Takes messages of clients on the thread of a shard. */
+@FunctionalInterface
+public interface Receiver {
+
+  /**
+   * Takes a message.
+   *
+   * @param message borrowed for the call
+   * @param now ns since 1970
+   */
+  void receive(Message message, long now);
+
+  /**
+   * Answers a message if that changes nothing and needs no disk. On the publisher's thread, which
+   * has the turn of the shard.
+   *
+   * @param message borrowed for the call
+   * @return false if it did nothing, and the message has to be received
+   */
+  default boolean tryAnswer(Message message) {
+    return false;
+  }
+
+  /**
+   * Learns of a message that was dropped because too many wait.
+   *
+   * @param message has its reply subject only, borrowed for the call
+   */
+  default void refuse(Message message) {}
+
+  /** Name of the stream that keeps the messages, empty for none. */
+  default String stream() {
+    return "";
+  }
+}

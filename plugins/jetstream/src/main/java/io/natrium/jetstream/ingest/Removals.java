@@ -1,0 +1,86 @@
+package io.natrium.jetstream.ingest;
+
+import io.natrium.jetstream.index.MessageIndex.Entry;
+import io.natrium.jetstream.messages.Removal;
+import io.natrium.jetstream.messages.Settling;
+import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+
+/**
+ * Writes and applies the records that remove single messages of a stream, and keeps the settled
+ * messages that wait for such a record. Owner: the shard.
+ */
+public final class Removals {
+
+  private final long stream;
+  private final RecordLog log;
+  private final StreamMessages messages;
+  private final InFlight inFlight;
+  private final Settling settling = new Settling();
+  private final Removal removal = new Removal();
+  private final Record record = new Record();
+  private final Entry entry = new Entry();
+
+  public Removals(long stream, RecordLog log, StreamMessages messages, InFlight inFlight) {
+    this.stream = stream;
+    this.log = log;
+    this.messages = messages;
+    this.inFlight = inFlight;
+  }
+
+  /** The messages that are gone from the stream and still in the log. */
+  public Settling settling() {
+    return settling;
+  }
+
+  /** Takes a settled message out of the stream ahead of its record; false if it is not there. */
+  public boolean settle(long sequence) {
+    long position = messages.detach(sequence);
+    if (position >= 0) {
+      settling.add(sequence, position);
+    }
+    return position >= 0;
+  }
+
+  /** Adds a record of the messages that were settled since the last one. */
+  public void writeSettled(long now) {
+    if (settling.hasMore()) {
+      log.add(settling.write(removal, record, stream, now));
+    }
+  }
+
+  /** Adds a record of a message that is deleted, whose result has the ticket. */
+  public void writeDeletion(long sequence, boolean erase, long ticket, long now) {
+    removal.begin(erase).add(sequence, sequence);
+    log.add(removal.finish(record, stream, ticket, now));
+  }
+
+  /** Adds a record that removes nothing. */
+  public void writeEmpty(long ticket, long now) {
+    log.add(removal.begin().finish(record, stream, ticket, now));
+  }
+
+  /** Puts a record into effect, and returns the number of messages that it has removed. */
+  public long apply(Record stored) {
+    long gone = 0;
+    removal.read(stored);
+    while (removal.next()) {
+      long from = removal.from();
+      if (from > messages.lastSequence()) {
+        messages.skipTo(removal.to());
+        inFlight.skipTo(removal.to());
+        continue;
+      }
+      for (long settled = settling.poll(from); settled >= 0; settled = settling.poll(from)) {
+        log.release(settled);
+        from++;
+      }
+      while (from <= removal.to() && messages.next(from, entry) && entry.sequence <= removal.to()) {
+        from = entry.sequence + 1;
+        gone += messages.remove(entry.sequence, removal.erases()) ? 1 : 0;
+      }
+    }
+    return gone;
+  }
+}

@@ -1,0 +1,32 @@
+package io.natrium.jetstream.ingest;
+
+import java.lang.ref.SoftReference;
+
+/**
+ * An array in which a stream assembles one message at a time. A large one is held softly: any
+ * number of streams may have seen a large message once. Belongs to one thread.
+ */
+public final class ScratchBuffer {
+
+  /** What a flyweight points at between two messages, so that it keeps no large array alive. */
+  public static final byte[] NONE = {};
+
+  private static final int SMALL = 8 << 10;
+
+  private byte[] small = NONE;
+  private SoftReference<byte[]> large = new SoftReference<>(NONE);
+
+  /** An array of at least a length, with any content. The caller must not keep it. */
+  public byte[] of(int length) {
+    if (length <= SMALL) {
+      small = small.length < length ? new byte[Math.min(SMALL, 2 * length)] : small;
+      return small;
+    }
+    byte[] bytes = large.get();
+    if (bytes == null || bytes.length < length) {
+      bytes = new byte[length + length / 4];
+      large = new SoftReference<>(bytes);
+    }
+    return bytes;
+  }
+}

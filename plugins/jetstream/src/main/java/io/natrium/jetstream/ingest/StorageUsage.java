@@ -1,0 +1,142 @@
+package io.natrium.jetstream.ingest;
+
+import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.OrphanConfig;
+import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.config.StreamConfig;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Supplier;
+import java.util.function.ToLongBiFunction;
+
+/** What the streams of an account take, and may take, as part of the server. Thread: any. */
+public final class StorageUsage {
+
+  /** Which bytes of this server count against a limit. */
+  public enum Billing {
+    /** All, once. */
+    TOTAL,
+    /** All, once for each replica of their stream. */
+    EACH_REPLICA,
+    /** Those of the streams with as many replicas. */
+    BY_TIER
+  }
+
+  private static final long REFRESH_NANOS = 250_000_000;
+  private static final int MOST_REPLICAS = 5;
+
+  /** The tier of orphans, which take room on the server and are not billed to their account. */
+  private static final int UNBILLED = 0;
+
+  private final StorageUsage server;
+  private final ToLongBiFunction<Storage, Integer> limits;
+  private final HeapBudget heap;
+  private final AtomicLong memory = new AtomicLong();
+  private final AtomicLong storage = new AtomicLong();
+  private final AtomicLongArray most = new AtomicLongArray(2 * MOST_REPLICAS);
+  private final AtomicLongArray byTier = new AtomicLongArray(2 * MOST_REPLICAS);
+  private final Supplier<Billing> billings;
+  private volatile Billing billing = Billing.TOTAL;
+  private volatile long checked;
+
+  /**
+   * Nothing is in use.
+   *
+   * @param server the usage of all accounts, null for that itself
+   * @param limits most bytes of a kind for a stream with a number of replicas, -1 for any number;
+   *     asked four times a second
+   */
+  public StorageUsage(StorageUsage server, ToLongBiFunction<Storage, Integer> limits) {
+    this(server, limits, () -> Billing.TOTAL);
+  }
+
+  public StorageUsage(
+      StorageUsage server, ToLongBiFunction<Storage, Integer> limits, Supplier<Billing> billings) {
+    this.billings = billings;
+    this.server = server;
+    this.limits = limits;
+    heap = server == null ? new HeapBudget(Runtime.getRuntime().maxMemory()) : server.heap;
+  }
+
+  /** The heap of all accounts. */
+  public HeapBudget heap() {
+    return heap;
+  }
+
+  private AtomicLong of(Storage kind) {
+    return kind == Storage.MEMORY ? memory : storage;
+  }
+
+  /** Bytes in use. */
+  public long get(Storage kind) {
+    return of(kind).get();
+  }
+
+  /** Bytes in use by streams with a number of replicas. */
+  public long get(Storage kind, int replicas) {
+    return byTier.get(slot(kind, replicas));
+  }
+
+  /** Where the bytes of a stream count. */
+  public static int tierOf(StreamConfig stream) {
+    return OrphanConfig.isOrphan(stream.name())
+        ? UNBILLED
+        : Math.max(1, Math.min(MOST_REPLICAS, stream.numReplicas()));
+  }
+
+  /** Counts bytes that come, or go if there are fewer than none. */
+  public void add(Storage kind, int tier, long bytes) {
+    if (bytes != 0) {
+      if (server != null && tier != UNBILLED) {
+        byTier.addAndGet(slot(kind, tier), bytes);
+      }
+      of(kind).addAndGet(bytes);
+      if (server != null) {
+        server.add(kind, tier, bytes);
+      }
+    }
+  }
+
+  /**
+   * Why there is no room for more bytes, null if there is.
+   *
+   * @param now ns since 1970
+   */
+  ApiError problem(StreamConfig stream, long bytes, long now) {
+    if (server != null && server.isOver(stream, 0, now)) {
+      return ErrorCode.INSUFFICIENT_RESOURCES.with();
+    }
+    return isOver(stream, bytes, now) ? ErrorCode.ACCOUNT_RESOURCES_EXCEEDED.with() : null;
+  }
+
+  private boolean isOver(StreamConfig stream, long bytes, long now) {
+    if (now - checked > REFRESH_NANOS) {
+      for (int replicas = 1; replicas <= MOST_REPLICAS; replicas++) {
+        most.set(slot(Storage.MEMORY, replicas), limits.applyAsLong(Storage.MEMORY, replicas));
+        most.set(slot(Storage.FILE, replicas), limits.applyAsLong(Storage.FILE, replicas));
+      }
+      billing = billings.get();
+      checked = now;
+    }
+    long limit = most.get(slot(stream.storage(), stream.numReplicas()));
+    return limit >= 0 && billed(stream.storage(), stream.numReplicas(), bytes) > limit;
+  }
+
+  /** What counts against the limit once a stream has taken more bytes. */
+  private long billed(Storage kind, int replicas, long more) {
+    Billing now = billing;
+    if (now != Billing.EACH_REPLICA) {
+      return more + (now == Billing.TOTAL ? get(kind) : get(kind, replicas));
+    }
+    long sum = more * replicas;
+    for (int tier = 1; tier <= MOST_REPLICAS; tier++) {
+      sum += get(kind, tier) * tier;
+    }
+    return sum;
+  }
+
+  private static int slot(Storage kind, int replicas) {
+    return (kind == Storage.MEMORY ? 0 : MOST_REPLICAS) + Math.max(0, replicas - 1);
+  }
+}

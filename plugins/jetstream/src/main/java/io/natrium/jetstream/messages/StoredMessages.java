@@ -1,0 +1,130 @@
+package io.natrium.jetstream.messages;
+
+import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.index.SubjectPage;
+import io.natrium.shared.log.Record;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/**
+ * The messages of one stream as its consumers see them. Only messages in effect are visible. Owner:
+ * the stream's thread.
+ */
+public interface StoredMessages {
+
+  /** Chooses messages by subject. Made once for a consumer, cheap to ask. */
+  interface Filter {
+
+    /** True if a message with the subject of this record is chosen. */
+    boolean matches(Record message);
+  }
+
+  /**
+   * Makes a filter.
+   *
+   * @param subjects subjects with wildcards, none for all messages
+   */
+  Filter filter(List<String> subjects);
+
+  /** Makes a filter likewise, also for messages that consumers are kept from. */
+  default Filter choice(List<String> subjects) {
+    return filter(subjects);
+  }
+
+  /** Sequence of the first message; one more than the last if there is none. */
+  long firstSequence();
+
+  /**
+   * Sequence of the last message that was stored, whether it is there or not; 0 at the beginning.
+   */
+  long lastSequence();
+
+  /** Sequence of the first chosen message from a sequence on; 0 if there is none. */
+  long next(long from, Filter filter);
+
+  /** Whether a message is there. */
+  boolean contains(long sequence);
+
+  /** Number of chosen messages from a sequence on. */
+  long count(long from, Filter filter);
+
+  /**
+   * Sequence of the first message that is not older than a time in ns since 1970; 0 if none is.
+   *
+   * @throws ApiException if a message that decides it cannot be read at the moment
+   */
+  long firstSince(long time);
+
+  /**
+   * Sequences of the last message of each subject that is chosen, ascending, from a sequence on.
+   */
+  long[] lastPerSubject(long from, Filter filter);
+
+  /**
+   * A page of the subjects that a filter subject chooses.
+   *
+   * @param maxBytes how long the page may be in JSON
+   */
+  SubjectPage subjects(String filter, int offset, int maxCount, long maxBytes);
+
+  /**
+   * Passes the sequences between the first and the last message that are gone, ascending: a million
+   * at most, and fewer with a small heap.
+   */
+  void deleted(LongConsumer each);
+
+  /**
+   * Prepares a read. Call it before anything else is asked about the message.
+   *
+   * @param whenLoaded runs once on the owner thread if this returns false, also after a failure.
+   *     The stream may have changed by then, so the caller starts over
+   * @return true if the next read of the message will not wait for a disk, also if it is gone
+   */
+  default boolean load(long sequence, Runnable whenLoaded) {
+    return true;
+  }
+
+  /**
+   * Reads a message. Blocks unless it is {@linkplain #load loaded}.
+   *
+   * @param into points at it until the next read on this thread
+   */
+  ReadResult read(long sequence, Record into);
+
+  /**
+   * Reads a message for a request that has no way to wait for it.
+   *
+   * @return false if the message is deleted or lost
+   * @throws ApiException if it cannot be read at the moment
+   */
+  default boolean readOrFail(long sequence, Record into) {
+    ReadResult result = read(sequence, into);
+    if (result == ReadResult.FAILED) {
+      throw ReadResult.failure(sequence);
+    }
+    return result == ReadResult.FOUND;
+  }
+
+  /**
+   * Looks up the subject of a message in the index, without I/O.
+   *
+   * @param into has only the subject and the sequence, until the stream changes
+   * @return false if the stream does not have the message
+   */
+  boolean describe(long sequence, Record into);
+
+  /**
+   * Whether this is a damaged replica. A reader must not skip a message then, because the next
+   * leader has it.
+   */
+  default boolean awaitsRepair() {
+    return false;
+  }
+
+  /**
+   * Says that no consumer needs a message any more. A stream with interest or work-queue retention
+   * removes it: at once for its consumers, and in the log with the next batch, for which nothing
+   * waits.
+   */
+  void settled(long sequence);
+}

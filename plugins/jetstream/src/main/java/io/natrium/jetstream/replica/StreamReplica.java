@@ -1,0 +1,378 @@
+package io.natrium.jetstream.replica;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.jetstream.config.Compression;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.ingest.Answers;
+import io.natrium.jetstream.messages.Removal;
+import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.shard.Shard;
+import io.natrium.jetstream.stream.ConsumerReplica;
+import io.natrium.jetstream.stream.Replica;
+import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
+import io.natrium.shared.raft.Group;
+import io.natrium.shared.raft.GroupStatus;
+import io.natrium.shared.raft.Records;
+import io.natrium.shared.raft.ReplicatedState;
+import io.natrium.shared.raft.UncleanElection;
+import io.natrium.spi.session.Message;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A stream as the state of its group. Every replica applies the same records. Only the leader
+ * decides: it takes publishes and requests, and runs timers, sources and consumers. Owner: the
+ * shard.
+ */
+final class StreamReplica implements ReplicatedState, Replica {
+
+  /** With the value {@code any} in the metadata of a stream, followers answer direct gets too. */
+  private static final String DIRECT_GET = "natrium.direct_get";
+
+  private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\n\r\n".getBytes(UTF_8);
+
+  private enum Role {
+    FOLLOWER,
+    /** The stream is getting a group of one; publishes wait until that leads. */
+    FOUNDER,
+    LEADER,
+    /** A leader that only deletes consumers, because one of them needs a newer release. */
+    OFFLINE,
+    /** A leader that has unsubscribed for a transfer. */
+    LEAVING,
+    /** A leader that adds no more records. */
+    FINISHED
+  }
+
+  private final Shard shard;
+  private final Group group;
+  private final Replicas.Listener listener;
+  private final int pieceBytes;
+
+  /** Its own, so that a group without a majority holds up no acknowledgement of another stream. */
+  private Answers answers = new Answers();
+
+  private final Map<Long, CompletableFuture<Long>> tickets = new HashMap<>();
+  private final NavigableSet<Long> settled = new TreeSet<>();
+  private Stream stream;
+  private ConsumerReplica consumers;
+  private StreamSnapshot snapshot;
+  private Role role = Role.FOLLOWER;
+  private boolean hasHandedOver;
+  private long ticketsGiven;
+
+  StreamReplica(Shard shard, Group group, Replicas.Listener listener, int pieceBytes) {
+    this.shard = shard;
+    this.group = group;
+    this.listener = listener;
+    this.pieceBytes = pieceBytes;
+  }
+
+  /** Takes the stream, as a follower. */
+  void attach(Stream given, ConsumerReplica ofStream) {
+    stream = given;
+    consumers = ofStream;
+    snapshot = new StreamSnapshot(given, shard.table(), ofStream, shard.log());
+    given.replica(this);
+    group.account(given.account());
+    given.messages().losses().repairBy(group);
+  }
+
+  @Override
+  public void adopt(boolean isOnlyFounder) {
+    become(isOnlyFounder ? Role.FOUNDER : Role.FOLLOWER);
+    if (!isOnlyFounder) {
+      redirect();
+    }
+  }
+
+  @Override
+  public Group group() {
+    return group;
+  }
+
+  @Override
+  public boolean leads() {
+    return role != Role.FOLLOWER;
+  }
+
+  @Override
+  public boolean decides() {
+    return role == Role.LEADER || role == Role.LEAVING;
+  }
+
+  @Override
+  public boolean takesPublishes() {
+    return role == Role.LEADER || role == Role.FOUNDER;
+  }
+
+  @Override
+  public boolean takesGets() {
+    return takesPublishes() || sharesGets() && group.isInTouch();
+  }
+
+  @Override
+  public boolean sharesGets() {
+    return "any".equals(stream.config().metadata().get(DIRECT_GET));
+  }
+
+  @Override
+  public boolean isLatest() {
+    return role == Role.FOUNDER || group.hasLease();
+  }
+
+  @Override
+  public boolean publish(Message message, long now) {
+    if (!decides()) {
+      turnAway(message);
+      return role != Role.FOUNDER;
+    }
+    group.boundary();
+    group.wake();
+    return stream.publish(message, now, answers);
+  }
+
+  @Override
+  public void turnAway(Message request) {
+    if (hasHandedOver && request.replyLength() > 0 && stream.outbox() != null) {
+      stream.outbox().send(Message.of(request.reply(), null, NO_RESPONDERS, new byte[0]));
+    }
+  }
+
+  @Override
+  public long ticket(CompletableFuture<Long> result) {
+    if (!decides()) {
+      throw ErrorCode.CLUSTER_NOT_AVAILABLE.exception();
+    }
+    tickets.put(++ticketsGiven, result);
+    return ticketsGiven;
+  }
+
+  @Override
+  public void settle(long sequence) {
+    if (decides() && stream.messages().contains(sequence)) {
+      settled.add(sequence);
+      group.wake();
+    }
+  }
+
+  @Override
+  public void flush() {
+    if (role == Role.OFFLINE && stream.offline().isEmpty()) {
+      lead();
+    }
+    if (!settled.isEmpty()) {
+      consumers.flush(); // an ack is committed with the removal that it causes
+      Removal removal = new Removal().begin();
+      settled.forEach(sequence -> removal.add(sequence, sequence));
+      settled.clear();
+      shard.log().add(removal.finish(new Record(), stream.number(), 0, shard.now()));
+    }
+    applied(); // rejections wait for no entry
+  }
+
+  @Override
+  public void prepare(Record record) {
+    record.compress(
+        record.type() == RecordType.MESSAGE && stream.config().compression() == Compression.S2);
+  }
+
+  @Override
+  public Object apply(long index, Record record, long position) {
+    if (StreamTable.isOfConsumer(record.type())) {
+      consumers.apply(record);
+      if (record.type() == RecordType.CONSUMER_DELETED
+          && !stream.offline().isEmpty()
+          && canServe()) {
+        stream.offline("");
+      }
+    } else if (record.type() != RecordType.MESSAGE) {
+      CompletableFuture<Long> waiting = tickets.remove(record.sequence());
+      long result = shard.table().put(stream, record, position);
+      if (waiting != null) {
+        waiting.complete(result);
+      }
+    } else if (stream.hasApplied(record.sequence())) { // the replica has diverged
+      shard.log().release(position);
+      group.damaged();
+    } else {
+      shard.table().put(stream, record, position);
+    }
+    if (!canFollow()) {
+      group.damaged(); // a newer release may apply the record differently, so it has to compare
+    }
+    return null;
+  }
+
+  @Override
+  public boolean canFollow() {
+    return stream == null || stream.unsupported().isEmpty();
+  }
+
+  @Override
+  public boolean canServe() {
+    return canFollow() && consumers.obstacle().isEmpty();
+  }
+
+  @Override
+  public void applied() {
+    if (group.hasLease()) {
+      answers.send();
+    }
+  }
+
+  @Override
+  public void deleting() {
+    consumers.deleting();
+    shard.sources().removed(stream.copying());
+  }
+
+  @Override
+  public boolean rejected() {
+    if (role == Role.FOUNDER) {
+      adopt(false);
+    }
+    return !leads();
+  }
+
+  @Override
+  public void lead() {
+    if (shard.table().stopIfUnsupported(stream)) {
+      consumers.leadOffline();
+      become(Role.OFFLINE);
+      return;
+    }
+    stream.rejected();
+    hasHandedOver = false;
+    role = Role.LEADER;
+    consumers.lead();
+    become(Role.LEADER);
+  }
+
+  @Override
+  public void withdraw() {
+    consumers.withdraw();
+    become(role == Role.OFFLINE ? Role.FINISHED : Role.LEAVING);
+  }
+
+  @Override
+  public void finish() {
+    consumers.finish();
+    hasHandedOver = true;
+    become(Role.FINISHED);
+  }
+
+  @Override
+  public void redirect() {
+    consumers.redirect();
+  }
+
+  @Override
+  public void follow() {
+    // Nobody knows yet what becomes of the publishes in flight, so they get no answer.
+    answers = new Answers();
+    settled.clear();
+    become(Role.FOLLOWER);
+    consumers.follow();
+    stream.follow();
+    List<CompletableFuture<Long>> failed = List.copyOf(tickets.values());
+    tickets.clear();
+    failed.forEach(each -> each.completeExceptionally(ErrorCode.CLUSTER_NOT_AVAILABLE.exception()));
+  }
+
+  @Override
+  public void dissolved() {
+    stream.replica(null);
+    stream.messages().losses().repairBy(null);
+    shard.table().rehost(stream, shard.now());
+  }
+
+  @Override
+  public String title() {
+    return "'" + stream.account() + " > " + stream.name() + "'";
+  }
+
+  private void become(Role next) {
+    role = next;
+    shard.table().announce(stream);
+    shard.alarm(stream, shard.now());
+  }
+
+  @Override
+  public void changed(GroupStatus status) {
+    if (stream != null) {
+      if (sharesGets()) {
+        shard.table().announce(stream);
+      }
+      listener.changed(stream.account(), stream.name(), status);
+    }
+  }
+
+  @Override
+  public boolean hasRoom() {
+    return stream == null || stream.admitsReplicated();
+  }
+
+  @Override
+  public boolean isWhole() {
+    return stream.messages().lost() == 0;
+  }
+
+  @Override
+  public boolean isUnreadable() {
+    return stream.messages().reader().isFailing();
+  }
+
+  @Override
+  public UncleanElection describe(UncleanElection election) {
+    return election.of(stream.account(), stream.name(), stream.messages().losses().listed());
+  }
+
+  @Override
+  public void acceptLoss() {
+    stream.restored();
+    snapshot.dropCorrupt();
+    StreamMessages messages = stream.messages();
+    messages.restored(0, messages.lastSequence(), messages.lastTime(), 0);
+    stream.count();
+  }
+
+  @Override
+  public byte[] losses(boolean isUnfinished) {
+    return snapshot.losses(isUnfinished);
+  }
+
+  @Override
+  public boolean supply(byte[] losses, Records parts) {
+    return snapshot.supply(losses, parts, pieceBytes);
+  }
+
+  @Override
+  public byte[] wish() {
+    return snapshot.wish();
+  }
+
+  @Override
+  public boolean serve(byte[] wish, Records piece) {
+    return snapshot.serve(wish, piece, pieceBytes);
+  }
+
+  @Override
+  public void install(Record record, long position) {
+    snapshot.install(record, position);
+  }
+
+  @Override
+  public boolean installed() {
+    stream.count();
+    return snapshot.installed();
+  }
+}

@@ -1,0 +1,224 @@
+package io.natrium.jetstream.replica;
+
+import io.natrium.jetstream.index.MessageIndex;
+import io.natrium.jetstream.messages.Ranges;
+import io.natrium.jetstream.messages.ReadResult;
+import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.stream.ConsumerReplica;
+import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.stream.StreamState;
+import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.shared.log.Packed;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.RecordType;
+import io.natrium.shared.raft.Records;
+
+/**
+ * Makes one replica of a stream equal to another one, and moves only the messages that it lacks.
+ *
+ * <p>A piece has the configuration and then messages. The piece with the last message that was
+ * asked for goes on with a manifest: the sequences of all messages, the state of the stream, and
+ * its consumers. The receiver removes what the manifest does not list, and asks again for what it
+ * still lacks. So the leader keeps nothing for a transfer, and its stream goes on changing. Owner:
+ * the shard.
+ */
+final class StreamSnapshot {
+
+  /** How adding messages to a piece has ended. */
+  private enum Added {
+    ALL,
+    PIECE_FULL,
+    UNREADABLE
+  }
+
+  private final Stream stream;
+  private final StreamMessages messages;
+  private final StreamTable table;
+  private final ConsumerReplica consumers;
+  private final RecordLog log;
+  private final Record record = new Record();
+  private final MessageIndex.Entry entry = new MessageIndex.Entry();
+
+  /** What the last manifest has shown to be missing. */
+  private Ranges missing = new Ranges();
+
+  /** The last message of the present piece, 0 for none. */
+  private long received;
+
+  private long receivedTime;
+
+  /** The sequences of the manifest in the present piece, null before it. */
+  private Ranges listed;
+
+  StreamSnapshot(Stream stream, StreamTable table, ConsumerReplica consumers, RecordLog log) {
+    this.stream = stream;
+    this.table = table;
+    this.consumers = consumers;
+    this.log = log;
+    messages = stream.messages();
+  }
+
+  /** The sequences that this replica asks for. */
+  byte[] wish() {
+    dropCorrupt();
+    Ranges wanted = missing.without(new Ranges());
+    return wanted.add(messages.lastSequence() + 1, Long.MAX_VALUE).write().toArray();
+  }
+
+  /** The sequences that damage has taken, and those that an unfinished snapshot has not brought. */
+  byte[] losses(boolean isUnfinished) {
+    Ranges lost = lost();
+    if (isUnfinished) {
+      lost.add(messages.lastSequence() + 1, Long.MAX_VALUE);
+    }
+    return lost.write().toArray();
+  }
+
+  /**
+   * Adds the intact ones of the messages that another replica has lost.
+   *
+   * @return false if a read has failed
+   */
+  boolean supply(byte[] losses, Records parts, int full) {
+    return addMessages(losses, parts, full) != Added.UNREADABLE;
+  }
+
+  /** Removes the lost messages that the index still has, if one more read proves them corrupt. */
+  void dropCorrupt() {
+    Ranges suspects = lost();
+    for (int range = 0; range < suspects.count(); range++) {
+      long from = suspects.first(range);
+      while (messages.next(from, entry) && entry.sequence <= suspects.last(range)) {
+        long sequence = entry.sequence;
+        ReadResult read = messages.reader().readOwnCopy(sequence, record);
+        if (read == ReadResult.CORRUPT) {
+          messages.remove(sequence, false);
+        } else if (read == ReadResult.FOUND) {
+          messages.losses().remove(sequence);
+        }
+        from = sequence + 1;
+      }
+    }
+  }
+
+  private Ranges lost() {
+    Ranges lost = new Ranges();
+    messages.losses().forEach(lost::add);
+    return lost;
+  }
+
+  private void remove(Ranges gone, boolean erase) {
+    for (int range = 0; range < gone.count(); range++) {
+      remove(gone.first(range), gone.last(range), erase);
+    }
+  }
+
+  private void remove(long first, long last, boolean erase) {
+    while (messages.next(first, entry) && entry.sequence <= last) {
+      messages.remove(entry.sequence, erase);
+    }
+  }
+
+  /**
+   * Adds the piece for a wish; it takes no more messages once it has {@code full} bytes.
+   *
+   * @return false if a read has failed, so that the piece is not to be sent
+   */
+  boolean serve(byte[] wish, Records piece, int full) {
+    piece.add(
+        StreamState.of(stream.account(), stream.created(), stream.config()).write(record, 0, 0, 0));
+    Added added = addMessages(wish, piece, piece.size() + full);
+    if (added == Added.ALL) {
+      piece.add(Ranges.of(messages).write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
+      piece.add(stream.state(record));
+      consumers.write(piece::add);
+    }
+    return added != Added.UNREADABLE;
+  }
+
+  /** Leaves out corrupt messages; reading one marks the replica as damaged. */
+  private Added addMessages(byte[] sequences, Records piece, int full) {
+    Ranges wanted = Ranges.read(sequences);
+    for (int range = 0; range < wanted.count(); range++) {
+      long from = wanted.first(range);
+      while (messages.next(from, entry) && entry.sequence <= wanted.last(range)) {
+        if (piece.size() >= full) {
+          return Added.PIECE_FULL;
+        }
+        ReadResult read = messages.reader().readOwnCopy(entry.sequence, record);
+        if (read == ReadResult.FAILED) {
+          return Added.UNREADABLE;
+        }
+        if (read == ReadResult.FOUND) {
+          piece.add(record);
+        }
+        from = entry.sequence + 1;
+      }
+    }
+    return Added.ALL;
+  }
+
+  /** Takes a record of a piece. */
+  void install(Record stored, long position) {
+    if (stored.type() == RecordType.MESSAGE) {
+      insert(stored, position);
+      return;
+    }
+    endMessages();
+    if (stored.type() == RecordType.GROUP_DATA) {
+      listed = Ranges.read(Packed.payloadOf(stored));
+    } else if (stored.type() != RecordType.STREAM) {
+      consumers.apply(stored);
+    } else if (listed != null) {
+      adopt(StreamState.read(stored));
+    } else {
+      table.put(stream, stored, position);
+    }
+  }
+
+  private void insert(Record stored, long position) {
+    if (messages.find(stored.sequence(), entry)) { // the index has the damaged copy
+      log.release(entry.position);
+      messages.move(stored.sequence(), position);
+    } else {
+      stream.restore(stored, position);
+    }
+    messages.losses().remove(stored.sequence());
+    received = stored.sequence();
+    receivedTime = stored.time();
+  }
+
+  private void endMessages() {
+    if (received > 0) {
+      messages.restored(
+          0,
+          Math.max(received, messages.lastSequence()),
+          Math.max(receivedTime, messages.lastTime()),
+          0);
+      missing = missing.without(new Ranges().add(0, received));
+      received = 0;
+    }
+  }
+
+  private void adopt(StreamState state) {
+    Ranges own = Ranges.of(messages);
+    Ranges gone = own.without(listed);
+    remove(gone.without(state.erased()), false);
+    remove(gone, true);
+    messages.erased(state.erased());
+    // A damaged copy stays in the index while reads fail, and has to be fetched all the same.
+    missing = listed.without(own.without(lost()));
+    messages.losses().clear();
+    consumers.clear();
+    stream.install(state);
+  }
+
+  /** Ends a piece; returns whether the replica is complete. */
+  boolean installed() {
+    endMessages();
+    boolean isComplete = listed != null && missing.count() == 0;
+    listed = null;
+    return isComplete;
+  }
+}

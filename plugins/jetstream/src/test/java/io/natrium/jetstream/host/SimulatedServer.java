@@ -1,0 +1,244 @@
+package io.natrium.jetstream.host;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.consumer.AccountConsumers;
+import io.natrium.jetstream.consumer.ConsumerDirectory;
+import io.natrium.jetstream.consumer.ConsumerRequests;
+import io.natrium.jetstream.consumer.HostedConsumers;
+import io.natrium.jetstream.ingest.OpenBatches;
+import io.natrium.jetstream.ingest.StorageUsage;
+import io.natrium.jetstream.messages.ReadResult;
+import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.replica.LocalReplicas;
+import io.natrium.jetstream.shard.Shard;
+import io.natrium.jetstream.shard.ShardReplicas;
+import io.natrium.jetstream.stream.ShardConsumers;
+import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.stream.StreamState;
+import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.raft.ConsensusGroup;
+import io.natrium.shared.raft.GroupHost;
+import io.natrium.shared.raft.GroupSpec;
+import io.natrium.shared.raft.GroupStatus;
+import io.natrium.shared.raft.LocalPeer;
+import io.natrium.shared.raft.PeerExchange;
+import io.natrium.shared.raft.UncleanElection;
+import io.natrium.spi.session.InternalClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/** One process of a server: a real shard with streams, consumers and groups, but no thread. */
+final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
+
+  static final String PREFIX = "groups";
+  static final String STREAM = "S";
+
+  private static final long EPOCH = 1_800_000_000 * SimulatedWorld.SECOND;
+
+  final SimulatedJournal journal;
+  final LocalStreams streams;
+  final AccountConsumers consumers;
+
+  /** The ns by which the wall clock is ahead. */
+  long ahead;
+
+  /** Whether this server may lead from a damaged replica. */
+  boolean allowsUncleanElection = true;
+
+  final List<UncleanElection> heldElections = new ArrayList<>();
+
+  private final UncleanElection.Policy uncleanElections =
+      new UncleanElection.Policy() {
+        @Override
+        public boolean isAllowed() {
+          return allowsUncleanElection;
+        }
+
+        @Override
+        public void held(UncleanElection election) {
+          heldElections.add(election);
+        }
+      };
+
+  private final SimulatedWorld world;
+  private final String name;
+  private final GroupHost.Limits limits;
+  private final Consumer<GroupStatus> listener;
+  private final ConsumerDirectory directory = new ConsumerDirectory();
+  private final Shard shard;
+  private long alarm = Long.MAX_VALUE;
+  private long pausedUntil;
+  private boolean isUp = true;
+
+  SimulatedServer(
+      SimulatedWorld world,
+      String name,
+      SimulatedJournal journal,
+      GroupHost.Limits limits,
+      Consumer<GroupStatus> listener) {
+    this.world = world;
+    this.name = name;
+    this.journal = journal;
+    this.limits = limits;
+    this.listener = listener;
+    shard =
+        new Shard(
+            this,
+            false,
+            task ->
+                new Thread() {
+                  @Override
+                  public synchronized void start() {
+                    // the simulation runs the rounds
+                  }
+                });
+    streams = new LocalStreams("A", new StorageUsage(null, (kind, copies) -> -1), config -> shard);
+    consumers = new ConsumerRequests(streams, directory);
+    try {
+      shard.open();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    wakeIn(0);
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  boolean isUp() {
+    return isUp;
+  }
+
+  void crash() {
+    isUp = false;
+    world.disconnect(this);
+  }
+
+  void pause(long time) {
+    pausedUntil = Math.max(pausedUntil, world.now() + time);
+  }
+
+  @Override
+  public void run(Runnable task) {
+    if (world.now() < pausedUntil) {
+      world.after(pausedUntil - world.now(), () -> run(task));
+    } else if (isUp) {
+      task.run();
+      wakeIn(0);
+    }
+  }
+
+  /** Has the shard deal with a request that was just made. */
+  <T> CompletionStage<T> ask(CompletionStage<T> request) {
+    wakeIn(0);
+    return request;
+  }
+
+  private void wakeIn(long delay) {
+    long time = Math.max(pausedUntil, world.now() + delay + 1000);
+    if (time < alarm) {
+      alarm = time;
+      world.after(
+          time - world.now(),
+          () -> {
+            if (alarm == time && isUp) {
+              alarm = Long.MAX_VALUE;
+              wakeIn(time < pausedUntil || shard.round(false) ? 0 : shard.delay());
+            }
+          });
+    }
+  }
+
+  <T> CompletionStage<T> onShard(Function<ShardReplicas, CompletionStage<T>> call) {
+    return ask(
+        CompletableFuture.supplyAsync(() -> call.apply(shard.replicas()), shard)
+            .thenCompose(Function.identity()));
+  }
+
+  /** Opens the replica of the stream. */
+  CompletionStage<ConsensusGroup> open(StreamConfig config, GroupSpec spec) {
+    return onShard(
+        replicas ->
+            stream()
+                .map(CompletableFuture::completedStage)
+                .orElseGet(() -> replicas.create(StreamState.of("A", EPOCH, config), spec))
+                .thenCompose(stream -> replicas.group(stream, spec)));
+  }
+
+  Optional<Stream> stream() {
+    return streams.find(STREAM).filter(any -> isUp);
+  }
+
+  Optional<ConsensusGroup> group() {
+    return stream().map(Stream::replica).map(replica -> replica.group().handle());
+  }
+
+  /** The payloads of the replica by sequence. */
+  Map<Long, String> messages() {
+    Map<Long, String> all = new TreeMap<>();
+    StreamMessages messages = stream().orElseThrow().messages();
+    Record record = new Record();
+    for (long sequence = 1; sequence <= messages.lastSequence(); sequence++) {
+      if (messages.read(sequence, record) == ReadResult.FOUND) {
+        all.put(sequence, new String(record.message().payload(), UTF_8));
+      }
+    }
+    return all;
+  }
+
+  @Override
+  public RecordLog open(Executor owner) {
+    return journal.open(task -> run(() -> owner.execute(task)));
+  }
+
+  @Override
+  public InternalClient client(String account) {
+    return world.client(this);
+  }
+
+  @Override
+  public ShardConsumers consumers(Shard of) {
+    return new HostedConsumers(of, account -> streams, directory, "", false);
+  }
+
+  @Override
+  public StreamTable.Listener listener(Shard of) {
+    JetStreamOptions options = JetStreamOptions.DISABLED;
+    return new Subscriptions(
+        of, account -> streams, () -> options, new OpenBatches(options.limits()::batches));
+  }
+
+  @Override
+  public ShardReplicas replicas(Shard of, RecordLog log) {
+    long started = world.now();
+    PeerExchange exchange =
+        new PeerExchange(new LocalPeer(name, world.client(this), PREFIX, LocalPeer.HEARTBEAT));
+    GroupHost host = new GroupHost(exchange, of, () -> world.now() - started, world.random, limits);
+    host.uncleanElections(uncleanElections);
+    return new LocalReplicas(of, log, host, (account, stream, status) -> listener.accept(status));
+  }
+
+  @Override
+  public LongSupplier clock() {
+    long skew = world.random.nextLong(SimulatedWorld.SECOND);
+    return () -> EPOCH + skew + ahead + world.now();
+  }
+}

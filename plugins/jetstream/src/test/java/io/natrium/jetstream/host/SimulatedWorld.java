@@ -1,0 +1,186 @@
+package io.natrium.jetstream.host;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.MessagePublisher;
+import io.natrium.spi.session.MessageSink;
+import io.natrium.spi.session.PublishResult;
+import io.natrium.spi.session.Subscription;
+import io.natrium.spi.subject.Subjects;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+/** The clock, the events and the network of a simulation. All chance comes from one seed. */
+final class SimulatedWorld {
+
+  static final long MILLISECOND = 1_000_000;
+  static final long SECOND = 1000 * MILLISECOND;
+
+  /** A process on the network. */
+  interface Node {
+    String name();
+
+    /** Runs a task in the process, unless it has ended; later if it is paused. */
+    void run(Runnable task);
+  }
+
+  private record Event(long time, long number, Runnable task) {}
+
+  private record Interest(Node node, String subject, String queue, long delivered, MessageSink sink)
+      implements Subscription {}
+
+  final Random random;
+
+  /** Directions in which servers cannot reach each other, as {@code from + to}. */
+  final Set<String> cuts = new HashSet<>();
+
+  /** Of 100 frames between servers so many are lost; as many come a second time, and late. */
+  int unreliability;
+
+  long latency = MILLISECOND;
+
+  private final PriorityQueue<Event> events =
+      new PriorityQueue<>(Comparator.comparingLong(Event::time).thenComparingLong(Event::number));
+  private final Map<Interest, byte[]> interests = new LinkedHashMap<>();
+  private final StringBuilder history = new StringBuilder();
+  private long now;
+  private long numbered;
+
+  /** The subjects of the advisories that servers would have published. */
+  final List<String> advisories = new ArrayList<>();
+
+  SimulatedWorld(long seed) {
+    random = new Random(new java.util.SplittableRandom(seed).nextLong());
+  }
+
+  long now() {
+    return now;
+  }
+
+  void note(String line) {
+    history.append(now / MILLISECOND).append(' ').append(line).append('\n');
+  }
+
+  String history() {
+    return history.toString();
+  }
+
+  <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  void after(long delay, Runnable task) {
+    events.add(new Event(now + delay, numbered++, task));
+  }
+
+  void pass(long time) {
+    long end = now + time;
+    while (!events.isEmpty() && events.peek().time() <= end) {
+      now = events.peek().time();
+      events.poll().task().run();
+      assertTrue(numbered < 2_000_000, "the servers never come to rest");
+    }
+    now = end;
+  }
+
+  /** Lets time pass until a condition holds, for at most a minute. */
+  void await(String what, BooleanSupplier condition) {
+    for (long end = now + 60 * SECOND; !condition.getAsBoolean(); pass(50 * MILLISECOND)) {
+      assertTrue(now < end, "waited in vain for " + what);
+    }
+  }
+
+  /** Waits for a stage and returns its result. */
+  <T> T await(CompletionStage<T> stage) {
+    CompletableFuture<T> result = stage.toCompletableFuture();
+    await("an answer", result::isDone);
+    return result.join();
+  }
+
+  Subscription subscribe(Node node, String subject, MessageSink sink) {
+    Interest interest = new Interest(node, subject, null, 0, sink);
+    interests.put(interest, subject.getBytes(UTF_8));
+    return interest;
+  }
+
+  void disconnect(Node node) {
+    interests.keySet().removeIf(each -> each.node() == node);
+  }
+
+  /** Sends a message that nobody changes any more. Only frames of groups meet faults. */
+  PublishResult publish(Node from, String to, Message message) {
+    byte[] subject = to.getBytes(UTF_8);
+    boolean isFrame = to.startsWith(SimulatedServer.PREFIX);
+    interests.forEach(
+        (interest, pattern) -> {
+          if (!Subjects.matches(pattern, subject, 0, subject.length)) {
+            return;
+          }
+          Runnable arrival =
+              () ->
+                  interest
+                      .node()
+                      .run(
+                          () -> {
+                            interest.sink().onMessage(message);
+                            interest.sink().onBatchEnd();
+                          });
+          if (!isFrame) {
+            after(MILLISECOND, arrival);
+          } else if (!cuts.contains(from.name() + interest.node().name())) {
+            if (random.nextInt(100) >= unreliability) {
+              after(latency, arrival);
+            }
+            if (random.nextInt(100) < unreliability) {
+              after(random.nextLong(SECOND), arrival);
+            }
+          }
+        });
+    return PublishResult.DELIVERED;
+  }
+
+  /** A client inside a process. */
+  InternalClient client(Node node) {
+    InvocationHandler calls =
+        (proxy, method, given) ->
+            switch (method.getName()) {
+              case "publisher" -> proxy;
+              case "subscribe" -> subscribe(node, (String) given[0], (MessageSink) given[2]);
+              case "unsubscribe" -> interests.remove((Interest) given[0]);
+              // Nobody wants advisories.
+              case "hasInterest" ->
+                  given[0] instanceof byte[] || !advisories.add((String) given[0]);
+              case "publish" -> publish(node, given);
+              default -> true;
+            };
+    Class<?>[] types = {InternalClient.class, MessagePublisher.class};
+    return (InternalClient) Proxy.newProxyInstance(getClass().getClassLoader(), types, calls);
+  }
+
+  private PublishResult publish(Node node, Object[] given) {
+    if (given[0] instanceof Message message) {
+      return publish(node, message.subject(), message.copy());
+    }
+    Message message = (Message) given[1];
+    String reply = new String((byte[]) given[2], 0, (int) given[4], UTF_8);
+    return publish(
+        node,
+        new String((byte[]) given[0], UTF_8),
+        Message.of(message.subject(), reply, message.headers(), message.payload()));
+  }
+}
