@@ -229,7 +229,7 @@ final class LocalStreams implements AccountStreams {
                       .shard()
                       .sources()
                       .addedWithStart(stream.config(), config));
-              stream.update(config, ticket, now);
+              stream.changes().update(config, ticket, now);
             })
         .thenCompose(changed -> info(config.name()));
   }
@@ -251,7 +251,7 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public CompletionStage<Long> purge(String name, Purge purge) {
-    return change(name, (stream, ticket, now) -> stream.purge(purge, ticket, now));
+    return change(name, (stream, ticket, now) -> stream.changes().purge(purge, ticket, now));
   }
 
   @Override
@@ -262,7 +262,8 @@ final class LocalStreams implements AccountStreams {
                 place.stream().messages().contains(sequence)
                     ? write(
                         place,
-                        (stream, ticket, now) -> stream.deleteMessage(sequence, erase, ticket, now))
+                        (stream, ticket, now) ->
+                            stream.changes().deleteMessage(sequence, erase, ticket, now))
                     : CompletableFuture.<Long>failedStage(notThere(place.stream(), sequence)))
         .thenAccept(
             count -> {
@@ -315,7 +316,7 @@ final class LocalStreams implements AccountStreams {
             name,
             (stream, ticket, now) -> {
               body.accept(stream.copying());
-              stream.mark(ticket, now);
+              stream.changes().mark(ticket, now);
             })
         .thenAccept(ignored -> {});
   }

@@ -221,7 +221,7 @@ public final class Shard implements Executor {
     if (stream.replica() != null) {
       stream.replica().deleting();
     }
-    stream.delete(table.ticket(result), now);
+    stream.changes().delete(table.ticket(result), now);
     return result;
   }
 

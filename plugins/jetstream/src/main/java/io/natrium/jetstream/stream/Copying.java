@@ -89,7 +89,7 @@ public final class Copying implements CopyingStream {
 
   @Override
   public void identify(String mirror, String identity) {
-    stream.note(SourcePositions.of(mirror, identity));
+    stream.changes().note(SourcePositions.of(mirror, identity));
   }
 
   @Override

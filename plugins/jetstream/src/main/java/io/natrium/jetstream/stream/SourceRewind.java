@@ -26,7 +26,7 @@ public final class SourceRewind {
         added.stream().filter(name -> stream.copying().position(name).sequence() > 0).toList();
     if (!known.isEmpty()) {
       SourcePositions left = search(stream.messages());
-      known.forEach(name -> stream.note(SourcePositions.of(name, left.get(name))));
+      known.forEach(name -> stream.changes().note(SourcePositions.of(name, left.get(name))));
     }
   }
 

@@ -27,7 +27,6 @@ import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
-import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import java.time.Instant;
 import java.util.Arrays;
@@ -60,15 +59,11 @@ public final class Stream implements PublishTarget {
   private final Copying copying;
   private final Removals removals;
   private final PublishHeaders headers = new PublishHeaders();
-
-  private final Record record = new Record();
+  private final StreamChanges changes;
 
   private StreamConfig config;
   private StoredConfig<StreamConfig> storedConfig;
   private volatile String offline;
-
-  /** The configuration once what is in flight is in effect, null if the stream will be gone. */
-  private StreamConfig upcoming;
 
   /** What publishes messages again, null if nothing does. */
   private Republisher republisher;
@@ -114,6 +109,7 @@ public final class Stream implements PublishTarget {
 
     inFlight = publishing.inFlight();
     removals = new Removals(number, log, messages, inFlight);
+    changes = new StreamChanges(number, account, created, log, removals, inFlight);
     ingest = new Ingest(this, log, publishing, batches);
     copying = new Copying(this, log, publishing, ingest, sources);
     expiry = new Expiry(number, config, log, messages, publishing, ids);
@@ -190,7 +186,7 @@ public final class Stream implements PublishTarget {
 
   /** Whether its deletion is in flight or in effect. */
   public boolean isEnding() {
-    return upcoming == null;
+    return changes.upcoming() == null;
   }
 
   /** Whether the records that it applies were decided by another server, or before a restart. */
@@ -308,7 +304,7 @@ public final class Stream implements PublishTarget {
     }
     if (displaces()) {
       // Gone ahead of its record, it would make room that a recovery does not have.
-      deleteMessage(sequence, false, 0, messages.lastTime());
+      changes.deleteMessage(sequence, false, 0, messages.lastTime());
       return;
     }
     if (removals.settle(sequence)) {
@@ -319,7 +315,7 @@ public final class Stream implements PublishTarget {
 
   /** Whether a new message or configuration may remove an old message to keep a limit. */
   private boolean displaces() {
-    return !config.equals(upcoming)
+    return !config.equals(changes.upcoming())
         || config.maxMsgsPerSubject() > 0
         || config.discard() == Discard.OLD && (config.maxMsgs() > 0 || config.maxBytes() > 0);
   }
@@ -354,7 +350,7 @@ public final class Stream implements PublishTarget {
   void recovered() {
     restored();
     isRecovering = false;
-    upcoming = config;
+    changes.reset(config);
     publishing.reset(lastId);
     count();
   }
@@ -478,46 +474,9 @@ public final class Stream implements PublishTarget {
     schedules.clear();
   }
 
-  /** Adds a record of a purge, whose result has the ticket. */
-  public void purge(AccountStreams.Purge purge, long ticket, long now) {
-    writeSettled(now);
-    log.add(PurgeRecord.write(purge, record, number, ticket, now));
-    if (PurgeRecord.isAll(purge.subject())) {
-      inFlight.skipTo(purge.before() - 1);
-    }
-  }
-
-  /** Adds a record of a message that is deleted, whose result has the ticket. */
-  public void deleteMessage(long sequence, boolean erase, long ticket, long now) {
-    removals.writeDeletion(sequence, erase, ticket, now);
-  }
-
-  /** Adds a record that changes nothing: its result says that those before it are in effect. */
-  public void mark(long ticket, long now) {
-    removals.writeEmpty(ticket, now);
-  }
-
-  /** Adds a record of another configuration, whose result has the ticket. */
-  public void update(StreamConfig changed, long ticket, long now) {
-    writeSettled(now);
-    upcoming = changed;
-    log.add(StreamState.of(account, created, changed).write(record, number, ticket, now));
-  }
-
-  /** Adds a record of positions in other streams beside those it has. */
-  void note(byte[] positions) {
-    if (upcoming != null) { // else the record would create the stream again
-      StreamState state = StreamState.of(account, created, upcoming, positions);
-      log.add(state.write(record, number, 0, created));
-    }
-  }
-
-  /** Adds a record of the end of the stream, whose result has the ticket. */
-  public void delete(long ticket, long now) {
-    upcoming = null;
-    record.set(RecordType.STREAM_DELETED, number, ticket, now);
-    record.message().wrap(new byte[0]).subject(0, 0).headers(0, 0).payload(0, 0);
-    log.add(record);
+  /** What adds the records of requests that change it. */
+  public StreamChanges changes() {
+    return changes;
   }
 
   private void configure(StreamState state) {
@@ -527,7 +486,7 @@ public final class Stream implements PublishTarget {
     StreamConfig changed = state.config();
     republisher = Republisher.of(changed);
     boolean isTighter = changed.maxMsgsPerSubject() != config.maxMsgsPerSubject();
-    upcoming = changed.equals(upcoming) ? changed : upcoming; // so that they compare at once
+    changes.applied(changed);
     acknowledgement = Answer.start(changed.name(), domain);
     usage.add(config.storage(), tier, -counted);
     counted = 0;
@@ -555,7 +514,7 @@ public final class Stream implements PublishTarget {
 
   /** Nothing that was added to the log and not applied is stored. */
   public void rejected() {
-    upcoming = config;
+    changes.reset(config);
     publishing.reset(lastId);
     removals.settling().unwrite();
     if (removals.settling().hasMore()) {

@@ -166,7 +166,7 @@ public final class StreamTable implements RecordLog.Applier {
       }
       if (stream.config().isRestoring() && stream.replica() == null && stream.decides()) {
         LOG.warn("Stream {} is deleted: the server ended while it was restored", stream.name());
-        stream.delete(0, now);
+        stream.changes().delete(0, now);
       }
     }
     consumers.recovered(now);

@@ -45,7 +45,7 @@ class CountersTest {
   void shouldBeginAnewBehindAPurge() {
     count("a", "s.1", "1");
     it.log.store();
-    it.stream.purge(new AccountStreams.Purge("", 0, 0), 0, it.now);
+    it.stream.changes().purge(new AccountStreams.Purge("", 0, 0), 0, it.now);
     it.log.store();
     count("b", "s.1", "1");
     it.log.store();

@@ -168,7 +168,7 @@ class StreamRecoveryTest {
     done.join();
     shard.close().toCompletableFuture().join();
     Shard again = open(directory);
-    change(again, ticket -> streams.get("S1").mark(ticket, again.now()));
+    change(again, ticket -> streams.get("S1").changes().mark(ticket, again.now()));
     assertEquals(Set.of("S1"), streams.keySet());
     again.close().toCompletableFuture().join();
   }
@@ -211,22 +211,22 @@ class StreamRecoveryTest {
     long last = stream.messages().lastSequence();
     long now = shard.now();
     switch (random.nextInt(24)) {
-      case 0 -> change(shard, ticket -> stream.update(config(name).build(), ticket, now));
+      case 0 -> change(shard, ticket -> stream.changes().update(config(name).build(), ticket, now));
       case 1 -> {
         AccountStreams.Purge purge =
             new AccountStreams.Purge(
                 random.nextBoolean() ? "" : name + "." + random.nextInt(SUBJECTS),
                 random.nextBoolean() ? 0 : last + random.nextInt(20) - 10,
                 random.nextInt(3));
-        change(shard, ticket -> stream.purge(purge, ticket, now));
+        change(shard, ticket -> stream.changes().purge(purge, ticket, now));
       }
       case 2, 3, 4 -> {
         long sequence = Math.max(1, last - random.nextInt(30));
-        change(shard, ticket -> stream.deleteMessage(sequence, false, ticket, now));
+        change(shard, ticket -> stream.changes().deleteMessage(sequence, false, ticket, now));
       }
       case 5 -> {
         if (random.nextInt(10) == 0) {
-          change(shard, ticket -> stream.delete(ticket, now));
+          change(shard, ticket -> stream.changes().delete(ticket, now));
         }
       }
       case 6, 7, 8 -> settle(shard, stream);

@@ -121,7 +121,7 @@ class AtomicBatchesTest {
     full.publish("", "s.1");
     full.publish("", "s.1", "Nats-Batch-Id", "a", "Nats-Batch-Sequence", "1");
     assertFalse(full.publish("r", "s.1", last));
-    full.stream.purge(new AccountStreams.Purge("", 0, 0), 0, full.now);
+    full.stream.changes().purge(new AccountStreams.Purge("", 0, 0), 0, full.now);
     full.log.store();
     assertTrue(full.publish("r", "s.1", last));
     full.log.store();

@@ -46,7 +46,7 @@ class CopyingTest {
     it.pass(0);
     assertEquals(2, it.stream.copying().next());
     StreamConfig open = it.stream.config().toBuilder().subjects(List.of("s.>")).build();
-    it.stream.update(open, 0, it.now);
+    it.stream.changes().update(open, 0, it.now);
     it.log.store();
     it.pass(0);
     assertEquals("2", it.messages());
@@ -68,7 +68,7 @@ class CopyingTest {
   void shouldNotCreateADeletedStreamAgain() {
     StreamFixture it = new StreamFixture(config -> config);
     CopyingStream copying = it.stream.copying();
-    it.stream.delete(0, it.now);
+    it.stream.changes().delete(0, it.now);
     copying.identify("O > >", "id");
     it.log.store();
     assertNull(it.stream);
@@ -77,7 +77,7 @@ class CopyingTest {
   @Test
   void shouldKeepAChangeThatIsOnItsWay() {
     StreamFixture it = new StreamFixture(config -> config);
-    it.stream.update(it.stream.config().toBuilder().maxMsgs(7).build(), 0, it.now);
+    it.stream.changes().update(it.stream.config().toBuilder().maxMsgs(7).build(), 0, it.now);
     it.stream.copying().identify("O > >", "id");
     it.log.store();
     assertEquals(7, it.stream.config().maxMsgs());

@@ -138,7 +138,7 @@ class SchedulesTest {
   void shouldPurgeSchedulesThatConsumersDoNotSee() {
     StreamFixture of = with(Retention.WORKQUEUE);
     of.store("s.1", "Nats-Schedule", "@every 1s", "Nats-Schedule-Target", "s.target");
-    of.stream.purge(new AccountStreams.Purge("s.1", 0, 0), 0, of.now);
+    of.stream.changes().purge(new AccountStreams.Purge("s.1", 0, 0), 0, of.now);
     of.log.store();
     assertEquals(0, of.stream.messages().count());
   }

@@ -84,7 +84,7 @@ class StreamHeapTest {
     long empty = on.usage.heap().used();
     int count = fill(on);
 
-    on.stream.purge(new AccountStreams.Purge("", 0, 0), 0, on.now);
+    on.stream.changes().purge(new AccountStreams.Purge("", 0, 0), 0, on.now);
     on.log.store();
 
     assertTrue(on.usage.heap().used() - empty < ROOM / 50);

@@ -143,7 +143,7 @@ class StreamTest {
     StreamFixture it = new StreamFixture(config -> config);
     it.store("s.1");
     it.publish("a", "s.1");
-    it.stream.purge(new AccountStreams.Purge("", 100, 0), 0, it.now);
+    it.stream.changes().purge(new AccountStreams.Purge("", 100, 0), 0, it.now);
     it.publish("b", "s.1");
     it.log.store();
     assertEquals("a 2 b 100", it.answer());
@@ -158,7 +158,7 @@ class StreamTest {
     assertEquals("1", it.store("s.1"));
     assertEquals("2", it.store("s.1"));
     assertEquals("error 10002", it.store("s.1"));
-    it.stream.purge(new AccountStreams.Purge("", 0, 0), 0, it.now);
+    it.stream.changes().purge(new AccountStreams.Purge("", 0, 0), 0, it.now);
     it.log.store();
     assertEquals("3", it.store("s.1"));
   }
@@ -227,7 +227,7 @@ class StreamTest {
       on.store("s." + i);
     }
     assertEquals("error 10023", on.store("s.more"));
-    on.stream.purge(new AccountStreams.Purge("", 0, 0), 0, on.now);
+    on.stream.changes().purge(new AccountStreams.Purge("", 0, 0), 0, on.now);
     on.log.store();
     assertEquals(Long.toString(on.stream.lastGiven() + 1), on.store("s.more"));
   }

@@ -1,0 +1,97 @@
+package io.natrium.jetstream.stream;
+
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.ingest.InFlight;
+import io.natrium.jetstream.ingest.Removals;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.RecordType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds the records of requests that change a stream, and knows the configuration that they lead to.
+ * Owner: the shard.
+ */
+public final class StreamChanges {
+
+  private final long number;
+  private final String account;
+  private final long created;
+  private final RecordLog log;
+  private final Removals removals;
+  private final InFlight inFlight;
+  private final Record record = new Record();
+  private @Nullable StreamConfig upcoming;
+
+  StreamChanges(
+      long number,
+      String account,
+      long created,
+      RecordLog log,
+      Removals removals,
+      InFlight inFlight) {
+    this.number = number;
+    this.account = account;
+    this.created = created;
+    this.log = log;
+    this.removals = removals;
+    this.inFlight = inFlight;
+  }
+
+  /** The configuration once what is in flight is in effect, null if the stream will be gone. */
+  @Nullable StreamConfig upcoming() {
+    return upcoming;
+  }
+
+  /** Nothing is in flight, and this configuration is in effect. */
+  void reset(StreamConfig config) {
+    upcoming = config;
+  }
+
+  /** A configuration has taken effect. */
+  void applied(StreamConfig changed) {
+    upcoming = changed.equals(upcoming) ? changed : upcoming; // so that they compare at once
+  }
+
+  /** Adds a record of a purge, whose result has the ticket. */
+  public void purge(AccountStreams.Purge purge, long ticket, long now) {
+    removals.writeSettled(now);
+    log.add(PurgeRecord.write(purge, record, number, ticket, now));
+    if (PurgeRecord.isAll(purge.subject())) {
+      inFlight.skipTo(purge.before() - 1);
+    }
+  }
+
+  /** Adds a record of a message that is deleted, whose result has the ticket. */
+  public void deleteMessage(long sequence, boolean erase, long ticket, long now) {
+    removals.writeDeletion(sequence, erase, ticket, now);
+  }
+
+  /** Adds a record that changes nothing: its result says that those before it are in effect. */
+  public void mark(long ticket, long now) {
+    removals.writeEmpty(ticket, now);
+  }
+
+  /** Adds a record of another configuration, whose result has the ticket. */
+  public void update(StreamConfig changed, long ticket, long now) {
+    removals.writeSettled(now);
+    upcoming = changed;
+    log.add(StreamState.of(account, created, changed).write(record, number, ticket, now));
+  }
+
+  /** Adds a record of positions in other streams beside those it has. */
+  void note(byte[] positions) {
+    if (upcoming != null) { // else the record would create the stream again
+      StreamState state = StreamState.of(account, created, upcoming, positions);
+      log.add(state.write(record, number, 0, created));
+    }
+  }
+
+  /** Adds a record of the end of the stream, whose result has the ticket. */
+  public void delete(long ticket, long now) {
+    upcoming = null;
+    record.set(RecordType.STREAM_DELETED, number, ticket, now);
+    record.message().wrap(new byte[0]).subject(0, 0).headers(0, 0).payload(0, 0);
+    log.add(record);
+  }
+}
