@@ -9,6 +9,7 @@ import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.StreamRules;
+import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.jetstream.index.SubjectPage;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
@@ -226,10 +228,13 @@ final class StreamEndpoints {
       return !deleted && subjects.isEmpty();
     }
 
-    SubjectPage page(StoredMessages messages) {
-      return subjects.isEmpty()
-          ? SubjectPage.EMPTY
-          : messages.subjects(subjects, offset, SUBJECTS, SUBJECT_BYTES);
+    /** Takes a snapshot on the shard. The thread that writes the answer sorts it. */
+    Supplier<SubjectPage> page(StoredMessages messages) {
+      if (subjects.isEmpty()) {
+        return () -> SubjectPage.EMPTY;
+      }
+      SubjectListing listing = messages.subjects(subjects);
+      return () -> SubjectPage.of(listing, offset, SUBJECTS, SUBJECT_BYTES);
     }
 
     long[] gone(StoredMessages messages) {
@@ -256,8 +261,9 @@ final class StreamEndpoints {
   }
 
   private Consumer<JsonOut> answer(
-      ApiCall call, StreamInfo info, SubjectPage page, long[] deleted) {
+      ApiCall call, StreamInfo info, Supplier<SubjectPage> subjects, long[] deleted) {
     return out -> {
+      SubjectPage page = subjects.get();
       new Page<>(page.total(), page.offset(), page.limit(), List.of()).write(out);
       StreamInfoJson own = json.in(call.account().name());
       own.write(info, new Details(page.counts(), deleted), out);

@@ -57,7 +57,6 @@ record Start(long first, long resume) {
     if (config.filterSubject().isEmpty() && config.filterSubjects().isEmpty()) {
       return messages.lastSequence();
     }
-    long[] lasts = messages.lastPerSubject(messages.firstSequence(), filter);
-    return lasts.length == 0 ? 0 : lasts[lasts.length - 1];
+    return messages.last(filter);
   }
 }

@@ -283,7 +283,7 @@ public final class DirectGets implements Receiver {
     if (upTo == 0) {
       upTo = messages.lastSequence();
     }
-    long[] lasts = messages.lasts(request.multiLast(), upTo);
+    long[] lasts = messages.lasts(request.multiLast(), upTo, MOST_SUBJECTS + 1);
     if (lasts.length > MOST_SUBJECTS) {
       return "413 Too Many Results";
     }

@@ -4,7 +4,7 @@ package io.natrium.jetstream.index;
  * Some messages that follow each other in a stream, in columns. A message that is removed stays
  * until the block is written anew. Owner: the shard.
  */
-abstract class Block {
+abstract class Block implements SubjectSummary {
 
   static final int SEQUENCE = 0;
   static final int POSITION = 1;
@@ -27,9 +27,6 @@ abstract class Block {
 
   /** Gives a message another position. */
   abstract void move(int at, long position);
-
-  /** False if no message has the subject. */
-  abstract boolean mayHave(int subject);
 
   /** What it takes on heap, roughly. */
   abstract long bytes();

@@ -36,6 +36,11 @@ public final class MessageIndex {
   @FunctionalInterface
   public interface Choice {
     boolean chooses(int subject);
+
+    /** False if it chooses none of some messages, so that they are skipped. */
+    default boolean mayBeAmong(SubjectSummary summary) {
+      return true;
+    }
   }
 
   private static final int TIME_SHIFT = 20;
@@ -194,15 +199,26 @@ public final class MessageIndex {
     return false;
   }
 
-  /** Looks for the first message with a subject from a sequence on. */
-  public boolean next(long from, int subject, Entry into) {
-    for (int number = find(from); number <= end; number++) {
+  /** Whether a block and all behind it begin after a sequence. */
+  private boolean isBehind(int number, long sequence) {
+    return number < end
+        ? firsts[number] > sequence
+        : open.count() == 0 || open.sequence(0) > sequence;
+  }
+
+  /** The place behind the last message of a block up to a sequence. */
+  private static int limit(Block block, long to) {
+    return block.sequence(block.count() - 1) <= to ? block.count() : block.at(to + 1);
+  }
+
+  /** Looks for the first message with a subject from one sequence to another. */
+  public boolean next(long from, long to, int subject, Entry into) {
+    for (int number = find(from); number <= end && !isBehind(number, to); number++) {
       Block block = block(number);
       if (!block.mayHave(subject)) {
         continue;
       }
-      int count = block.count();
-      for (int at = count == 0 ? 0 : block.at(from); at < count; at++) {
+      for (int at = block.at(from), limit = limit(block, to); at < limit; at++) {
         if (block.value(Block.SUBJECT, at) == subject && block.isLive(at)) {
           into.set(block, at);
           return true;
@@ -212,12 +228,14 @@ public final class MessageIndex {
     return false;
   }
 
-  /** Looks for the first chosen message from a sequence on. */
-  public boolean next(long from, Choice choice, Entry into) {
-    for (int number = find(from); number <= end; number++) {
+  /** Looks for the first chosen message from one sequence to another. */
+  public boolean next(long from, long to, Choice choice, Entry into) {
+    for (int number = find(from); number <= end && !isBehind(number, to); number++) {
       Block block = block(number);
-      int count = block.count();
-      for (int at = count == 0 ? 0 : block.at(from); at < count; at++) {
+      if (!choice.mayBeAmong(block)) {
+        continue;
+      }
+      for (int at = block.at(from), limit = limit(block, to); at < limit; at++) {
         if (block.isLive(at) && choice.chooses((int) block.value(Block.SUBJECT, at))) {
           into.set(block, at);
           return true;
@@ -227,13 +245,15 @@ public final class MessageIndex {
     return false;
   }
 
-  /** Counts chosen messages from a sequence on. */
-  public long count(long from, Choice choice) {
+  /** Counts chosen messages from one sequence to another. */
+  public long count(long from, long to, Choice choice) {
     long found = 0;
-    for (int number = find(from); number <= end; number++) {
+    for (int number = find(from); number <= end && !isBehind(number, to); number++) {
       Block block = block(number);
-      int count = block.count();
-      for (int at = count == 0 ? 0 : block.at(from); at < count; at++) {
+      if (!choice.mayBeAmong(block)) {
+        continue;
+      }
+      for (int at = block.at(from), limit = limit(block, to); at < limit; at++) {
         if (block.isLive(at) && choice.chooses((int) block.value(Block.SUBJECT, at))) {
           found++;
         }
@@ -260,9 +280,9 @@ public final class MessageIndex {
     return found;
   }
 
-  /** Looks for the last message with a subject before a sequence. */
-  public boolean previous(long before, int subject, Entry into) {
-    for (int number = find(before); number >= start; number--) {
+  /** Looks for the last message with a subject before a sequence. None is before {@code floor}. */
+  public boolean previous(long before, long floor, int subject, Entry into) {
+    for (int number = find(before), lowest = find(floor); number >= lowest; number--) {
       Block block = block(number);
       if (!block.mayHave(subject)) {
         continue;

@@ -78,7 +78,12 @@ final class OpenBlock extends Block {
   }
 
   @Override
-  boolean mayHave(int subject) {
+  public boolean mayHave(int subject) {
+    return true;
+  }
+
+  @Override
+  public boolean mayHaveBetween(int min, int max) {
     return true;
   }
 }

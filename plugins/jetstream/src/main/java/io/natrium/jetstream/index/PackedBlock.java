@@ -22,6 +22,8 @@ final class PackedBlock extends Block {
   private final int count;
   private final long[] words;
   private final long[] filter;
+  private final int minSubject;
+  private final int maxSubject;
 
   /** Positions while messages move one after another, null before and after. */
   private long[] moving;
@@ -46,7 +48,16 @@ final class PackedBlock extends Block {
     for (int column = 0; column < COLUMNS; column++) {
       write(column, source.column(column));
     }
-    filter = filter(source.column(SUBJECT), count);
+    long[] subjects = source.column(SUBJECT);
+    long min = subjects[0];
+    long max = min;
+    for (int i = 1; i < count; i++) {
+      min = Math.min(min, subjects[i]);
+      max = Math.max(max, subjects[i]);
+    }
+    minSubject = (int) min;
+    maxSubject = (int) max;
+    filter = filter(subjects, count, min == max);
   }
 
   /** Finds a line below all values; gives the bits that the largest distance needs. */
@@ -84,12 +95,7 @@ final class PackedBlock extends Block {
     }
   }
 
-  private static long[] filter(long[] subjects, int count) {
-    long low = subjects[0];
-    boolean isOne = true;
-    for (int i = 1; i < count; i++) {
-      isOne &= subjects[i] == low;
-    }
+  private static long[] filter(long[] subjects, int count, boolean isOne) {
     int bits = isOne ? Long.SIZE : Integer.highestOneBit(Math.max(8, count * 2 - 1)) * FILTERED;
     long[] filter = new long[bits >>> 6];
     for (int i = 0; i < count; i++) {
@@ -115,14 +121,22 @@ final class PackedBlock extends Block {
   }
 
   @Override
-  boolean mayHave(int subject) {
+  public boolean mayHave(int subject) {
+    if (!mayHaveBetween(subject, subject)) {
+      return false;
+    }
     long hash = hash(subject);
     return isSet(filter, hash) && isSet(filter, hash >>> 16) && isSet(filter, hash >>> 32);
   }
 
   @Override
+  public boolean mayHaveBetween(int min, int max) {
+    return min <= maxSubject && max >= minSubject;
+  }
+
+  @Override
   long bytes() {
-    return 80
+    return 88
         + 8L * (words.length + filter.length); // only one block at a time has moving positions
   }
 

@@ -1,65 +1,48 @@
 package io.natrium.jetstream.index;
 
-import io.natrium.spi.subject.Subjects;
+import static io.natrium.jetstream.index.SubjectBlocks.slot;
+
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The subjects of a stream as numbers, and what is known of each: how many messages it has, and the
- * first and the last of them. Some 60 bytes a subject beside its text. A number is used again when
- * its subject has no messages any more. Owner: the shard.
+ * first and the last of them. A subject with one message takes about 20 bytes, the part of its text
+ * that its neighbours do not share, and 2.5 bytes for each token that varies. A number is used
+ * again when its subject has no messages any more. Owner: the shard.
  */
 public final class SubjectIndex {
 
+  /** The number of no subject. */
   public static final int NONE = -1;
 
-  private static final int SMALLEST = 4;
+  /** The most sequences that {@link #sequences} writes. */
+  public static final int MAX_SEQUENCES = SubjectHistories.MAX_GAPS + 1;
 
-  /** Bytes in front of a text for its length. */
-  private static final int LENGTH = 2;
+  /** Bytes of a new subject beside its text, at most, averaged over a block. */
+  private static final int OVERHEAD = 64;
 
-  /** Bytes of a subject in all columns. */
-  private static final int COLUMNS = 44;
+  /** Bytes that a subject takes more once one in its block has a second message. */
+  private static final int HISTORY_BYTES = 8;
 
-  /** An array of this length grows by a quarter and does not double, so that it wastes less. */
-  private static final int LARGE = 1 << 16;
+  /** An index that is empty and smaller than this keeps its arrays. */
+  private static final int SMALL = 64 << 10;
 
-  /** No heap admits more text, so that messages in flight still fit into one array. */
-  private static final int MAX_TEXT = Integer.MAX_VALUE / 8 * 7;
-
-  /** So that nobody can choose subjects that fall together. */
+  /** So that nobody can choose subjects whose hashes collide. */
   private final long seed = ThreadLocalRandom.current().nextLong();
 
-  /** One more than the number by hash, 0 for a free place; a power of two. */
-  private int[] table = new int[SMALLEST * 2];
+  private final SubjectsInFlight inFlight = new SubjectsInFlight();
+  private SubjectBlocks blocks = new SubjectBlocks();
+  private SubjectTable table = new SubjectTable(blocks);
+  private TokenIndex tokens = new TokenIndex(blocks, seed);
 
-  private final CachingFilters filters = new CachingFilters();
+  /** A key with one value has two for a moment with each put, which must not allocate. */
+  private @Nullable SubjectHistories spare;
 
-  private int[] hashes = new int[SMALLEST];
-
-  /** Where the text is; of a free number the next free one. */
-  private int[] places = new int[SMALLEST];
-
-  /** The age of the index when the number was given. */
-  private int[] births = new int[SMALLEST];
-
-  private int[] counts = new int[SMALLEST];
-  private long[] firsts = new long[SMALLEST];
-  private long[] lasts = new long[SMALLEST];
-
-  /** How many messages are in flight, and the last of them. */
-  private int[] flights = new int[SMALLEST];
-
-  private long[] latests = new long[SMALLEST];
-
-  private byte[] text = new byte[SMALLEST * 16];
-  private int textEnd;
-  private int textDead;
-
-  /** Numbers below this one have been given. */
-  private int given;
-
-  private int free = NONE;
+  private int blocksWithHistories;
+  private boolean tracksHistory;
   private int size;
 
   /**
@@ -68,93 +51,51 @@ public final class SubjectIndex {
    */
   private int recent = NONE;
 
-  private int age;
-
-  /** {@link #trim} looks again when no more subjects than this are left. */
-  private int trimAt;
+  /** Takes the stream's limit of messages per subject, which is not positive if there is none. */
+  public void maxPerSubject(long max) {
+    tracksHistory = max > 1 && max <= SubjectHistories.MAX_GAPS;
+  }
 
   /** How many subjects have messages, or will have. */
   public int size() {
     return size;
   }
 
-  public CachingFilters filters() {
-    return filters;
+  /** All numbers are below this one. */
+  public int end() {
+    return blocks.end();
   }
 
   /** Bytes of heap that the index takes, with its unused room. */
   public long memory() {
-    return (long) COLUMNS * hashes.length + 4L * table.length + text.length + filters.memory();
+    return blocks.memory() + table.memory() + tokens.memory() + inFlight.memory();
   }
 
-  /** Bytes by which a new subject of a length would make the index grow. */
-  public long growth(int length) {
-    long bytes = lacksNumber() ? (long) COLUMNS * (enlarged(given) - given) : 0;
-    bytes += lacksSlot() ? 4L * table.length : 0;
-    if (!lacksText(length)) {
-      return bytes;
-    }
-    long room = textRoom(length);
-    return room > MAX_TEXT ? Long.MAX_VALUE / 4 : bytes + Math.max(0, room - text.length);
+  /** Bytes by which a new subject of a length makes the index grow, at most. */
+  public static long growth(int length) {
+    return OVERHEAD + length + length / 4;
   }
 
-  /** Bytes of the largest array that would be copied for that, and is there twice meanwhile. */
-  public long copied(int length) {
-    return Math.max(lacksText(length) ? text.length : 0, 8L * hashes.length);
-  }
-
-  private boolean lacksNumber() {
-    return free == NONE && given == hashes.length;
-  }
-
-  private boolean lacksSlot() {
-    return size >= table.length / 2;
-  }
-
-  private boolean lacksText(int length) {
-    return text.length - textEnd < length + LENGTH;
-  }
-
-  /** How long the array of texts is made when it lacks room for one more of a length. */
-  private long textRoom(int length) {
-    return Math.max(SMALLEST * 16, enlarged((long) textEnd - textDead + length + LENGTH));
-  }
-
-  private static long enlarged(long length) {
-    return length < LARGE ? 2 * length : length + length / 4;
-  }
-
-  /** All numbers are below this one. */
-  public int end() {
-    return given;
-  }
-
-  /** Grows with every subject that comes. */
-  public int age() {
-    return age;
+  /** Bytes by which so many messages on known subjects make the index grow, at most. */
+  public long growthByHistory(long messages) {
+    long lacking = Math.max(0, size / SubjectTexts.SLOTS - blocksWithHistories);
+    return Math.min(messages, lacking) * SubjectTexts.SLOTS * HISTORY_BYTES;
   }
 
   /** The number of a subject, {@link #NONE} if it has no messages. */
   public int find(byte[] bytes, int offset, int length) {
     return isRecent(bytes, offset, length)
         ? recent
-        : find(bytes, offset, length, hash(bytes, offset, length));
+        : find(hash(bytes, offset, length), bytes, offset, length);
   }
 
   private boolean isRecent(byte[] bytes, int offset, int length) {
-    return recent != NONE && isUsed(recent) && is(recent, bytes, offset, length);
+    return recent != NONE && blocks.is(recent, bytes, offset, length);
   }
 
-  private int find(byte[] bytes, int offset, int length, int hash) {
-    int mask = table.length - 1;
-    for (int at = hash & mask; table[at] != 0; at = at + 1 & mask) {
-      int number = table[at] - 1;
-      if (hashes[number] == hash && is(number, bytes, offset, length)) {
-        recent = number;
-        return number;
-      }
-    }
-    return NONE;
+  private int find(int hash, byte[] bytes, int offset, int length) {
+    recent = table.find(hash, bytes, offset, length);
+    return recent;
   }
 
   /** The number of a subject, which is given one if it has none. */
@@ -163,178 +104,106 @@ public final class SubjectIndex {
       return recent;
     }
     int hash = hash(bytes, offset, length);
-    int known = find(bytes, offset, length, hash);
-    return known == NONE ? add(bytes, offset, length, hash) : known;
-  }
-
-  private boolean is(int number, byte[] bytes, int offset, int length) {
-    int at = places[number];
-    return lengthAt(at) == length
-        && Arrays.equals(text, at + LENGTH, at + LENGTH + length, bytes, offset, offset + length);
-  }
-
-  private int lengthAt(int place) {
-    return (text[place] & 0xff) << 8 | text[place + 1] & 0xff;
+    int number = find(hash, bytes, offset, length);
+    if (number == NONE) {
+      number = blocks.freeNumber();
+      add(number, hash, bytes, offset, length);
+    }
+    return number;
   }
 
   private int hash(byte[] bytes, int offset, int length) {
     return (int) KeyedHash.of(seed, bytes, offset, length);
   }
 
-  private int add(byte[] bytes, int offset, int length, int hash) {
-    if (lacksSlot()) {
-      rehash(table.length * 2);
-    }
-    if (lacksText(length)) {
-      moveText((int) Math.min(Integer.MAX_VALUE - 8, textRoom(length)));
-    }
-    if (lacksNumber()) {
-      resize((int) enlarged(given));
-    }
-    int number = free;
-    if (number != NONE) {
-      free = places[number];
-    } else {
-      number = given++;
-    }
-    trimAt = Math.max(trimAt, size / 4);
-    places[number] = textEnd;
-    text[textEnd++] = (byte) (length >>> 8);
-    text[textEnd++] = (byte) length;
-    System.arraycopy(bytes, offset, text, textEnd, length);
-    textEnd += length;
-    hashes[number] = hash;
-    births[number] = ++age;
-    counts[number] = 0;
-    firsts[number] = 0;
-    lasts[number] = 0;
-    flights[number] = 0;
+  private void add(int number, int hash, byte[] bytes, int offset, int length) {
+    blocks.add(number, bytes, offset, length);
+    table.add(hash, number);
+    tokens.added(number);
     size++;
-    enter(number);
-    return number;
-  }
-
-  private void enter(int number) {
-    int mask = table.length - 1;
-    int at = hashes[number] & mask;
-    while (table[at] != 0) {
-      at = at + 1 & mask;
-    }
-    table[at] = number + 1;
-  }
-
-  private void resize(int room) {
-    hashes = Arrays.copyOf(hashes, room);
-    places = Arrays.copyOf(places, room);
-    births = Arrays.copyOf(births, room);
-    counts = Arrays.copyOf(counts, room);
-    firsts = Arrays.copyOf(firsts, room);
-    lasts = Arrays.copyOf(lasts, room);
-    flights = Arrays.copyOf(flights, room);
-    latests = Arrays.copyOf(latests, room);
-  }
-
-  private void rehash(int slots) {
-    table = new int[slots];
-    for (int number = 0; number < given; number++) {
-      if (isUsed(number)) {
-        enter(number);
-      }
-    }
-  }
-
-  /**
-   * Frees the room of subjects that are gone, once most are. Numbers of subjects that are gone must
-   * not be used after it.
-   */
-  public void trim() {
-    if (size > trimAt || hashes.length <= 1024 && text.length <= LARGE) {
-      return;
-    }
-    trimAt = size == 0 ? -1 : size / 4;
-    while (given > 0 && !isUsed(given - 1)) {
-      given--;
-    }
-    free = NONE;
-    for (int number = given - 1; number >= 0; number--) { // so that low numbers are used first
-      if (!isUsed(number)) {
-        places[number] = free;
-        free = number;
-      }
-    }
-    recent = NONE;
-    filters.clear();
-    resize(Math.max(SMALLEST, given));
-    rehash(Math.max(SMALLEST, Integer.highestOneBit(size)) * 4);
-    moveText((int) Math.min(text.length, textRoom(0)));
-  }
-
-  /** Copies the texts that are still needed to an array of a length. */
-  private void moveText(int room) {
-    byte[] from = text;
-    if (textDead == 0) {
-      text = Arrays.copyOf(from, room);
-      return;
-    }
-    text = new byte[room];
-    textEnd = 0;
-    textDead = 0;
-    int mask = table.length - 1;
-    for (int at = 0; at <= mask; at++) {
-      int number = table[at] - 1;
-      if (number >= 0) {
-        int place = places[number];
-        int size = LENGTH + ((from[place] & 0xff) << 8 | from[place + 1] & 0xff);
-        System.arraycopy(from, place, text, textEnd, size);
-        places[number] = textEnd;
-        textEnd += size;
-      }
-    }
   }
 
   private void release(int number) {
-    int mask = table.length - 1;
-    int hole = hashes[number] & mask;
-    while (table[hole] != number + 1) {
-      hole = hole + 1 & mask;
-    }
-    for (int at = hole + 1 & mask; table[at] != 0; at = at + 1 & mask) {
-      int wanted = hashes[table[at] - 1] & mask;
-      if ((at - wanted & mask) >= (at - hole & mask)) {
-        table[hole] = table[at];
-        hole = at;
-      }
-    }
-    table[hole] = 0;
-    textDead += LENGTH + lengthAt(places[number]);
-    places[number] = free;
-    free = number;
-    births[number] = 0;
+    table.remove(hash(blocks.loaded(), 0, blocks.load(number)), number);
+    blocks.remove(number);
+    tokens.removed(number);
+    recent = NONE;
     size--;
+  }
+
+  /** Frees the room that is left when all subjects are gone. */
+  public void trim() {
+    if (size == 0 && memory() > SMALL) {
+      clear();
+    }
+  }
+
+  /** Forgets all subjects but those in flight, which keep their numbers. */
+  public void clear() {
+    SubjectBlocks former = blocks;
+    blocks = new SubjectBlocks();
+    table = new SubjectTable(blocks);
+    tokens = new TokenIndex(blocks, seed);
+    blocksWithHistories = 0;
+    recent = NONE;
+    size = 0;
+    inFlight.trim();
+    for (int number : inFlight.subjects()) {
+      int length = former.load(number);
+      add(number, hash(former.loaded(), 0, length), former.loaded(), 0, length);
+    }
   }
 
   /** A message of the subject is in flight. */
   public void sent(int number, long sequence) {
-    flights[number]++;
-    latests[number] = sequence;
-  }
-
-  /** A message of the subject was stored. Those that were restored may come in any order. */
-  public void stored(int number, long sequence) {
-    if (counts[number]++ == 0 || sequence < firsts[number]) {
-      firsts[number] = sequence;
-    }
-    lasts[number] = Math.max(lasts[number], sequence);
+    inFlight.add(number, sequence);
   }
 
   /** A message of the subject is not in flight any more. */
   public void landed(int number) {
-    flights[number]--;
+    inFlight.remove(number);
+  }
+
+  /** A message of the subject was stored. Those that were restored may come in any order. */
+  public void stored(int number, long sequence) {
+    stored(number, 1, sequence, sequence);
+  }
+
+  /** Adds several messages of the subject at once, in any order with its others. */
+  public void stored(int number, int count, long first, long last) {
+    SubjectBlock block = blocks.of(number);
+    int slot = slot(number);
+    long formerLast = block.lasts.get(slot);
+    if (formerLast != 0 || count > 1) {
+      int total = block.count(slot) + count;
+      long earliest = formerLast == 0 ? first : Math.min(first, block.first(slot));
+      SubjectHistories histories = histories(block);
+      histories.set(slot, total, earliest);
+      if (tracksHistory && count == 1 && last > formerLast) {
+        histories.addGap(slot, last - formerLast);
+      } else {
+        histories.forgetGaps(slot);
+      }
+    }
+    block.lasts.set(slot, Math.max(formerLast, last));
+    blocks.recount(block);
+  }
+
+  private SubjectHistories histories(SubjectBlock block) {
+    SubjectHistories histories = block.histories;
+    if (histories == null) {
+      histories = spare == null ? new SubjectHistories(block.lasts.length()) : spare;
+      histories.require(block.lasts.length());
+      block.histories = histories;
+      blocksWithHistories++;
+      spare = null;
+    }
+    return histories;
   }
 
   /** Forgets the subject if it has no messages. */
   public void tidy(int number) {
-    if (flights[number] == 0 && counts[number] == 0) {
+    if (last(number) == 0 && flights(number) == 0) {
       release(number);
     }
   }
@@ -345,110 +214,179 @@ public final class SubjectIndex {
    * @return false if the subject is gone with it
    */
   public boolean removed(int number, long sequence) {
-    if (firsts[number] == sequence) {
-      firsts[number]++;
+    SubjectBlock block = blocks.of(number);
+    int slot = slot(number);
+    SubjectHistories histories = block.histories;
+    if (histories == null || histories.count(slot) == 0) {
+      block.lasts.set(slot, 0);
+      tidy(number);
+      return false;
     }
-    if (--counts[number] > 0) {
+    int count = histories.count(slot) - 1;
+    if (count == 1) {
+      histories.clear(slot);
+      if (histories.isEmpty()) {
+        spare = histories;
+        block.histories = null;
+        blocksWithHistories--;
+      }
+      blocks.recount(block);
       return true;
     }
-    if (flights[number] == 0) {
-      release(number);
+    long first = histories.first(slot);
+    long last = block.lasts.get(slot);
+    histories.removeGapAt(slot, last - sequence);
+    histories.set(slot, count, first == sequence ? first + 1 : first);
+    long span = histories.span(slot);
+    if (span > 0) {
+      histories.set(slot, count, last - span);
     }
-    return false;
+    return true;
   }
 
   /** Says which message is the last one, because the last one is about to be removed. */
   public void last(int number, long sequence) {
-    lasts[number] = sequence;
+    SubjectBlock block = blocks.of(number);
+    block.lasts.set(slot(number), sequence);
+    if (block.histories != null) {
+      block.histories.removeLastGap(slot(number));
+    }
+  }
+
+  /** Says which message is the first one, after a search has found it. */
+  public void first(int number, long sequence) {
+    SubjectHistories histories = blocks.of(number).histories;
+    if (histories != null && histories.count(slot(number)) > 0) {
+      histories.set(slot(number), histories.count(slot(number)), sequence);
+    }
   }
 
   /** How many messages the subject has. */
   public int count(int number) {
-    return counts[number];
+    return blocks.of(number).count(slot(number));
   }
 
   /** The first message of the subject is this one, or a later one. */
   public long first(int number) {
-    return firsts[number];
+    return blocks.of(number).first(slot(number));
   }
 
   /** The last message of the subject, 0 if it has none. */
   public long last(int number) {
-    return counts[number] == 0 ? 0 : lasts[number];
+    return blocks.of(number).lasts.get(slot(number));
+  }
+
+  /** The last message but one of the subject, 0 if only a search can tell. */
+  public long beforeLast(int number) {
+    SubjectHistories histories = blocks.of(number).histories;
+    int gap = histories == null ? 0 : histories.lastGap(slot(number));
+    return gap == 0 ? 0 : last(number) - gap;
+  }
+
+  /**
+   * Writes all sequences of a subject with messages, the last first, if they are known without a
+   * search.
+   *
+   * @param into has room for {@link #MAX_SEQUENCES}
+   * @return how many there are, 0 if they are not known
+   */
+  public int sequences(int number, long[] into) {
+    SubjectBlock block = blocks.of(number);
+    int slot = slot(number);
+    into[0] = block.lasts.get(slot);
+    return block.histories == null || block.histories.count(slot) == 0
+        ? 1
+        : block.histories.sequences(slot, into[0], into);
   }
 
   /** How many messages the subject has in flight. */
   public int flights(int number) {
-    return flights[number];
+    return inFlight.count(number);
   }
 
   /** The last message of the subject, of those in flight if there are any; 0 if it has none. */
   public long latest(int number) {
-    return flights[number] == 0 ? last(number) : latests[number];
-  }
-
-  /** True if the number has a subject that came after the index had an age. */
-  public boolean isNewer(int number, int than) {
-    return births[number] - than > 0;
+    long flying = inFlight.last(number);
+    return flying == 0 ? last(number) : flying;
   }
 
   /** True if the number has a subject with messages. */
   public boolean has(int number) {
-    return births[number] != 0 && counts[number] > 0;
+    return blocks.isUsed(number) && last(number) != 0;
   }
 
-  /** True if the number has a subject, if only with messages in flight. */
-  public boolean isUsed(int number) {
-    return births[number] != 0;
+  /** Whether one of some patterns matches the subject. */
+  public boolean matchesAny(int number, SubjectPattern[] patterns) {
+    int length = blocks.load(number);
+    for (SubjectPattern pattern : patterns) {
+      if (pattern.matches(blocks.loaded(), 0, length)) {
+        return true;
+      }
+    }
+    return false;
   }
 
-  /** Whether a subject with wildcards stands for the subject. */
-  public boolean matches(int number, byte[] pattern) {
-    int at = places[number];
-    return Subjects.matches(pattern, text, at + LENGTH, lengthAt(at));
+  /**
+   * Passes the number of each subject that matches a pattern, also if its only message is in
+   * flight. The action must not add or remove subjects.
+   */
+  public void forEach(SubjectPattern pattern, IntConsumer action) {
+    if (pattern.isLiteral()) {
+      int number = find(pattern);
+      if (number != NONE) {
+        action.accept(number);
+      }
+    } else {
+      tokens.forEach(pattern, action);
+    }
   }
 
-  /** Compares the texts of two subjects as unsigned bytes. */
-  int compare(int one, int other) {
-    return Arrays.compareUnsigned(
-        text,
-        offset(one),
-        offset(one) + length(one),
-        text,
-        offset(other),
-        offset(other) + length(other));
+  /** The number of the subject with the text of a pattern, {@link #NONE} if there is none. */
+  public int find(SubjectPattern literal) {
+    return find(literal.text(), 0, literal.text().length);
+  }
+
+  /** About how many subjects {@link #forEach} visits. */
+  public long cost(SubjectPattern pattern) {
+    return pattern.isLiteral() ? 1 : tokens.cost(pattern);
+  }
+
+  /** Whether searches by wildcard would be faster after {@link #indexTokens}. */
+  public boolean isIndexingDue() {
+    return tokens.isBuildDue();
+  }
+
+  /** Indexes some of the new subjects by token, which takes a few milliseconds. */
+  public void indexTokens() {
+    tokens.buildNext();
+  }
+
+  /** The subjects with messages that match a pattern, as they are now. */
+  public SubjectListing list(SubjectPattern pattern) {
+    SubjectListing listing = new SubjectListing(end(), (int) Math.min(size, cost(pattern)));
+    forEach(
+        pattern,
+        number -> {
+          SubjectBlock block = blocks.of(number);
+          if (block.lasts.get(slot(number)) != 0) {
+            listing.add(number, block);
+          }
+        });
+    return listing;
   }
 
   /** The subject. */
   public byte[] subject(int number) {
-    int at = places[number] + LENGTH;
-    return Arrays.copyOfRange(text, at, at + lengthAt(at - LENGTH));
-  }
-
-  /** Where the subject begins in {@link #text}. */
-  public int offset(int number) {
-    return places[number] + LENGTH;
+    return Arrays.copyOf(blocks.loaded(), blocks.load(number));
   }
 
   /** Length of the subject. */
   public int length(int number) {
-    return lengthAt(places[number]);
+    return blocks.of(number).texts.length(slot(number));
   }
 
-  /** Has all subjects until the next one comes. */
-  public byte[] text() {
-    return text;
-  }
-
-  /** Forgets all subjects but those in flight. */
-  public void clear() {
-    for (int number = 0; number < given; number++) {
-      if (births[number] != 0) {
-        counts[number] = 0;
-        if (flights[number] == 0) {
-          release(number);
-        }
-      }
-    }
+  /** Copies the subject to the start of an array that is long enough. */
+  public void copy(int number, byte[] into) {
+    blocks.of(number).texts.copy(slot(number), into);
   }
 }

@@ -1,10 +1,6 @@
 package io.natrium.jetstream.index;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * A page of the subjects of a stream, in the order of their bytes. Only the subjects of the page
@@ -23,56 +19,30 @@ public record SubjectPage(int total, int offset, int limit, Map<String, Long> co
   /** Bytes of a subject in JSON beside its text: quotes, colon, count and comma. */
   private static final int FRAMING = 8;
 
-  /** Makes the page from the numbers of all matching subjects, which it reorders. */
-  public static SubjectPage of(
-      SubjectIndex subjects, int[] numbers, int offset, int maxCount, long maxBytes) {
-    if (numbers.length == 0) {
+  /**
+   * Makes a page. It sorts the listing, so it should not run on the shard.
+   *
+   * @param maxBytes how long the page may be in JSON
+   */
+  public static SubjectPage of(SubjectListing listing, int offset, int maxCount, long maxBytes) {
+    int total = listing.size();
+    if (total == 0) {
       return EMPTY;
     }
-    int limit = limit(subjects, numbers, maxCount, maxBytes);
-    int from = Math.min(offset, numbers.length);
-    int to = from + Math.min(limit, numbers.length - from);
-    sortRange(subjects, numbers, 0, numbers.length, from, to);
-    Map<String, Long> counts = new LinkedHashMap<>();
-    for (int at = from; at < to; at++) {
-      counts.put(
-          new String(subjects.subject(numbers[at]), UTF_8), (long) subjects.count(numbers[at]));
-    }
-    return new SubjectPage(numbers.length, from, limit, counts);
+    int limit = limit(listing, maxCount, maxBytes);
+    int from = Math.min(offset, total);
+    return new SubjectPage(
+        total, from, limit, listing.range(from, from + Math.min(limit, total - from)));
   }
 
-  private static int limit(SubjectIndex subjects, int[] numbers, int maxCount, long maxBytes) {
+  private static int limit(SubjectListing listing, int maxCount, long maxBytes) {
     long all = 0;
     int longest = 0;
-    for (int number : numbers) {
-      all += subjects.length(number) + FRAMING;
-      longest = Math.max(longest, subjects.length(number) + FRAMING);
+    for (int at = 0; at < listing.size(); at++) {
+      int length = listing.length(at) + FRAMING;
+      all += length;
+      longest = Math.max(longest, length);
     }
     return all <= maxBytes ? maxCount : (int) Math.max(1, Math.min(maxCount, maxBytes / longest));
-  }
-
-  /** A quicksort of {@code low} to {@code high} that leaves out what lies outside the page. */
-  private static void sortRange(
-      SubjectIndex subjects, int[] numbers, int low, int high, int from, int to) {
-    int start = low;
-    while (high - start > 1 && start < to && high > from) {
-      // A random pivot, because clients choose the subjects.
-      swap(numbers, ThreadLocalRandom.current().nextInt(start, high), high - 1);
-      int pivot = start;
-      for (int at = start; at < high - 1; at++) {
-        if (subjects.compare(numbers[at], numbers[high - 1]) < 0) {
-          swap(numbers, at, pivot++);
-        }
-      }
-      swap(numbers, pivot, high - 1);
-      sortRange(subjects, numbers, start, pivot, from, to);
-      start = pivot + 1;
-    }
-  }
-
-  private static void swap(int[] numbers, int one, int other) {
-    int number = numbers[one];
-    numbers[one] = numbers[other];
-    numbers[other] = number;
   }
 }

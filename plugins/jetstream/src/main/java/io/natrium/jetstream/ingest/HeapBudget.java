@@ -113,13 +113,6 @@ public final class HeapBudget {
   }
 
   /**
-   * Whether there is room for bytes that are needed only for a moment, such as to copy an array.
-   */
-  boolean admitsBriefly(long bytes) {
-    return used.get() + bytes <= limit / 4 * 5;
-  }
-
-  /**
    * Whether a follower may take more messages of a stream. The leader has admitted them by its own
    * heap, so this only keeps a server with less room from ending.
    */

@@ -23,11 +23,9 @@ import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StreamMessages;
-import io.natrium.jetstream.messages.SubjectFilter;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
-import java.util.List;
 
 /**
  * Checks a publish against what the stream has and what is in flight. Changes nothing of them.
@@ -358,7 +356,7 @@ public final class PublishCheck {
   private long latest(Message message, PublishHeaders headers) {
     if (headers.has(EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT)) {
       String subject = headers.text(EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT);
-      return new SubjectFilter(subjects, List.of(subject)).latest();
+      return messages.latest(subject);
     }
     int subject = find(message);
     return subject == SubjectIndex.NONE ? 0 : subjects.latest(subject);

@@ -68,20 +68,20 @@ public final class StreamHeap {
     long size = messages.size(message);
     long more = bytes() - counted + (long) OVERHEAD * (1 + inFlight.count() + batch.count());
     more += isInMemory ? size + inFlight.bytes() + batch.bytes() : 0;
-    long growth = subjects.growth(length);
-    if (budget.admits(Claim.PUBLISH, config.storage(), counted, more + growth)
-        && (growth == 0 || budget.admitsBriefly(more + growth + subjects.copied(length)))) {
+    if (config.maxMsgsPerSubject() != 1) {
+      more += subjects.growthByHistory(1L + inFlight.count() + batch.count());
+    }
+    long growth = SubjectIndex.growth(length);
+    if (budget.admits(Claim.PUBLISH, config.storage(), counted, more + growth)) {
       return true;
     }
     int subject = subjects.find(message.buffer(), message.subjectOffset(), length);
-    if (subject == SubjectIndex.NONE && growth > 0) {
-      return false;
-    }
+    boolean isKnown = subject != SubjectIndex.NONE;
     boolean isOverwrite =
-        subject != SubjectIndex.NONE
-            && (config.maxMsgsPerSubject() > 0 || headers.has(PublishHeader.ROLLUP));
+        isKnown && (config.maxMsgsPerSubject() > 0 || headers.has(PublishHeader.ROLLUP));
     boolean displaces = displaces(config, size);
-    if (!headers.has(PublishHeader.MSG_ID)
+    if (isKnown
+        && !headers.has(PublishHeader.MSG_ID)
         && (isOverwrite
                 && replaces(config, subject, headers)
                 && (!isInMemory || size <= messages.oldestSize(subject))
@@ -92,7 +92,7 @@ public final class StreamHeap {
         isOverwrite || displaces ? Claim.OVERWRITE : Claim.PUBLISH,
         config.storage(),
         counted,
-        more);
+        isKnown ? more : more + growth);
   }
 
   /** Whether a message removes an older one of its subject. */

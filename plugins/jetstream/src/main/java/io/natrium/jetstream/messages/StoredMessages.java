@@ -1,7 +1,7 @@
 package io.natrium.jetstream.messages;
 
 import io.natrium.jetstream.config.ApiException;
-import io.natrium.jetstream.index.SubjectPage;
+import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.shared.log.Record;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -42,6 +42,29 @@ public interface StoredMessages {
   /** Sequence of the first chosen message from a sequence on; 0 if there is none. */
   long next(long from, Filter filter);
 
+  /**
+   * Searches like {@link #next}, but stops after about so many {@linkplain #searchSteps steps}.
+   *
+   * @return if it has stopped, minus the sequence from which to go on
+   */
+  default long seek(long from, Filter filter, long maxSteps) {
+    return next(from, filter);
+  }
+
+  /** The work of all searches so far. A step takes a few nanoseconds. */
+  default long searchSteps() {
+    return 0;
+  }
+
+  /** Sequence of the last chosen message; 0 if there is none. */
+  default long last(Filter filter) {
+    long[] lasts = lastPerSubject(firstSequence(), filter);
+    return lasts.length == 0 ? 0 : lasts[lasts.length - 1];
+  }
+
+  /** How many subjects have messages. */
+  int subjectCount();
+
   /** Whether a message is there. */
   boolean contains(long sequence);
 
@@ -60,12 +83,8 @@ public interface StoredMessages {
    */
   long[] lastPerSubject(long from, Filter filter);
 
-  /**
-   * A page of the subjects that a filter subject chooses.
-   *
-   * @param maxBytes how long the page may be in JSON
-   */
-  SubjectPage subjects(String filter, int offset, int maxCount, long maxBytes);
+  /** A snapshot of the subjects that a filter subject chooses. */
+  SubjectListing subjects(String filter);
 
   /**
    * Passes the sequences between the first and the last message that are gone, ascending: a million
@@ -108,7 +127,7 @@ public interface StoredMessages {
   /**
    * Looks up the subject of a message in the index, without I/O.
    *
-   * @param into has only the subject and the sequence, until the stream changes
+   * @param into has only the subject and the sequence, until the next call
    * @return false if the stream does not have the message
    */
   boolean describe(long sequence, Record into);

@@ -6,18 +6,15 @@ import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.jetstream.index.SubjectIndex;
-import io.natrium.jetstream.index.SubjectPage;
+import io.natrium.jetstream.index.SubjectListing;
+import io.natrium.jetstream.index.SubjectPattern;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
-import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
-import java.util.stream.LongStream;
 
 /** The messages of a stream that are in effect. Owner: the shard. */
 public final class StreamMessages implements StoredMessages {
@@ -25,6 +22,9 @@ public final class StreamMessages implements StoredMessages {
   private static final int MOST_DELETED =
       (int) Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 1024);
   private static final int MOST_ERASED_RANGES = 1024;
+
+  /** The ns between two steps of indexing subjects by token, in which other streams work. */
+  private static final long INDEXING_PAUSE = 10_000_000;
 
   /** Bytes of a record in memory beyond what the limits count. */
   private static final int FRAMED = 28;
@@ -34,10 +34,14 @@ public final class StreamMessages implements StoredMessages {
   private final boolean isFile;
   private final SubjectIndex subjects = new SubjectIndex();
   private final MessageIndex index = new MessageIndex();
+  private final MessageSearch search = new MessageSearch(subjects, index);
   private final Entry entry = new Entry();
   private final Entry removed = new Entry();
   private final Record told = new Record();
+  private final Describer forListener;
+  private final Describer forCallers;
   private final LostMessages losses = new LostMessages();
+  private final Withheld withheld = new Withheld();
   private final MessageReader reader;
   private StreamListener listener = StreamListener.NOBODY;
   private Settlement settlement = sequence -> {};
@@ -51,9 +55,6 @@ public final class StreamMessages implements StoredMessages {
 
   private boolean isPurging;
 
-  /** Messages that consumers are kept from, null while there are none. */
-  private Set<Long> withheld;
-
   /** Takes messages that no consumer needs any more. */
   @FunctionalInterface
   public interface Settlement {
@@ -65,6 +66,8 @@ public final class StreamMessages implements StoredMessages {
     this.log = log;
     this.stream = stream;
     this.isFile = storage == Storage.FILE;
+    forListener = new Describer(stream, subjects);
+    forCallers = new Describer(stream, subjects);
     reader = new MessageReader(log, stream, index, losses);
   }
 
@@ -79,6 +82,11 @@ public final class StreamMessages implements StoredMessages {
   /** The subjects, with those of messages in flight. */
   public SubjectIndex subjects() {
     return subjects;
+  }
+
+  /** When to call {@link SubjectIndex#indexTokens}, at a time; {@code Long.MAX_VALUE} for never. */
+  public long indexingDue(long now) {
+    return subjects.isIndexingDue() ? now + INDEXING_PAUSE : Long.MAX_VALUE;
   }
 
   /** Number of messages. */
@@ -167,26 +175,19 @@ public final class StreamMessages implements StoredMessages {
     bytes += size;
     last = sequence;
     lastTime = record.time();
-    if (!isWithheld(sequence)) {
+    if (!withheld.contains(sequence)) {
       listener.onStored(record);
     }
   }
 
   /** Keeps consumers from a message that is about to be added or restored. */
   public void withhold(long sequence) {
-    if (withheld == null) {
-      withheld = new HashSet<>();
-    }
     withheld.add(sequence);
   }
 
   /** Whether a consumer will deliver a message. */
   public boolean isWanted(Record message) {
     return listener.wants(message);
-  }
-
-  private boolean isWithheld(long sequence) {
-    return withheld != null && withheld.contains(sequence);
   }
 
   /** Takes a message that was there at the last checkpoint. They may come in any order. */
@@ -208,6 +209,7 @@ public final class StreamMessages implements StoredMessages {
    */
   public void restored(long expected, long newLast, long newLastTime, long formerlyLost) {
     index.order();
+    search.invalidate();
     lost = formerlyLost + Math.max(0, expected - count);
     last = newLast;
     lastTime = newLastTime;
@@ -259,22 +261,16 @@ public final class StreamMessages implements StoredMessages {
     count--;
     bytes -= removed.size;
     if (subjects.count(subject) > 1 && subjects.last(subject) == sequence) {
-      index.previous(sequence, subject, entry);
-      subjects.last(subject, entry.sequence);
+      subjects.last(subject, search.previous(subject, sequence));
     }
     if (listener != StreamListener.NOBODY && !isPurging) {
-      describe(removed, told);
+      forListener.describe(removed, told);
     }
     subjects.removed(subject, sequence);
     if (sequence == first) {
       advance();
     }
-    boolean isKnown = !isWithheld(sequence);
-    if (!isKnown) {
-      withheld.remove(sequence);
-      withheld = withheld.isEmpty() ? null : withheld;
-    }
-    if (isKnown && !isPurging) {
+    if (!withheld.remove(sequence) && !isPurging) {
       listener.onRemoved(told);
     }
     return position;
@@ -284,15 +280,9 @@ public final class StreamMessages implements StoredMessages {
   public boolean describe(long sequence, Record into) {
     boolean isThere = index.get(sequence, entry);
     if (isThere) {
-      describe(entry, into);
+      forCallers.describe(entry, into);
     }
     return isThere;
-  }
-
-  private void describe(Entry message, Record into) {
-    into.set(RecordType.MESSAGE, stream, message.sequence, message.time());
-    into.message().wrap(subjects.text()).headers(0, 0).payload(0, 0);
-    into.message().subject(subjects.offset(message.subject), subjects.length(message.subject));
   }
 
   private void advance() {
@@ -327,8 +317,7 @@ public final class StreamMessages implements StoredMessages {
   long keep(int subject, long most, long before) {
     long gone = 0;
     while (subjects.has(subject) && subjects.count(subject) > most) {
-      index.next(subjects.first(subject), subject, entry);
-      long oldest = entry.sequence;
+      long oldest = search.first(subject);
       if (oldest >= before) {
         break;
       }
@@ -362,7 +351,7 @@ public final class StreamMessages implements StoredMessages {
       index.positions(log::release);
       index.clear();
       subjects.clear();
-      withheld = null;
+      withheld.clear();
       count = 0;
       bytes = 0;
       first = last + 1;
@@ -377,7 +366,7 @@ public final class StreamMessages implements StoredMessages {
 
   /** Removes chosen messages before a sequence, the oldest first, so that some are left. */
   public long purge(Filter chosen, long before, long keep) {
-    long most = count(first, chosen) - keep;
+    long most = keep == 0 ? count : count(first, chosen) - keep;
     long gone = 0;
     isPurging = true;
     for (long at = next(first, chosen); at != 0 && at < before && gone < most; gone++) {
@@ -391,9 +380,7 @@ public final class StreamMessages implements StoredMessages {
 
   /** What the oldest message of a subject counts for the limits, 0 if there is none. */
   public long oldestSize(int subject) {
-    return subjects.has(subject) && index.next(subjects.first(subject), subject, entry)
-        ? entry.size
-        : 0;
+    return subjects.has(subject) && index.get(search.first(subject), entry) ? entry.size : 0;
   }
 
   /** Moves a message within the log. */
@@ -428,22 +415,37 @@ public final class StreamMessages implements StoredMessages {
 
   @Override
   public Filter filter(List<String> patterns) {
-    return new SubjectFilter(subjects, patterns, true);
+    return new SubjectFilter(search, patterns, true);
   }
 
   @Override
   public Filter choice(List<String> patterns) {
-    return new SubjectFilter(subjects, patterns);
+    return new SubjectFilter(search, patterns, false);
   }
 
   @Override
   public long next(long from, Filter filter) {
+    return seek(from, filter, Long.MAX_VALUE);
+  }
+
+  @Override
+  public long seek(long from, Filter filter, long maxSteps) {
     SubjectFilter chosen = (SubjectFilter) filter;
-    long found = chosen.next(index, Math.max(from, first), entry);
-    while (chosen.isOfConsumer() && isWithheld(found)) {
-      found = chosen.next(index, found + 1, entry);
+    long found = chosen.seek(Math.max(from, first), last, maxSteps);
+    while (chosen.isOfConsumer() && withheld.contains(found)) {
+      found = chosen.seek(found + 1, last, maxSteps);
     }
     return found;
+  }
+
+  @Override
+  public long searchSteps() {
+    return search.steps();
+  }
+
+  @Override
+  public int subjectCount() {
+    return subjects.size();
   }
 
   @Override
@@ -457,14 +459,8 @@ public final class StreamMessages implements StoredMessages {
     long all =
         chosen.isAll()
             ? from <= first ? count : index.count(from)
-            : chosen.count(index, from, first, entry);
-    return withheld == null || !chosen.isOfConsumer() ? all : all - withheld(from, chosen);
-  }
-
-  private long withheld(long from, SubjectFilter chosen) {
-    return withheld.stream()
-        .filter(each -> each >= from && index.get(each, entry) && chosen.matches(entry.subject))
-        .count();
+            : chosen.count(from <= first ? 0 : from, last, count);
+    return chosen.isOfConsumer() ? all - withheld.count(from, chosen, search) : all;
   }
 
   @Override
@@ -475,20 +471,27 @@ public final class StreamMessages implements StoredMessages {
   @Override
   public long[] lastPerSubject(long from, Filter filter) {
     SubjectFilter chosen = (SubjectFilter) filter;
-    long[] lasts = chosen.lasts(from);
-    return withheld == null || !chosen.isOfConsumer()
-        ? lasts
-        : LongStream.of(lasts).filter(each -> !withheld.contains(each)).toArray();
+    long[] lasts = chosen.lasts(Math.max(from, first), last);
+    return chosen.isOfConsumer() ? withheld.without(lasts) : lasts;
   }
 
   /** The last message with a subject that may have wildcards, 0 if there is none. */
   public long last(String subject) {
-    byte[] text = subject.getBytes(UTF_8);
-    if (!Subjects.hasWildcard(text, 0, text.length)) {
-      return last(text, 0, text.length);
-    }
-    long[] lasts = new SubjectFilter(subjects, List.of(subject)).lasts(0);
-    return lasts.length == 0 ? 0 : lasts[lasts.length - 1];
+    return last(choice(List.of(subject)));
+  }
+
+  @Override
+  public long last(Filter filter) {
+    SubjectFilter chosen = (SubjectFilter) filter;
+    long found = chosen.last(last);
+    return chosen.isOfConsumer() && withheld.contains(found)
+        ? StoredMessages.super.last(filter)
+        : found;
+  }
+
+  /** Likewise for a subject, but of the messages in flight if there are any. */
+  public long latest(String subject) {
+    return new SubjectFilter(search, List.of(subject), false).latest();
   }
 
   /** The last message of a literal subject, 0 for none. */
@@ -502,34 +505,20 @@ public final class StreamMessages implements StoredMessages {
     return index.get(sequence, entry) && log.isCached(entry.position);
   }
 
-  /** The last message of each chosen subject, of those up to a sequence, ascending. */
-  public long[] lasts(List<String> chosen, long upTo) {
-    return new SubjectFilter(subjects, chosen).lasts(index, upTo, entry);
+  /** The last message up to a sequence of each chosen subject, ascending; {@code max} at most. */
+  public long[] lasts(List<String> chosen, long upTo, int max) {
+    return new SubjectFilter(search, chosen, false).lastsUpTo(1, Math.min(upTo, last), max);
   }
 
   @Override
-  public SubjectPage subjects(String filter, int offset, int maxCount, long maxBytes) {
-    return SubjectPage.of(
-        subjects,
-        new SubjectFilter(subjects, List.of(filter)).numbers(),
-        offset,
-        maxCount,
-        maxBytes);
+  public SubjectListing subjects(String filter) {
+    return subjects.list(new SubjectPattern(filter.getBytes(UTF_8)));
   }
 
   @Override
   public void deleted(LongConsumer each) {
-    long expected = first;
-    int left = MOST_DELETED; // gaps may be of any length
-    while (left > 0 && index.next(expected, entry)) {
-      for (; expected < entry.sequence && left > 0; expected++, left--) {
-        each.accept(expected);
-      }
-      expected++;
-    }
-    for (; count > 0 && expected <= last && left > 0; expected++, left--) {
-      each.accept(expected);
-    }
+    long missing = count == 0 ? 0 : last - first + 1 - count;
+    search.gaps(first, last, (int) Math.min(missing, MOST_DELETED), each);
   }
 
   @Override
@@ -554,7 +543,16 @@ public final class StreamMessages implements StoredMessages {
 
   /** Bytes of heap that the messages and their indexes take, roughly. */
   public long memory() {
-    return subjects.memory() + index.bytes() + (isFile ? 0 : bytes + count * FRAMED);
+    long indexes = subjects.memory() + search.selections().memory() + index.bytes();
+    return indexes + (isFile ? 0 : bytes + count * FRAMED);
+  }
+
+  /** Frees the room that is left when all messages are gone. */
+  public void trim() {
+    if (count == 0) {
+      subjects.trim();
+      search.selections().clear();
+    }
   }
 
   /** The messages at this moment. */

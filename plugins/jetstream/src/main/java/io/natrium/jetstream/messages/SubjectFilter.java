@@ -2,63 +2,74 @@ package io.natrium.jetstream.messages;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.index.CachingFilters;
 import io.natrium.jetstream.index.MessageIndex;
-import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.jetstream.index.SubjectIndex;
+import io.natrium.jetstream.index.SubjectPattern;
+import io.natrium.jetstream.index.SubjectSet;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
-import io.natrium.spi.subject.Subjects;
-import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.function.IntConsumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses messages by subject. Subjects without wildcards are looked up; of others it notes which
- * numbers they stand for once it has to look through many messages. Owner: the shard.
+ * Chooses messages by subject. A search first compares the subjects of the next messages, which is
+ * cheapest where most match. Once the misses have cost as much as looking up all matching subjects
+ * would, it makes a {@link Selection} and skips to their messages. Owner: the shard.
  */
-public final class SubjectFilter
-    implements StoredMessages.Filter, CachingFilters.Filter, MessageIndex.Choice {
+final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice {
 
+  /** So many comparisons cost less than asking what a selection would cost. */
+  private static final int MIN_MISSES = 16;
+
+  /** Steps for comparing a subject with a pattern. */
+  private static final int COMPARE = 12;
+
+  private static final SubjectPattern EVERYTHING = new SubjectPattern(new byte[] {'>'});
+
+  private final MessageSearch search;
   private final SubjectIndex subjects;
-  private final byte[][] patterns;
+  private final SubjectPattern[] patterns;
   private final boolean isAll;
   private final boolean isLiteral;
   private final boolean isOfConsumer;
 
-  /** For each number whether it is chosen, as of {@link #age}; null while that does not pay. */
-  private long[] chosen;
+  private @Nullable Selection selection;
+  private int epoch;
 
-  private int age;
+  /** Comparisons in vain since the last selection, and how many it takes to make the next. */
+  private long misses;
 
-  /** Subjects that were matched for single messages since then. */
-  private int matched;
-
-  /** For each literal subject its first message from a sequence on, and that sequence. */
-  private long[] nexts;
-
-  private long[] sinces;
-
-  public SubjectFilter(SubjectIndex subjects, List<String> patterns) {
-    this(subjects, patterns, false);
-  }
+  private long maxMisses = MIN_MISSES;
 
   /**
    * Makes a filter.
    *
    * @param isOfConsumer whether messages are left out that consumers are kept from
    */
-  SubjectFilter(SubjectIndex subjects, List<String> patterns, boolean isOfConsumer) {
-    this.subjects = subjects;
+  SubjectFilter(MessageSearch search, List<String> texts, boolean isOfConsumer) {
+    this.search = search;
     this.isOfConsumer = isOfConsumer;
-    this.patterns = patterns.stream().map(each -> each.getBytes(UTF_8)).toArray(byte[][]::new);
-    isAll = patterns.isEmpty() || patterns.contains(">");
-    isLiteral = !isAll && Arrays.stream(this.patterns).noneMatch(SubjectFilter::isWild);
+    subjects = search.subjects();
+    isAll = texts.isEmpty() || texts.contains(">");
+    patterns = isAll ? new SubjectPattern[] {EVERYTHING} : compile(texts);
+    boolean areLiteral = true;
+    for (SubjectPattern pattern : patterns) {
+      areLiteral &= pattern.isLiteral();
+    }
+    isLiteral = areLiteral;
   }
 
-  private static boolean isWild(byte[] pattern) {
-    return Subjects.hasWildcard(pattern, 0, pattern.length);
+  private static SubjectPattern[] compile(List<String> texts) {
+    if (texts.size() == 1) {
+      return new SubjectPattern[] {new SubjectPattern(texts.get(0).getBytes(UTF_8))};
+    }
+    return texts.stream()
+        .distinct()
+        .map(each -> new SubjectPattern(each.getBytes(UTF_8)))
+        .toArray(SubjectPattern[]::new);
   }
 
   boolean isAll() {
@@ -72,18 +83,9 @@ public final class SubjectFilter
 
   @Override
   public boolean matches(Record record) {
-    if (isAll) {
-      return true;
-    }
     Message message = record.message();
-    return Subjects.matchesAny(
-        patterns, message.buffer(), message.subjectOffset(), message.subjectLength());
-  }
-
-  /** Whether the subject with a number is chosen. */
-  boolean matches(int subject) {
-    for (byte[] pattern : patterns) {
-      if (subjects.matches(subject, pattern)) {
+    for (SubjectPattern pattern : patterns) {
+      if (pattern.matches(message.buffer(), message.subjectOffset(), message.subjectLength())) {
         return true;
       }
     }
@@ -92,162 +94,180 @@ public final class SubjectFilter
 
   @Override
   public boolean chooses(int subject) {
-    if (chosen != null && !subjects.isNewer(subject, age)) {
-      return (chosen[subject >>> 6] & 1L << subject) != 0;
-    }
-    if (++matched > subjects.end()) {
-      choose();
-    }
-    return matches(subject);
+    return isAll || subjects.matchesAny(subject, patterns);
   }
 
-  /** Frees what it has noted, because other filters need the room. */
-  @Override
-  public void evict() {
-    chosen = null;
+  /** Frees its selection, because other filters need the room. */
+  void evict() {
+    selection = null;
   }
 
-  /** Looks at all subjects, so that none has to be matched for each of its messages. */
-  private void choose() {
-    age = subjects.age();
-    matched = 0;
-    chosen = new long[(subjects.end() >>> 6) + 1];
-    subjects.filters().add(this, chosen.length);
-    for (int subject = 0; subject < subjects.end(); subject++) {
-      if (subjects.isUsed(subject) && matches(subject)) { // its first message may be in flight
-        chosen[subject >>> 6] |= 1L << subject;
-      }
+  /** About how many subjects {@link #forEach} visits. */
+  private long cost() {
+    long cost = 0;
+    for (SubjectPattern pattern : patterns) {
+      cost += subjects.cost(pattern);
+    }
+    return cost;
+  }
+
+  /** Passes each chosen subject once, also if its only message is in flight. */
+  private void forEach(IntConsumer action) {
+    SubjectSet seen = patterns.length == 1 || isLiteral ? null : new SubjectSet(subjects.end());
+    IntConsumer once =
+        subject -> {
+          search.spend(COMPARE);
+          if (seen == null || seen.add(subject)) {
+            action.accept(subject);
+          }
+        };
+    for (SubjectPattern pattern : patterns) {
+      subjects.forEach(pattern, once);
     }
   }
 
-  /** Sequence of the first chosen message from a sequence on, 0 if there is none. */
-  long next(MessageIndex index, long from, Entry entry) {
+  /** See {@link StoredMessages#seek}; {@code last} is the last sequence of the stream. */
+  long seek(long from, long last, long maxSteps) {
     if (isAll) {
-      return index.next(from, entry) ? entry.sequence : 0;
+      return search.next(from);
     }
-    if (isLiteral) {
-      return nextLiteral(index, from, entry);
+    if (isLiteral && patterns.length == 1) {
+      int subject = subjects.find(patterns[0]);
+      return subject == SubjectIndex.NONE ? 0 : search.seek(subject, from, maxSteps);
     }
-    return index.next(from, this, entry) ? entry.sequence : 0;
+    long start = search.steps();
+    long result = -Math.max(1, from);
+    while (result < 0 && -result <= last) {
+      long left = maxSteps - (search.steps() - start);
+      if (left <= 0) {
+        return -search.next(-result); // a gap of any length takes one call
+      }
+      Selection known = epoch == search.epoch() ? selection : null;
+      result =
+          known != null && known.from() <= -result && -result <= known.to()
+              ? skip(known, -result, left)
+              : compare(-result, last, left);
+    }
+    return Math.max(0, result);
   }
 
-  private long nextLiteral(MessageIndex index, long from, Entry entry) {
-    long next = Long.MAX_VALUE;
-    if (nexts == null) {
-      nexts = new long[patterns.length];
-      sinces = new long[patterns.length];
+  /** Searches one stretch of a selection. Returns a match, or minus the sequence to go on with. */
+  private long skip(Selection known, long from, long maxSteps) {
+    long start = known.start(from);
+    if (start == 0) {
+      return -(known.to() + 1);
     }
-    for (int i = 0; i < patterns.length; i++) {
-      int subject = subjects.find(patterns[i], 0, patterns[i].length);
-      if (subject == SubjectIndex.NONE || subjects.last(subject) < from) {
-        continue;
-      }
-      boolean isKnown = sinces[i] <= from && from <= nexts[i] && index.get(nexts[i], entry);
-      if (!isKnown || entry.subject != subject) {
-        index.next(Math.max(from, subjects.first(subject)), subject, entry);
-        nexts[i] = entry.sequence;
-        sinces[i] = from;
-      }
-      next = Math.min(next, nexts[i]);
-    }
-    return next == Long.MAX_VALUE ? 0 : next;
+    long to = start + Math.min(known.end(start) - start, maxSteps);
+    long found = search.next(start, to, known.subjects());
+    search.spend(COMPARE + Math.min((found == 0 ? to : found) - start, Integer.MAX_VALUE));
+    return found == 0 ? -(to + 1) : found;
   }
 
-  /** Counts chosen messages from a sequence on. */
-  long count(MessageIndex index, long from, long first, Entry entry) {
-    if (!isLiteral || patterns.length > 16) {
-      return from <= first ? total() : index.count(from, this);
-    }
-    long count = 0;
-    for (byte[] pattern : patterns) {
-      int subject = subjects.find(pattern, 0, pattern.length);
-      if (subject != SubjectIndex.NONE && subjects.last(subject) >= from) {
-        count +=
-            from <= subjects.first(subject)
-                ? subjects.count(subject)
-                : rest(index, subject, from, entry);
+  /** Compares the subjects of some messages, or makes a selection. Returns likewise. */
+  private long compare(long from, long last, long maxSteps) {
+    if (misses >= maxMisses) {
+      maxMisses = Math.max(MIN_MISSES, cost());
+      if (misses >= maxMisses) {
+        select(from, last);
+        return -from;
       }
     }
-    return count;
+    long more = Math.min(maxMisses - misses, maxSteps / COMPARE) / patterns.length;
+    long to = from + Math.min(last - from, more);
+    long found = search.next(from, to, this);
+    long missed = ((found == 0 ? to + 1 : found) - from) * patterns.length;
+    misses += missed;
+    search.spend((missed + 1) * COMPARE);
+    return found == 0 ? -(to + 1) : found;
   }
 
-  private static long rest(MessageIndex index, int subject, long from, Entry entry) {
-    long count = 0;
-    for (long at = from; index.next(at, subject, entry); at = entry.sequence + 1) {
-      count++;
+  private void select(long wanted, long last) {
+    // Consumers at different positions share a filter.
+    long from = selection == null ? wanted : Math.min(wanted, selection.from());
+    SubjectSet chosen = new SubjectSet(subjects.end());
+    forEach(
+        subject -> {
+          if (subjects.last(subject) >= from) {
+            chosen.add(subject);
+          }
+        });
+    Selection made = new Selection(subjects, chosen, from, last);
+    search.selections().add(this, made.memory(), subjects.size());
+    selection = made;
+    epoch = search.epoch();
+    misses = 0;
+  }
+
+  /** Counts chosen messages from a sequence on, in a stream with a last sequence and a count. */
+  long count(long from, long last, long streamCount) {
+    if (from > last) {
+      return 0;
     }
-    return count;
-  }
-
-  private long total() {
-    long total = 0;
-    for (int subject = 0; subject < subjects.end(); subject++) {
-      if (subjects.has(subject) && matches(subject)) {
-        total += subjects.count(subject);
-      }
+    if (last - from < cost() / patterns.length / 4) {
+      search.spend((last - from) * patterns.length * COMPARE);
+      return search.count(from, last, this);
     }
-    return total;
+    MessageSearch.Tally tally = search.new Tally(from);
+    forEach(tally::add);
+    return tally.sum(streamCount);
   }
 
-  /** The last messages of all chosen subjects, from a sequence on, ascending. */
-  long[] lasts(long from) {
-    return lasts(null, Long.MAX_VALUE, null, from);
+  /** The last messages of all chosen subjects, from one sequence on, ascending. */
+  long[] lasts(long from, long last) {
+    long start = Math.max(1, from);
+    if (start > last) {
+      return new long[0];
+    }
+    if (last - start >= Math.min(Integer.MAX_VALUE, Long.SIZE * cost())) {
+      return lastsUpTo(start, last, Integer.MAX_VALUE);
+    }
+    BitSet found = new BitSet((int) (last - start) + 1); // sorts in linear time
+    forEach(
+        subject -> {
+          if (subjects.last(subject) >= start) {
+            found.set((int) (subjects.last(subject) - start));
+          }
+        });
+    long[] lasts = new long[found.cardinality()];
+    for (int i = 0, bit = -1; i < lasts.length; i++) {
+      bit = found.nextSetBit(bit + 1);
+      lasts[i] = start + bit;
+    }
+    return lasts;
   }
 
-  /** The last messages of all chosen subjects, of those up to a sequence, ascending. */
-  long[] lasts(MessageIndex index, long upTo, Entry entry) {
-    return lasts(index, upTo, entry, 0);
-  }
-
-  private long[] lasts(MessageIndex index, long upTo, Entry entry, long from) {
+  /**
+   * Of each chosen subject the last message from one sequence to another, ascending. If more than
+   * {@code max} subjects have one, it returns any {@code max} of them.
+   */
+  long[] lastsUpTo(long from, long to, int max) {
     LongStream.Builder lasts = LongStream.builder();
-    if (isLiteral) {
-      for (byte[] pattern : patterns) {
-        addLast(subjects.find(pattern, 0, pattern.length), index, upTo, entry, from, lasts);
-      }
-    } else {
-      for (int subject = 0; subject < subjects.end(); subject++) {
-        if (subjects.has(subject) && matches(subject)) {
-          addLast(subject, index, upTo, entry, from, lasts);
-        }
-      }
-    }
-    return lasts.build().sorted().distinct().toArray();
+    int[] left = {max};
+    forEach(
+        subject -> {
+          long last = left[0] == 0 ? 0 : search.previous(subject, to + 1);
+          if (last >= from) {
+            lasts.add(last);
+            left[0]--;
+          }
+        });
+    return lasts.build().sorted().toArray();
   }
 
-  private void addLast(
-      int subject, MessageIndex index, long upTo, Entry entry, long from, LongStream.Builder to) {
-    long last = subject == SubjectIndex.NONE ? 0 : subjects.last(subject);
-    if (last > upTo) {
-      last = index.previous(upTo + 1, subject, entry) ? entry.sequence : 0;
+  /** The last chosen message in a stream with a last sequence, 0 if there is none. */
+  long last(long last) {
+    if (!isLiteral && search.next(last, last, this) != 0) {
+      return last;
     }
-    if (last > 0 && last >= from) {
-      to.add(last);
-    }
+    long[] max = {0};
+    forEach(subject -> max[0] = Math.max(max[0], subjects.last(subject)));
+    return max[0];
   }
 
   /** The last chosen message, of those in flight if there are any; 0 if there is none. */
-  public long latest() {
-    long latest = 0;
-    if (isLiteral) {
-      for (byte[] pattern : patterns) {
-        int subject = subjects.find(pattern, 0, pattern.length);
-        latest = Math.max(latest, subject == SubjectIndex.NONE ? 0 : subjects.latest(subject));
-      }
-      return latest;
-    }
-    for (int subject = 0; subject < subjects.end(); subject++) {
-      if (subjects.isUsed(subject) && matches(subject)) {
-        latest = Math.max(latest, subjects.latest(subject));
-      }
-    }
-    return latest;
-  }
-
-  /** The numbers of the chosen subjects that have messages. */
-  int[] numbers() {
-    return IntStream.range(0, subjects.end())
-        .filter(subject -> subjects.has(subject) && matches(subject))
-        .toArray();
+  long latest() {
+    long[] max = {0};
+    forEach(subject -> max[0] = Math.max(max[0], subjects.latest(subject)));
+    return max[0];
   }
 }

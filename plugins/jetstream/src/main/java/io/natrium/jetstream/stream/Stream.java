@@ -105,6 +105,7 @@ public final class Stream implements PublishTarget {
     messages = new StreamMessages(log, number, config.storage());
     messages.settlement(this::settle);
     messages.erased(state.erased());
+    messages.subjects().maxPerSubject(config.maxMsgsPerSubject());
     publishing = new Publishing(number, config, messages, ids, usage);
 
     inFlight = publishing.inFlight();
@@ -281,6 +282,11 @@ public final class Stream implements PublishTarget {
 
   /** Adds records of what became too old; gives the time at which to look again. */
   public long expire(long now) {
+    messages.subjects().indexTokens();
+    return Math.min(messages.indexingDue(now), runTimers(now));
+  }
+
+  private long runTimers(long now) {
     if (!decides()) {
       schedules.tidy();
       return isDeleted ? NEVER : expiry.forgetIds(now);
@@ -381,7 +387,7 @@ public final class Stream implements PublishTarget {
       default -> throw new IllegalArgumentException("No record of a stream: " + stored.type());
     }
     headers.release();
-    messages.subjects().trim();
+    messages.trim();
     if (!isRecovering) {
       count();
     }
@@ -417,6 +423,7 @@ public final class Stream implements PublishTarget {
       messages.keepWithin(config.maxMsgs(), config.maxBytes());
     }
     expiry.noteAge(stored.time());
+    expiry.want(messages.indexingDue(stored.time()));
   }
 
   private void applyHeaders(Record stored, int subject) {
@@ -491,6 +498,7 @@ public final class Stream implements PublishTarget {
     usage.add(config.storage(), tier, -counted);
     counted = 0;
     config = changed;
+    messages.subjects().maxPerSubject(changed.maxMsgsPerSubject());
     publishing.configure(changed);
     ingest.configure(changed);
     expiry.configure(changed);

@@ -2,7 +2,7 @@ package io.natrium.jetstream.consumer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.index.SubjectPage;
+import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
@@ -141,7 +141,12 @@ final class SimpleStream implements StoredMessages {
   }
 
   @Override
-  public SubjectPage subjects(String filter, int offset, int maxCount, long maxBytes) {
+  public int subjectCount() {
+    return lastPerSubject(0, filter(List.of())).length;
+  }
+
+  @Override
+  public SubjectListing subjects(String filter) {
     throw new UnsupportedOperationException();
   }
 

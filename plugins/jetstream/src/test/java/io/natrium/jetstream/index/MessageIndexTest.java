@@ -58,14 +58,24 @@ class MessageIndexTest {
     expect(model.ceilingEntry(at), index.next(at, entry));
     assertEquals(model.containsKey(at), index.get(at, entry));
     int subject = random.nextInt(subjects);
-    expect(nextOf(at, subject), index.next(at, subject, entry));
-    expect(nextOf(at, subject), index.next(at, chosen -> chosen == subject, entry));
+    expect(nextOf(at, subject), index.next(at, Long.MAX_VALUE, subject, entry));
+    expect(nextOf(at, subject), index.next(at, sequence, chosen -> chosen == subject, entry));
+    long to = at + random.nextInt(20_000);
+    Map.Entry<Long, Known> next = nextOf(at, subject);
+    Map.Entry<Long, Known> within = next == null || next.getKey() > to ? null : next;
+    SubjectSet set = new SubjectSet(subjects);
+    set.add(subject);
+    expect(within, index.next(at, to, subject, entry));
+    expect(within, index.next(at, to, set, entry));
+    assertEquals(
+        model.subMap(at, to + 1).values().stream().filter(each -> each.subject == subject).count(),
+        index.count(at, to, set));
     expect(
         model.headMap(at, false).descendingMap().entrySet().stream()
             .filter(each -> each.getValue().subject == subject)
             .findFirst()
             .orElse(null),
-        index.previous(at, subject, entry));
+        index.previous(at, 0, subject, entry));
     assertEquals(model.tailMap(at).size(), index.count(at));
   }
 

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.index.SubjectIndex;
+import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.jetstream.index.SubjectPage;
+import io.natrium.jetstream.index.SubjectPattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +36,7 @@ class SubjectPageTest {
 
   private SubjectPage page(int offset, long maxBytes) {
     return SubjectPage.of(
-        subjects, new SubjectFilter(subjects, List.of(">")).numbers(), offset, 1000, maxBytes);
+        subjects.list(new SubjectPattern(new byte[] {'>'})), offset, 1000, maxBytes);
   }
 
   private void assertPagesEqualTheModel(long maxBytes) {
@@ -55,6 +57,22 @@ class SubjectPageTest {
 
     assertPagesEqualTheModel(Long.MAX_VALUE);
     assertEquals(Map.of(), page(Integer.MAX_VALUE, Long.MAX_VALUE).counts());
+  }
+
+  @Test
+  void shouldListTheSubjectsOfTheMomentOfTheSnapshot() {
+    add(900);
+    subjects.stored(number(model.keySet().iterator().next()), 2);
+    model.merge(model.keySet().iterator().next(), 1L, Long::sum);
+    Map<String, Long> before = new TreeMap<>(model);
+    SubjectListing listing = subjects.list(new SubjectPattern(new byte[] {'>'}));
+
+    before.keySet().forEach(subject -> subjects.removed(number(subject), 1));
+    add(2000);
+
+    assertEquals(
+        List.copyOf(before.entrySet()),
+        List.copyOf(SubjectPage.of(listing, 0, 1000, Long.MAX_VALUE).counts().entrySet()));
   }
 
   @Test

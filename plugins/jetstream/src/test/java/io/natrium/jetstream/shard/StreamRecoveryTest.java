@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.index.SubjectPage;
 import io.natrium.jetstream.ingest.OpenBatches;
 import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.messages.StoredMessages;
@@ -290,7 +291,7 @@ class StreamRecoveryTest {
       }
       StreamMessages messages = stream.messages();
       all.append(stream.info(false, 0, List.of())).append('\n');
-      all.append(messages.subjects(">", 0, 1000, 1 << 20)).append('\n');
+      all.append(SubjectPage.of(messages.subjects(">"), 0, 1000, 1 << 20)).append('\n');
       StoredMessages.Filter every = messages.choice(List.of());
       for (long at = messages.next(0, every); at != 0; at = messages.next(at + 1, every)) {
         messages.read(at, record);

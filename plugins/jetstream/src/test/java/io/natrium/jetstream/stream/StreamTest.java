@@ -223,7 +223,7 @@ class StreamTest {
   void shouldRejectPublishesWhileItsSubjectsFillTheHeap() {
     StreamFixture on = new StreamFixture(config -> config);
     on.usage.heap().add(on.usage.heap().limit() - (32 << 10));
-    for (int i = 0; i < 500; i++) {
+    for (int i = 0; i < 1500; i++) {
       on.store("s." + i);
     }
     assertEquals("error 10023", on.store("s.more"));

@@ -1,0 +1,103 @@
+package io.natrium.jetstream.index;
+
+import static io.natrium.jetstream.index.SubjectBlocks.slot;
+import static io.natrium.jetstream.index.SubjectTexts.SLOT_BITS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * A snapshot of some subjects and their counts. It shares the texts with the index, so taking it is
+ * quick, and the slow part, sorting, can run on another thread. Belongs to one thread at a time.
+ */
+public final class SubjectListing {
+
+  private static final int[] ALL_SINGLE = {};
+
+  private final SubjectTexts[] texts;
+  private final int[][] counts;
+  private final int[] numbers;
+  private int size;
+  private byte[] pivot = {};
+
+  /** Makes room for subjects whose numbers are below an end. */
+  SubjectListing(int end, int maxSize) {
+    texts = new SubjectTexts[end >>> SLOT_BITS];
+    counts = new int[texts.length][];
+    numbers = new int[maxSize];
+  }
+
+  void add(int number, SubjectBlock block) {
+    int at = number >>> SLOT_BITS;
+    if (texts[at] == null) {
+      texts[at] = block.texts.snapshot();
+      counts[at] = block.histories == null ? ALL_SINGLE : block.histories.copyCounts();
+    }
+    numbers[size++] = number;
+  }
+
+  /** How many subjects there are. */
+  public int size() {
+    return size;
+  }
+
+  /** The length of a subject, in no particular order. */
+  public int length(int at) {
+    return texts[numbers[at] >>> SLOT_BITS].length(slot(numbers[at]));
+  }
+
+  /**
+   * The subjects from one rank to before another in the order of their bytes, with their counts.
+   */
+  public Map<String, Long> range(int from, int to) {
+    sort(0, size, from, to);
+    Map<String, Long> range = new LinkedHashMap<>((to - from) / 3 * 4 + 4);
+    for (int at = from; at < to; at++) {
+      int[] own = counts[numbers[at] >>> SLOT_BITS];
+      long count = own.length == 0 ? 1 : Math.max(1, own[slot(numbers[at])]);
+      int length = load(at);
+      range.put(new String(pivot, 0, length, UTF_8), count);
+    }
+    return range;
+  }
+
+  private int load(int at) {
+    if (pivot.length < length(at)) {
+      pivot = new byte[2 * length(at)];
+    }
+    return texts[numbers[at] >>> SLOT_BITS].copy(slot(numbers[at]), pivot);
+  }
+
+  /** A quicksort of {@code low} to {@code high} that leaves out what lies outside the range. */
+  private void sort(int low, int high, int from, int to) {
+    int start = low;
+    while (high - start > 1 && start < to && high > from) {
+      int middle = partition(start, high);
+      sort(start, middle, from, to);
+      start = middle + 1;
+    }
+  }
+
+  private int partition(int low, int high) {
+    // A random pivot, because clients choose the subjects.
+    swap(ThreadLocalRandom.current().nextInt(low, high), high - 1);
+    int length = load(high - 1);
+    int middle = low;
+    for (int at = low; at < high - 1; at++) {
+      int number = numbers[at];
+      if (texts[number >>> SLOT_BITS].compare(slot(number), pivot, length) < 0) {
+        swap(at, middle++);
+      }
+    }
+    swap(middle, high - 1);
+    return middle;
+  }
+
+  private void swap(int one, int other) {
+    int number = numbers[one];
+    numbers[one] = numbers[other];
+    numbers[other] = number;
+  }
+}

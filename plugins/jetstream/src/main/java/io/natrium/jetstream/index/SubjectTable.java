@@ -1,0 +1,169 @@
+package io.natrium.jetstream.index;
+
+/**
+ * Finds the number of a subject by its hash. This is extendible hashing over partitions with linear
+ * probing: a partition grows or splits alone, so no insert moves more than a few thousand entries.
+ * A slot has the hash, so moving it reads no text. Owner: the shard.
+ */
+final class SubjectTable {
+
+  /** Compares the subject that has a number with a text. */
+  @FunctionalInterface
+  interface Texts {
+    boolean is(int number, byte[] bytes, int offset, int length);
+  }
+
+  private static final int MIN_SLOTS = 8;
+  private static final int MAX_SLOTS = 4096;
+
+  /** Up to this depth the table is small, and speed matters more than a high load factor. */
+  private static final int SPARSE_DEPTH = 4;
+
+  /** The entries whose hashes begin with the same {@code depth} bits. */
+  private static final class Partition {
+
+    private final int depth;
+
+    /** The hash in the high half and one more than the number in the low half; 0 if free. */
+    private long[] slots = {};
+
+    private int count;
+
+    Partition(int depth) {
+      this.depth = depth;
+    }
+
+    int home(int hash) {
+      return (int) (Integer.toUnsignedLong(hash << depth) * slots.length >>> Integer.SIZE);
+    }
+
+    int after(int at) {
+      return at + 1 == slots.length ? 0 : at + 1;
+    }
+
+    void put(long entry) {
+      int at = home(hashOf(entry));
+      while (slots[at] != 0) {
+        at = after(at);
+      }
+      slots[at] = entry;
+    }
+
+    boolean isFull() {
+      return count >= (depth < SPARSE_DEPTH ? slots.length / 8 * 5 : slots.length / 8 * 7);
+    }
+
+    int wantedSlots() {
+      return MIN_SLOTS + (depth < SPARSE_DEPTH ? count * 3 : count + count * 7 / 16);
+    }
+  }
+
+  private final Texts texts;
+  private Partition[] directory = {new Partition(0)};
+  private int depth;
+  private long bytes;
+
+  SubjectTable(Texts texts) {
+    this.texts = texts;
+    resize(directory[0]);
+  }
+
+  private static int hashOf(long entry) {
+    return (int) (entry >>> Integer.SIZE);
+  }
+
+  private int place(int hash) {
+    return (int) (Integer.toUnsignedLong(hash) >>> Integer.SIZE - depth);
+  }
+
+  /** The number of a subject, {@link SubjectIndex#NONE} if it has none. */
+  int find(int hash, byte[] subject, int offset, int length) {
+    Partition part = directory[place(hash)];
+    long[] slots = part.slots;
+    for (int at = part.home(hash); slots[at] != 0; at = part.after(at)) {
+      int number = (int) slots[at] - 1;
+      if (hashOf(slots[at]) == hash && texts.is(number, subject, offset, length)) {
+        return number;
+      }
+    }
+    return SubjectIndex.NONE;
+  }
+
+  void add(int hash, int number) {
+    Partition part = directory[place(hash)];
+    if (part.isFull() && part.wantedSlots() > MAX_SLOTS) {
+      split(part, hash);
+      part = directory[place(hash)];
+    } else if (part.isFull()) {
+      resize(part);
+    }
+    part.put((long) hash << Integer.SIZE | number + 1L);
+    part.count++;
+  }
+
+  private void resize(Partition part) {
+    long[] former = part.slots;
+    part.slots = new long[part.wantedSlots()];
+    bytes += (long) Long.BYTES * (part.slots.length - former.length);
+    for (long entry : former) {
+      if (entry != 0) {
+        part.put(entry);
+      }
+    }
+  }
+
+  private void split(Partition part, int hash) {
+    if (part.depth == depth) {
+      Partition[] doubled = new Partition[directory.length * 2];
+      for (int at = 0; at < doubled.length; at++) {
+        doubled[at] = directory[at / 2];
+      }
+      directory = doubled;
+      depth++;
+    }
+    Partition[] halves = {new Partition(part.depth + 1), new Partition(part.depth + 1)};
+    int bit = Long.SIZE - 1 - part.depth;
+    for (long entry : part.slots) {
+      halves[(int) (entry >>> bit) & 1].count += entry == 0 ? 0 : 1;
+    }
+    resize(halves[0]);
+    resize(halves[1]);
+    for (long entry : part.slots) {
+      if (entry != 0) {
+        halves[(int) (entry >>> bit) & 1].put(entry);
+      }
+    }
+    bytes -= (long) Long.BYTES * part.slots.length;
+    int span = 1 << depth - part.depth;
+    int first = place(hash) & -span;
+    for (int at = 0; at < span; at++) {
+      directory[first + at] = halves[at * 2 / span];
+    }
+  }
+
+  void remove(int hash, int number) {
+    Partition part = directory[place(hash)];
+    long[] slots = part.slots;
+    int hole = part.home(hash);
+    while ((int) slots[hole] != number + 1) {
+      hole = part.after(hole);
+    }
+    for (int at = part.after(hole); slots[at] != 0; at = part.after(at)) {
+      int home = part.home(hashOf(slots[at]));
+      boolean stays = hole < at ? hole < home && home <= at : hole < home || home <= at;
+      if (!stays) {
+        slots[hole] = slots[at];
+        hole = at;
+      }
+    }
+    slots[hole] = 0;
+    if (--part.count < slots.length / 8 && part.depth > 0 && slots.length > 8 * MIN_SLOTS) {
+      resize(part);
+    }
+  }
+
+  /** Bytes of heap. */
+  long memory() {
+    return bytes + 44L * directory.length;
+  }
+}
