@@ -69,6 +69,13 @@ class JetStreamReloadTest {
         UTF_8);
   }
 
+  private static String publishFirst(InternalClient client) {
+    byte[] headers = "NATS/1.0\r\nNats-Msg-Id: first\r\n\r\n".getBytes(UTF_8);
+    Message first = Message.of("orders.new", null, headers, "first".getBytes(UTF_8));
+    return new String(
+        client.request(first, PATIENCE).toCompletableFuture().join().payload(), UTF_8);
+  }
+
   private static String fetch(InternalClient client) throws InterruptedException {
     BlockingQueue<byte[]> payloads = new LinkedBlockingQueue<>();
     Subscription inbox = client.subscribe("inbox", null, got -> payloads.add(got.payload()));
@@ -124,7 +131,7 @@ class JetStreamReloadTest {
       assertTrue(created.contains("did_create"), created);
       String consumer = "{\"stream_name\":\"ORDERS\",\"config\":{\"durable_name\":\"C\"}}";
       ask(client, "$JS.API.CONSUMER.CREATE.ORDERS.C", consumer);
-      ask(client, "orders.new", "first");
+      publishFirst(client);
       List<Thread> publishers = new ArrayList<>();
       for (int i = 0; i < PUBLISHERS; i++) {
         int number = i;
@@ -143,6 +150,7 @@ class JetStreamReloadTest {
       for (Thread publisher : publishers) {
         publisher.join();
       }
+      assertTrue(publishFirst(client).contains("duplicate"), "the message id is still known");
       assertTrue(acknowledged.size() > 20 * RELOADS);
       String next = ask(client, "$JS.API.DIRECT.GET.ORDERS", "{\"seq\":" + (RELOADS + 1) + "}");
       assertEquals(next, fetch(client), "the consumer goes on");

@@ -18,7 +18,7 @@ import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.index.MessageIds;
+import io.natrium.jetstream.index.DuplicateWindow;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.jetstream.messages.ReadResult;
@@ -40,6 +40,13 @@ public final class PublishCheck {
   /** Stands for no error: what is in flight has to be applied first. */
   private static final ApiError LATER = new ApiError(0, 0, "");
 
+  private static final ApiError WINDOW_FULL =
+      new ApiError(
+          ErrorCode.INSUFFICIENT_RESOURCES.with().code(),
+          ErrorCode.INSUFFICIENT_RESOURCES.with().errCode(),
+          "insufficient resources: the heap has no room for more message ids;"
+              + " shorten the duplicate window");
+
   private static final PublishHeader[] NOT_FOR_COUNTERS = {
     ROLLUP,
     EXPECTED_STREAM,
@@ -52,7 +59,7 @@ public final class PublishCheck {
   private final StreamMessages messages;
   private final SubjectIndex subjects;
   private final InFlight inFlight;
-  private final MessageIds ids;
+  private final DuplicateWindow ids;
   private final StorageUsage usage;
   private final Counters counters;
   private final StreamHeap heap;
@@ -65,7 +72,7 @@ public final class PublishCheck {
       StreamConfig config,
       StreamMessages messages,
       InFlight inFlight,
-      MessageIds ids,
+      DuplicateWindow ids,
       StorageUsage usage) {
     this.config = config;
     this.messages = messages;
@@ -165,6 +172,10 @@ public final class PublishCheck {
   }
 
   private Outcome checkRoom(PublishHeaders headers, long now, BatchCheck batch, Answer answer) {
+    boolean addsId = headers.has(MSG_ID) && !config.duplicateWindow().isZero();
+    if (addsId && heap.isFullOfIds(config.storage())) {
+      return reject(answer, WINDOW_FULL);
+    }
     if (deletesKey(headers)) {
       return Outcome.STORE;
     }

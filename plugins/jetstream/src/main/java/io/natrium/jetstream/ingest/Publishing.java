@@ -5,7 +5,7 @@ import static io.natrium.jetstream.ingest.PublishHeader.MSG_ID;
 import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.PersistMode;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.index.MessageIds;
+import io.natrium.jetstream.index.DuplicateWindow;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.messages.Removal;
 import io.natrium.jetstream.messages.StreamListener;
@@ -34,7 +34,7 @@ public final class Publishing {
   private final StreamMessages messages;
   private final SubjectIndex subjects;
   private final InFlight inFlight;
-  private final MessageIds ids;
+  private final DuplicateWindow ids;
   private final PublishCheck check;
   private final Removal removal = new Removal();
   private StreamConfig config;
@@ -44,7 +44,7 @@ public final class Publishing {
       long stream,
       StreamConfig config,
       StreamMessages messages,
-      MessageIds ids,
+      DuplicateWindow ids,
       StorageUsage usage) {
     this.stream = stream;
     this.config = config;
@@ -126,7 +126,10 @@ public final class Publishing {
     into.with(message);
     remember(headers, sequence, now);
     if (config.dropsUnwanted() && !hasEffect(headers) && !listener.wants(into)) {
-      removal.begin().add(sequence, sequence).finish(into, stream, 0, into.time());
+      int length = headers.length(MSG_ID);
+      int from = length == 0 ? 0 : headers.offset(MSG_ID);
+      removal.begin().add(sequence, sequence);
+      removal.finishSkipped(into, stream, into.time(), headers.bytes(), from, length);
       return sequence;
     }
     int subject =
@@ -153,7 +156,7 @@ public final class Publishing {
   /** Nothing that is in flight was stored: goes on from what the stream has. */
   public void reset(byte[] lastId) {
     inFlight.reset(lastId);
-    ids.forgetBehind(messages.lastSequence());
+    ids.forgetInFlight();
     check.counters().reset();
   }
 }

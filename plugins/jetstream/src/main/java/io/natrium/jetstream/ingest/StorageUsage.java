@@ -34,6 +34,7 @@ public final class StorageUsage {
   private final HeapBudget heap;
   private final AtomicLong memory = new AtomicLong();
   private final AtomicLong storage = new AtomicLong();
+  private final AtomicLong unbilledFileBytes = new AtomicLong();
   private final AtomicLongArray most = new AtomicLongArray(2 * MOST_REPLICAS);
   private final AtomicLongArray byTier = new AtomicLongArray(2 * MOST_REPLICAS);
   private final Supplier<Billing> billings;
@@ -98,6 +99,11 @@ public final class StorageUsage {
     }
   }
 
+  /** Counts bytes on the disk that belong to no message, against the limit of the server only. */
+  public void addUnbilledFileBytes(long bytes) {
+    (server == null ? this : server).unbilledFileBytes.addAndGet(bytes);
+  }
+
   /**
    * Why there is no room for more bytes, null if there is.
    *
@@ -120,7 +126,8 @@ public final class StorageUsage {
       checked = now;
     }
     long limit = most.get(slot(stream.storage(), stream.numReplicas()));
-    return limit >= 0 && billed(stream.storage(), stream.numReplicas(), bytes) > limit;
+    long unbilled = stream.storage() == Storage.FILE ? unbilledFileBytes.get() : 0;
+    return limit >= 0 && billed(stream.storage(), stream.numReplicas(), bytes) + unbilled > limit;
   }
 
   /** What counts against the limit once a stream has taken more bytes. */

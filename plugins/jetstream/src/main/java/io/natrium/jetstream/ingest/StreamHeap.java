@@ -3,7 +3,7 @@ package io.natrium.jetstream.ingest;
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.index.MessageIds;
+import io.natrium.jetstream.index.DuplicateWindow;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.ingest.HeapBudget.Claim;
 import io.natrium.jetstream.messages.StreamMessages;
@@ -18,18 +18,21 @@ public final class StreamHeap {
   /** Bytes of a message in the index and in a memory log, at most, beside what the limits count. */
   private static final int OVERHEAD = 48;
 
+  /** Bytes up to which a duplicate window is not to blame for a full heap. */
+  private static final long MIN_FULL_WINDOW = 64 << 10;
+
   private final HeapBudget budget;
   private final StreamMessages messages;
   private final SubjectIndex subjects;
   private final InFlight inFlight;
-  private final MessageIds ids;
+  private final DuplicateWindow ids;
 
   /** Bytes of the timers and caches of the stream at the last {@link #count}. */
   private long others;
 
   private long counted;
 
-  StreamHeap(HeapBudget budget, StreamMessages messages, InFlight inFlight, MessageIds ids) {
+  StreamHeap(HeapBudget budget, StreamMessages messages, InFlight inFlight, DuplicateWindow ids) {
     this.budget = budget;
     this.messages = messages;
     this.inFlight = inFlight;
@@ -93,6 +96,17 @@ public final class StreamHeap {
         config.storage(),
         counted,
         isKnown ? more : more + growth);
+  }
+
+  /**
+   * Whether the duplicate window takes most of the stream's heap and may not grow. It says so a
+   * little before {@link #admits} would, which leaves room for messages without an id.
+   */
+  boolean isFullOfIds(Storage storage) {
+    long all = bytes();
+    return ids.isFull()
+        || ids.memory() > Math.max(all / 2, MIN_FULL_WINDOW)
+            && !budget.admits(Claim.PUBLISH, storage, counted, all - counted + all / 64);
   }
 
   /** Whether a message removes an older one of its subject. */

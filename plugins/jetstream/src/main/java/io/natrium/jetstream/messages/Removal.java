@@ -62,6 +62,18 @@ public final class Removal {
     return into;
   }
 
+  /**
+   * Makes the record of a message that is not stored because no consumer wants it. The message's id
+   * takes the place of the headers, so that replicas and recoveries learn it.
+   */
+  public Record finishSkipped(
+      Record into, long stream, long time, byte[] id, int from, int length) {
+    int end = finish(into, stream, 0, time).message().payloadLength();
+    packed.putRaw(id, from, length);
+    into.message().wrap(packed.bytes()).subject(0, 0).headers(end, length).payload(0, end);
+    return into;
+  }
+
   /** Begins to read a record. */
   public Removal read(Record record) {
     Message message = record.message();

@@ -291,6 +291,7 @@ final class StreamReplica implements ReplicatedState, Replica {
   @Override
   public void dissolved() {
     stream.replica(null);
+    stream.ids().truncate(stream.messages().lastSequence());
     stream.messages().losses().repairBy(null);
     shard.table().rehost(stream, shard.now());
   }
@@ -323,7 +324,7 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public boolean isWhole() {
-    return stream.messages().lost() == 0;
+    return stream.messages().lost() == 0 && !stream.ids().isDamaged();
   }
 
   @Override
@@ -342,6 +343,8 @@ final class StreamReplica implements ReplicatedState, Replica {
     snapshot.dropCorrupt();
     StreamMessages messages = stream.messages();
     messages.restored(0, messages.lastSequence(), messages.lastTime(), 0);
+    stream.ids().truncate(messages.lastSequence());
+    stream.ids().acceptLoss();
     stream.count();
   }
 

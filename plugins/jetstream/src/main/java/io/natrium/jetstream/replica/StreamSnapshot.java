@@ -17,11 +17,11 @@ import io.natrium.shared.raft.Records;
 /**
  * Makes one replica of a stream equal to another one, and moves only the messages that it lacks.
  *
- * <p>A piece has the configuration and then messages. The piece with the last message that was
- * asked for goes on with a manifest: the sequences of all messages, the state of the stream, and
- * its consumers. The receiver removes what the manifest does not list, and asks again for what it
- * still lacks. So the leader keeps nothing for a transfer, and its stream goes on changing. Owner:
- * the shard.
+ * <p>A piece has the configuration, message ids and messages. The piece with the last message that
+ * was asked for goes on with a manifest: the sequences of all messages, the state of the stream,
+ * and its consumers. The receiver removes what the manifest does not list, and asks again for what
+ * it still lacks. So the leader keeps nothing for a transfer, and its stream goes on changing.
+ * Owner: the shard.
  */
 final class StreamSnapshot {
 
@@ -37,6 +37,7 @@ final class StreamSnapshot {
   private final StreamTable table;
   private final ConsumerReplica consumers;
   private final RecordLog log;
+  private final IdTransfer ids;
   private final Record record = new Record();
   private final MessageIndex.Entry entry = new MessageIndex.Entry();
 
@@ -57,13 +58,16 @@ final class StreamSnapshot {
     this.consumers = consumers;
     this.log = log;
     messages = stream.messages();
+    ids = new IdTransfer(stream.ids());
   }
 
   /** The sequences that this replica asks for. */
   byte[] wish() {
     dropCorrupt();
     Ranges wanted = missing.without(new Ranges());
-    return wanted.add(messages.lastSequence() + 1, Long.MAX_VALUE).write().toArray();
+    Packed wish = wanted.add(messages.lastSequence() + 1, Long.MAX_VALUE).write();
+    ids.wish(wish);
+    return wish.toArray();
   }
 
   /** The sequences that damage has taken, and those that an unfinished snapshot has not brought. */
@@ -128,10 +132,12 @@ final class StreamSnapshot {
   boolean serve(byte[] wish, Records piece, int full) {
     piece.add(
         StreamState.of(stream.account(), stream.created(), stream.config()).write(record, 0, 0, 0));
+    IdTransfer.Wish wantedIds = IdTransfer.Wish.read(wish);
+    boolean hasAllIds = wantedIds == null || ids.serve(wantedIds, piece, full);
     Added added = addMessages(wish, piece, piece.size() + full);
-    if (added == Added.ALL) {
+    if (added == Added.ALL && hasAllIds) {
       piece.add(Ranges.of(messages).write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
-      piece.add(stream.state(record));
+      piece.add(stream.state(record, wantedIds == null ? ids.newest() : new byte[0]));
       consumers.write(piece::add);
     }
     return added != Added.UNREADABLE;
@@ -166,7 +172,9 @@ final class StreamSnapshot {
       return;
     }
     endMessages();
-    if (stored.type() == RecordType.GROUP_DATA) {
+    if (stored.type() == RecordType.GROUP_DATA && stored.sequence() == IdTransfer.IDS) {
+      ids.install(stored);
+    } else if (stored.type() == RecordType.GROUP_DATA) {
       listed = Ranges.read(Packed.payloadOf(stored));
     } else if (stored.type() != RecordType.STREAM) {
       consumers.apply(stored);
@@ -212,6 +220,7 @@ final class StreamSnapshot {
     messages.losses().clear();
     consumers.clear();
     stream.install(state);
+    ids.install(state);
   }
 
   /** Ends a piece; returns whether the replica is complete. */

@@ -4,7 +4,7 @@ import static io.natrium.jetstream.stream.Stream.NEVER;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.index.MessageIds;
+import io.natrium.jetstream.index.DuplicateWindow;
 import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.ingest.Answer;
@@ -48,7 +48,7 @@ public final class Expiry {
   private final RecordLog log;
   private final StreamMessages messages;
   private final Publishing publishing;
-  private final MessageIds ids;
+  private final DuplicateWindow ids;
   private final Expiries expiries = new Expiries();
   private final PublishHeaders headers = new PublishHeaders();
   private final Removal removal = new Removal();
@@ -92,7 +92,7 @@ public final class Expiry {
       RecordLog log,
       StreamMessages messages,
       Publishing publishing,
-      MessageIds ids) {
+      DuplicateWindow ids) {
     this.number = number;
     take(config);
     this.log = log;

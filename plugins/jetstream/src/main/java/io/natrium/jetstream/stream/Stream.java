@@ -5,7 +5,7 @@ import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.index.MessageIds;
+import io.natrium.jetstream.index.DuplicateWindow;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
@@ -25,6 +25,7 @@ import io.natrium.jetstream.messages.SourceInfo;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
@@ -54,7 +55,8 @@ public final class Stream implements PublishTarget {
   private final Ingest ingest;
   private final Expiry expiry;
   private final Schedules schedules;
-  private final MessageIds ids = new MessageIds();
+  private final StoredIds storedIds;
+  private final DuplicateWindow ids;
   private final SourcePositions sources = new SourcePositions();
   private final Copying copying;
   private final Removals removals;
@@ -64,6 +66,9 @@ public final class Stream implements PublishTarget {
   private StreamConfig config;
   private StoredConfig<StreamConfig> storedConfig;
   private volatile String offline;
+
+  /** The configuration as JSON, kept for checkpoints; null until one needs it. */
+  private byte[] configJson;
 
   /** What publishes messages again, null if nothing does. */
   private Republisher republisher;
@@ -106,6 +111,8 @@ public final class Stream implements PublishTarget {
     messages.settlement(this::settle);
     messages.erased(state.erased());
     messages.subjects().maxPerSubject(config.maxMsgsPerSubject());
+    storedIds = new StoredIds(number, config.storage(), log, usage);
+    ids = storedIds.window();
     publishing = new Publishing(number, config, messages, ids, usage);
 
     inFlight = publishing.inFlight();
@@ -119,8 +126,6 @@ public final class Stream implements PublishTarget {
     republisher = Republisher.of(config);
     found = state;
     lastId = state.lastId();
-    ids.read(state.ids());
-    ids.forgetBehind(state.last()); // they were in flight, and other messages may get the sequences
     sources.read(state.sources());
     acknowledgement = Answer.start(config.name(), domain);
   }
@@ -222,6 +227,11 @@ public final class Stream implements PublishTarget {
     return usage.heap();
   }
 
+  /** The duplicate window, and its records in the log. */
+  public StoredIds ids() {
+    return storedIds;
+  }
+
   public Expiry expiry() {
     return expiry;
   }
@@ -287,14 +297,17 @@ public final class Stream implements PublishTarget {
   }
 
   private long runTimers(long now) {
+    long due =
+        isEnding() ? NEVER : storedIds.maintain(now, Timestamp.span(config.duplicateWindow()));
     if (!decides()) {
       schedules.tidy();
-      return isDeleted ? NEVER : expiry.forgetIds(now);
+      return isDeleted ? NEVER : Math.min(due, expiry.forgetIds(now));
     }
     if (isDeleted || config.isRestoring()) {
-      return NEVER;
+      return due;
     }
-    long due = Math.min(expiry.expire(now), Math.min(ingest.expire(now), schedules.fire(now)));
+    due = Math.min(due, expiry.expire(now));
+    due = Math.min(due, Math.min(ingest.expire(now), schedules.fire(now)));
     count(); // ids are forgotten without a record
     return due;
   }
@@ -348,6 +361,7 @@ public final class Stream implements PublishTarget {
   public void restored() {
     if (found != null) {
       messages.restored(found.messages(), found.last(), found.lastTime(), found.lost());
+      storedIds.restored(found);
       found = null;
     }
   }
@@ -356,6 +370,9 @@ public final class Stream implements PublishTarget {
   void recovered() {
     restored();
     isRecovering = false;
+    if (replica == null) {
+      storedIds.acceptLoss();
+    }
     changes.reset(config);
     publishing.reset(lastId);
     count();
@@ -388,6 +405,10 @@ public final class Stream implements PublishTarget {
     }
     headers.release();
     messages.trim();
+    ids.applied(messages.lastSequence());
+    if (storedIds.isRunDue()) {
+      expiry.want(0);
+    }
     if (!isRecovering) {
       count();
     }
@@ -430,13 +451,7 @@ public final class Stream implements PublishTarget {
     int from = headers.offset(PublishHeader.MSG_ID);
     int length = headers.length(PublishHeader.MSG_ID);
     lastId = length == 0 ? new byte[0] : Arrays.copyOfRange(headers.bytes(), from, from + length);
-    if (length > 0 && isReplaying() && !config.duplicateWindow().isZero()) {
-      expiry.forgetIds(stored.time()); // a long replay must not gather more than the window
-      ids.add(lastId, 0, length, stored.sequence(), stored.time());
-    }
-    if (length > 0) {
-      expiry.noteId(stored.time());
-    }
+    noteId(lastId, 0, length, stored.sequence(), stored.time());
     if (headers.has(PublishHeader.STREAM_SOURCE)) {
       PublishHeader source = PublishHeader.STREAM_SOURCE;
       sources.note(headers.bytes(), headers.offset(source), headers.length(source));
@@ -461,11 +476,25 @@ public final class Stream implements PublishTarget {
     }
   }
 
+  private void noteId(byte[] bytes, int offset, int length, long sequence, long time) {
+    if (length > 0 && !config.duplicateWindow().isZero()) {
+      if (isReplaying()) {
+        expiry.forgetIds(time); // a long replay must not gather more than the window
+        ids.add(bytes, offset, length, sequence, time);
+      }
+      expiry.noteId(time);
+    }
+  }
+
   private long remove(Record stored) {
     if (stored.sequence() == Expiry.TICKET) {
       expiry.applied();
     }
-    return removals.apply(stored);
+    long gone = removals.apply(stored);
+    Message id = stored.message(); // see Removal.finishSkipped
+    noteId(
+        id.buffer(), id.headerOffset(), id.headerLength(), messages.lastSequence(), stored.time());
+    return gone;
   }
 
   private long purge(Record stored) {
@@ -489,6 +518,7 @@ public final class Stream implements PublishTarget {
   private void configure(StreamState state) {
     sources.read(state.sources());
     storedConfig = state.stored();
+    configJson = null;
     offline = storedConfig.reason();
     StreamConfig changed = state.config();
     republisher = Republisher.of(changed);
@@ -516,7 +546,7 @@ public final class Stream implements PublishTarget {
     ingest.close();
     removals.settling().drain(log::release);
     messages.purgeBefore(messages.lastSequence() + 1);
-    ids.clear(); // alarms and cached matches may keep the stream alive for long
+    storedIds.clear(ids.seeds()); // alarms and cached matches may keep the stream alive for long
     freeTimers();
   }
 
@@ -543,7 +573,6 @@ public final class Stream implements PublishTarget {
   public void install(StreamState state) {
     messages.restored(0, state.last(), state.lastTime(), 0);
     lastId = state.lastId();
-    ids.read(state.ids());
     sources.read(state.sources());
     schedules.read(state.schedules());
     publishing.reset(lastId);
@@ -557,6 +586,12 @@ public final class Stream implements PublishTarget {
 
   /** Makes a record with all there is to say of the stream beside its messages. */
   public Record state(Record into) {
+    return state(into, storedIds.checkpoint());
+  }
+
+  /** Makes that record with the given ids. */
+  public Record state(Record into, byte[] writtenIds) {
+    configJson = configJson == null ? StreamState.json(storedConfig) : configJson;
     return new StreamState(
             account,
             created,
@@ -566,11 +601,11 @@ public final class Stream implements PublishTarget {
             messages.lastTime(),
             messages.lost(),
             lastId,
-            ids.write(),
+            writtenIds,
             schedules.state(),
             sources.write(),
             messages.erased())
-        .write(into, number, 0, messages.lastTime());
+        .write(configJson, into, number, 0, messages.lastTime());
   }
 
   /** The stream at this moment. */

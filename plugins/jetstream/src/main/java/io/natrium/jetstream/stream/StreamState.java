@@ -23,7 +23,7 @@ import io.natrium.spi.session.Message;
  * @param lastTime time of that message
  * @param lost messages that damage had taken
  * @param lastId id of that message, empty for none
- * @param ids ids of messages, as {@link MessageIds} writes them
+ * @param ids ids of messages, as {@link StoredIds} writes them
  * @param schedules when messages are due again, as {@link Schedules} writes it
  * @param sources how far its sources are copied, as {@link SourcePositions} writes it
  * @param erased see {@link StreamMessages#erased()}
@@ -73,16 +73,25 @@ public record StreamState(
 
   /** Makes a record of the state. */
   public Record write(Record into, long stream, long ticket, long time) {
+    return write(json(stored), into, stream, ticket, time);
+  }
+
+  /** A configuration as a record has it. */
+  static byte[] json(StoredConfig<StreamConfig> stored) {
+    if (stored.unsupported() != null) {
+      return stored.unsupported().json().getBytes(UTF_8);
+    }
+    JsonOut json = new JsonOut();
+    StreamConfigJson.write(stored.known(), json);
+    return json.bytes();
+  }
+
+  /** Makes a record likewise, for a caller that has kept the {@link #json}. */
+  Record write(byte[] json, Record into, long stream, long ticket, long time) {
     Packed packed = new Packed();
     packed.put(account.getBytes(UTF_8));
     packed.put(created);
-    if (stored.unsupported() == null) {
-      JsonOut json = new JsonOut();
-      StreamConfigJson.write(config(), json);
-      packed.put(json.bytes());
-    } else {
-      packed.putText(stored.unsupported().json());
-    }
+    packed.put(json);
     packed.put(messages);
     packed.put(last);
     packed.put(lastTime);

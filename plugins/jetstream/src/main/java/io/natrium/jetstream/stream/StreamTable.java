@@ -10,6 +10,7 @@ import io.natrium.shared.log.ApplyError;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
+import io.natrium.shared.log.ShadowStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -246,9 +247,11 @@ public final class StreamTable implements RecordLog.Applier {
     } else if (isOfConsumer(stored.type())) {
       consumers.restore(stored);
     } else {
-      Stream stream = find(stored.stream());
+      Stream stream = find(ShadowStream.owner(stored.stream()));
       if (stream == null) {
         log.release(position);
+      } else if (ShadowStream.isShadow(stored.stream())) {
+        stream.ids().restore(stored, position);
       } else {
         stream.restore(stored, position);
       }
@@ -289,9 +292,15 @@ public final class StreamTable implements RecordLog.Applier {
       consumers.apply(stored);
       return;
     }
-    int at = (int) stored.stream();
+    int at = (int) ShadowStream.owner(stored.stream());
     Stream stream = find(at);
     end = Math.max(end, at + 1); // also if damage has taken the stream of this record
+    if (stream != null && ShadowStream.isShadow(stored.stream())) {
+      stream.ids().apply(stored, position);
+      stream.expiry().want(0); // to learn when the run expires
+      alarm(stream);
+      return;
+    }
     if (type == RecordType.MESSAGE) {
       if (stream == null) { // deleted while it was in flight
         log.release(position);
@@ -368,6 +377,7 @@ public final class StreamTable implements RecordLog.Applier {
           cause.getMessage());
     }
     for (Stream stream : all()) {
+      stream.ids().rejected();
       if (stream.replica() == null || stream.replica().rejected()) {
         stream.rejected();
         alarm(stream);
@@ -384,8 +394,10 @@ public final class StreamTable implements RecordLog.Applier {
 
   @Override
   public void moved(long stream, long sequence, long from, long to) {
-    Stream of = streams[(int) stream];
-    if (of != null) {
+    Stream of = find(ShadowStream.owner(stream));
+    if (of != null && ShadowStream.isShadow(stream)) {
+      of.ids().moved(sequence, to);
+    } else if (of != null) {
       of.moved(sequence, from, to);
     }
   }
@@ -396,6 +408,7 @@ public final class StreamTable implements RecordLog.Applier {
   public boolean describe(Consumer<Record> states) {
     List<Stream> own = all().stream().filter(stream -> stream.replica() == null).toList();
     for (Stream stream : own) {
+      stream.ids().handOver(states);
       states.accept(stream.state(record));
       consumers.describe(stream.number(), states);
     }
@@ -406,6 +419,9 @@ public final class StreamTable implements RecordLog.Applier {
   public void checkpoint() {
     for (Stream stream : all()) {
       log.add(stream.state(record));
+      if (stream.ids().isRunDue() && !isRecovering) {
+        listener.alarm(stream, 0);
+      }
     }
     consumers.checkpoint();
   }
@@ -413,6 +429,7 @@ public final class StreamTable implements RecordLog.Applier {
   @Override
   public void lost() {
     LOG.warn("Damage in the store has taken records");
+    all().forEach(stream -> stream.ids().suspect());
   }
 
   @Override

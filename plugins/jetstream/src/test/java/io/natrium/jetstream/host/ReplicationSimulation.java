@@ -258,6 +258,7 @@ final class ReplicationSimulation {
     }
     for (SimulatedServer each : cluster.members()) {
       assertEquals(messages, each.messages(), "replica " + each.name());
+      clients.assertIdsKnownTo(each);
       assertEquals(
           messages.size(), each.journal.live(), "messages in the journal of " + each.name());
     }

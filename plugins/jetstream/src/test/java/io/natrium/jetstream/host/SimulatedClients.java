@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.stream.Stream;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
@@ -142,6 +143,14 @@ final class SimulatedClients implements SimulatedWorld.Node {
     assertEquals(stored.computeIfAbsent(sequence, any -> id), id, "a sequence has two messages");
     assertEquals(
         sequences.computeIfAbsent(id, any -> sequence), sequence, "a message is stored twice");
+  }
+
+  void assertIdsKnownTo(SimulatedServer server) {
+    Stream stream = server.stream().orElseThrow();
+    sequences.forEach(
+        (id, sequence) ->
+            assertEquals(
+                sequence, stream.duplicate(id.getBytes(UTF_8)), id + " at " + server.name()));
   }
 
   /** Reads the last value of a key, which must not be older than the last acknowledged one. */

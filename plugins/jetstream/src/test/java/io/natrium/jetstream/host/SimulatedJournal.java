@@ -7,6 +7,7 @@ import io.natrium.shared.log.CorruptRecordException;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
+import io.natrium.shared.log.ShadowStream;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -84,7 +85,30 @@ final class SimulatedJournal implements RecordLog {
 
   /** The number of messages that are not released. */
   int live() {
-    return live.size();
+    return live.size() - idRuns().size();
+  }
+
+  private List<Stored> idRuns() {
+    return live.values().stream()
+        .filter(each -> ShadowStream.isShadow(each.head.stream()))
+        .toList();
+  }
+
+  int idRunCount() {
+    return idRuns().size();
+  }
+
+  void damageIdRun() {
+    world.any(idRuns()).isDamaged = true;
+  }
+
+  /** Writes a checkpoint; returns the bytes of its states. */
+  int checkpointNow() {
+    writeCheckpoint();
+    return checkpoint.stream()
+        .filter(each -> each.head.type() != RecordType.MESSAGE)
+        .mapToInt(each -> each.content.payloadLength())
+        .sum();
   }
 
   /** Damages a few neighbouring records behind the checkpoint. */
@@ -96,7 +120,9 @@ final class SimulatedJournal implements RecordLog {
 
   /** Damages a message. */
   void damage(long sequence) {
-    live.values().forEach(each -> each.isDamaged |= each.head.sequence() == sequence);
+    live.values().stream()
+        .filter(each -> !ShadowStream.isShadow(each.head.stream()))
+        .forEach(each -> each.isDamaged |= each.head.sequence() == sequence);
   }
 
   /** Replaces a text in all records by one of the same length. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.HeapBudget;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -65,6 +66,24 @@ class StreamHeapTest {
     for (int revision = 0; revision < 10; revision++) {
       assertNotEquals(REFUSED, on.store("s.0"));
     }
+  }
+
+  @Test
+  void shouldRefuseNewIdsInsteadOfForgettingOldOnes() {
+    StreamFixture on =
+        withLittleRoom(config -> config.maxMsgs(1).duplicateWindow(Duration.ofMinutes(2)));
+    int count = 0;
+    while (!on.store("s.1", "Nats-Msg-Id", "id" + count).equals(REFUSED)) {
+      assertTrue(++count < 100_000, "the window has no limit");
+    }
+    assertTrue(count > ROOM / 50, "" + count);
+    on.publish("r", "s.1", "Nats-Msg-Id", "next");
+    on.answers.send();
+    assertTrue(on.client.take().get(0).contains("shorten the duplicate window"));
+    assertTrue(on.store("s.1", "Nats-Msg-Id", "id0").contains("duplicate"));
+    assertNotEquals(REFUSED, on.store("s.1"));
+    on.pass(300 * StreamFixture.SECOND);
+    assertNotEquals(REFUSED, on.store("s.1", "Nats-Msg-Id", "next"));
   }
 
   @Test

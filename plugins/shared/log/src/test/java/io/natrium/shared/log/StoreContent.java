@@ -42,7 +42,7 @@ public final class StoreContent {
     return all;
   }
 
-  static boolean has(Path directory, String text) throws IOException {
+  public static boolean has(Path directory, String text) throws IOException {
     for (Path file : files(directory)) {
       try {
         if (Files.readString(file, ISO_8859_1).contains(text)) {
