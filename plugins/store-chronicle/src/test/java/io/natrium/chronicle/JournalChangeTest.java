@@ -41,11 +41,13 @@ class JournalChangeTest {
     for (int i = from; i <= to; i++) {
       String answer = ask(client, "orders.new", "order " + i);
       assertTrue(answer.contains("\"seq\":" + i + "}"), answer);
+      answer = ask(client, "OTHER", "");
+      assertTrue(answer.contains("\"seq\":" + i + "}"), answer);
     }
   }
 
   private long files(String extension) throws IOException {
-    try (Stream<Path> all = Files.walk(store, 4)) {
+    try (Stream<Path> all = Files.walk(store, 5)) {
       return all.filter(file -> file.toString().endsWith(extension))
           .filter(file -> !file.getParent().endsWith("queue"))
           .count();
@@ -61,7 +63,7 @@ class JournalChangeTest {
     PluginJar.of("jetstream", JetStreamPlugin.class).write(plugins, "jetstream.jar");
     try (NatsServer server =
             NatsServer.builder()
-                .configText("jetstream { store_dir: \"" + store + "\" }")
+                .configText("jetstream { store_dir: \"" + store + "\", file_shards: 2 }")
                 .withoutListener()
                 .pluginsDirectory(plugins)
                 .build()
@@ -71,6 +73,7 @@ class JournalChangeTest {
           client,
           "$JS.API.STREAM.CREATE.ORDERS",
           "{\"name\":\"ORDERS\",\"subjects\":[\"orders.>\"],\"allow_direct\":true}");
+      ask(client, "$JS.API.STREAM.CREATE.OTHER", "{\"name\":\"OTHER\"}"); // in the second shard
       publish(client, 1, 20);
       assertEquals(0, files(".cq4"));
       Path jar =
@@ -79,11 +82,11 @@ class JournalChangeTest {
               .write(plugins, "chronicle.jar");
       check(server.loadPlugin(jar).join());
       publish(client, 21, 40);
-      assertEquals(1, files(".cq4"));
+      assertEquals(2, files(".cq4"));
       long plain = files(".seg");
       check(server.unloadPlugin("store-chronicle", PATIENCE).join());
       publish(client, 41, 60);
-      assertEquals(plain + 1, files(".seg"));
+      assertEquals(plain + 2, files(".seg"));
       for (int i = 1; i <= 60; i++) {
         String request = "{\"seq\":" + i + "}";
         assertEquals("order " + i, ask(client, "$JS.API.DIRECT.GET.ORDERS", request));

@@ -33,7 +33,7 @@ public final class HostedConsumers implements ShardConsumers {
   private final boolean longAcks;
   private final ConsumerSchedule schedule = new ConsumerSchedule();
   private final ConsumerLog log;
-  private final HeldSends.Pool heldSends = new HeldSends.Pool();
+  private final HeldSends.Pool heldSends;
   private final Record record = new Record();
   private final AddedHeader added = new AddedHeader();
   private final Map<Long, Hosted> streams = new ConcurrentHashMap<>();
@@ -65,6 +65,7 @@ public final class HostedConsumers implements ShardConsumers {
     this.directory = directory;
     this.domain = domain;
     this.longAcks = longAcks;
+    heldSends = new HeldSends.Pool(HeldSends.Pool.LIMIT / shard.fileShards());
     log = new ConsumerLog(shard.log());
   }
 

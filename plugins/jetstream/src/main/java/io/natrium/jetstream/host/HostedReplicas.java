@@ -35,10 +35,21 @@ final class HostedReplicas implements Replicas {
   private final StreamHost streams;
   private final PeerExchange exchange;
   private final Listener listener;
+  private final boolean isLeaving;
   private final long started = System.nanoTime();
 
   HostedReplicas(StreamHost streams, LocalPeer peer, Listener listener) {
+    this(streams, peer, listener, false);
+  }
+
+  /** Makes replicas for a server that has left its cluster. Their groups never run. */
+  static HostedReplicas leaving(StreamHost streams, LocalPeer peer) {
+    return new HostedReplicas(streams, peer, (account, stream, status) -> {}, true);
+  }
+
+  private HostedReplicas(StreamHost streams, LocalPeer peer, Listener listener, boolean isLeaving) {
     this.streams = streams;
+    this.isLeaving = isLeaving;
     this.listener = listener;
     exchange = new PeerExchange(peer);
   }
@@ -48,7 +59,11 @@ final class HostedReplicas implements Replicas {
     GroupHost host =
         new GroupHost(exchange, shard, () -> System.nanoTime() - started, new Random(), limits);
     host.uncleanElections(streams.uncleanElections());
-    return new LocalReplicas(shard, journal, host, listener);
+    ShardReplicas replicas = new LocalReplicas(shard, journal, host, listener);
+    if (isLeaving) {
+      replicas.log().leaveCluster();
+    }
+    return replicas;
   }
 
   private static <T> CompletionStage<T> on(
@@ -59,17 +74,17 @@ final class HostedReplicas implements Replicas {
 
   @Override
   public boolean hasMeta() {
-    return streams.files().replicas().log().hasMeta();
+    return streams.metaShard().replicas().log().hasMeta();
   }
 
   @Override
   public CompletionStage<ConsensusGroup> openMeta(GroupSpec spec, StateMachine machine) {
-    return on(streams.files(), replicas -> replicas.log().openMeta(spec, machine));
+    return on(streams.metaShard(), replicas -> replicas.log().openMeta(spec, machine));
   }
 
   @Override
   public CompletionStage<Void> deleteMeta() {
-    return on(streams.files(), replicas -> replicas.log().deleteMeta());
+    return on(streams.metaShard(), replicas -> replicas.log().deleteMeta());
   }
 
   @Override

@@ -9,23 +9,17 @@ import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.replica.Replicas;
 import io.natrium.jetstream.shard.Shard;
-import io.natrium.jetstream.shard.ShardReplicas;
 import io.natrium.jetstream.shard.ShardSources;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.ShardConsumers;
-import io.natrium.jetstream.stream.StoreHasGroupsException;
-import io.natrium.jetstream.stream.StreamTable;
 import io.natrium.shared.log.FileJournals;
-import io.natrium.shared.log.JournalLog;
 import io.natrium.shared.log.MemoryLog;
-import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.shared.raft.UncleanElection;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginExecutors;
-import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Sessions;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
@@ -39,20 +33,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The streams of the server: one shard for those in files, several for those in memory. A shard
- * begins with its first stream. Thread: any.
+ * The streams of the server, in file shards and memory shards. The file shards begin together with
+ * the first file stream, and a memory shard with its own first stream. Thread: any.
  */
 public final class StreamHost implements HealthCheck {
 
@@ -80,17 +70,18 @@ public final class StreamHost implements HealthCheck {
   /** Null unless the server is in a cluster. */
   private volatile Allowance allowance;
 
-  private final Function<Shard, ShardConsumers> consumers;
-  private final Function<Shard, ShardSources> sources;
+  private final ShardSettings settings;
   private final StorageUsage usage;
-  private final OpenBatches batches;
   private final Map<String, LocalStreams> accounts = new ConcurrentHashMap<>();
   private final Shard[] memory = new Shard[Shard.MEMORY_SHARDS];
   private final MemoryLog[] memoryLogs = new MemoryLog[Shard.MEMORY_SHARDS];
   private JournalProvider journals = new FileJournals();
-  private JournalLog journal;
-  private ScheduledExecutorService workers;
-  private Shard files;
+
+  /** Null until the store is opened. */
+  private FileShards files;
+
+  /** Null unless the server is in a cluster. */
+  private Shard metaShard;
 
   /** Null unless the server is in a cluster. */
   private HostedReplicas replicas;
@@ -100,10 +91,9 @@ public final class StreamHost implements HealthCheck {
   /** The shards that are open, for threads that must not wait for one to be opened. */
   private final List<Shard> shards = new CopyOnWriteArrayList<>();
 
-  /** Null unless a server without a cluster opens the store of a cluster's member. */
-  private HostedReplicas leaving;
+  /** The id that this server has, or had, in a cluster. */
+  private String peerId = "";
 
-  private CompletionStage<Void> leftCluster;
   private volatile boolean isPaused;
   private boolean isClosed;
 
@@ -129,11 +119,9 @@ public final class StreamHost implements HealthCheck {
         new AccountClients(sessions, account -> !isPaused && limits.apply(account).isPresent());
     this.executors = executors;
     this.limits = limits;
-
-    this.consumers = consumers;
-    this.sources = sources;
     usage = new StorageUsage(null, (kind, copies) -> limit(kind));
-    batches = new OpenBatches(() -> options.get().limits().batches());
+    OpenBatches batches = new OpenBatches(() -> options.get().limits().batches());
+    settings = new ShardSettings(options, clients, this::local, batches, consumers, sources);
   }
 
   /**
@@ -143,11 +131,7 @@ public final class StreamHost implements HealthCheck {
   public synchronized void use(JournalProvider provider) {
     journals = provider;
     if (files != null && !isClosed) {
-      CompletableFuture<Void> changed = new CompletableFuture<>();
-      JournalLog open = journal;
-      files.execute(() -> open.use(provider).thenAccept(changed::complete));
-      files.whenEnded().thenAccept(changed::complete);
-      changed.join();
+      files.use(provider);
     }
   }
 
@@ -163,30 +147,16 @@ public final class StreamHost implements HealthCheck {
     } catch (IOException e) {
       throw new IOException("could not create storage directory: " + e, e);
     }
-    try {
-      if (replicas != null || !Files.notExists(directory)) {
-        files = openFiles();
-      }
-    } catch (IOException | UncheckedIOException e) {
-      if (!StoreHasGroupsException.isCauseOf(e)) {
-        throw e;
-      }
-      leaveCluster(peer);
+    peerId = peer;
+    if (replicas != null || !Files.notExists(directory)) {
+      openFiles();
     }
   }
 
-  /** Recovers the groups, whose client never connects, only to dissolve them. */
-  private void leaveCluster(String peer) throws IOException {
-    workers.shutdown();
-    LocalPeer alone = new LocalPeer(peer, new AccountClient(), "_", LocalPeer.HEARTBEAT);
-    leaving = new HostedReplicas(this, alone, (account, stream, status) -> {});
-    files = openFiles();
-    try {
-      leftCluster.toCompletableFuture().join();
-    } catch (CompletionException e) {
-      files.close().toCompletableFuture().join();
-      throw new IOException("could not take the streams out of their groups", e.getCause());
-    }
+  /** Recovers groups, whose client never connects, only to dissolve them. */
+  private HostedReplicas formerReplicas() {
+    LocalPeer alone = new LocalPeer(peerId, new AccountClient(), "_", LocalPeer.HEARTBEAT);
+    return HostedReplicas.leaving(this, alone);
   }
 
   /** Keeps all streams and consumers unsubscribed. Call it before {@link #open}. */
@@ -215,9 +185,9 @@ public final class StreamHost implements HealthCheck {
     return uncleanElections;
   }
 
-  /** The shard of the store, which a server in a cluster always has. */
-  synchronized Shard files() {
-    return files;
+  /** The shard of the meta group, which a server in a cluster always has. */
+  synchronized Shard metaShard() {
+    return metaShard;
   }
 
   /** The accounts that may have streams. */
@@ -225,15 +195,17 @@ public final class StreamHost implements HealthCheck {
     return accounts.keySet();
   }
 
-  private Shard openFiles() throws IOException {
-    Shard shard = new Shard(new FileSetting(), false, named("files"));
-    shard.open();
-    shards.add(shard);
-    return shard;
+  private void openFiles() throws IOException {
+    FileShards opened = new FileShards(directory, options.get(), executors, settings);
+    opened.open(journals, new FileShards.Groups(replicas, this::formerReplicas));
+    opened.eachSecond(clients::findMissing);
+    shards.addAll(opened.all());
+    files = opened;
+    metaShard = replicas == null ? null : opened.meta();
   }
 
   private void openMemory(int at, MemoryLog log) throws IOException {
-    Shard shard = new Shard(new MemorySetting(log), true, named("memory-" + (at + 1)));
+    Shard shard = new Shard(settings.ofMemory(log, replicas), true, named("memory-" + (at + 1)));
     shard.open();
     shards.add(shard);
     memory[at] = shard;
@@ -329,7 +301,7 @@ public final class StreamHost implements HealthCheck {
   @Override
   public Optional<Problem> problem(MonitorRequest request) {
     return shards.stream()
-        .map(shard -> shard.failure().isEmpty() ? shard.table().logFailure() : shard.failure())
+        .map(FileShards::failure)
         .filter(failure -> !failure.isEmpty())
         .findFirst()
         .map(
@@ -348,8 +320,10 @@ public final class StreamHost implements HealthCheck {
     }
     try {
       if (config.storage() == Storage.FILE) {
-        files = files == null ? openFiles() : files;
-        return files;
+        if (files == null) {
+          openFiles();
+        }
+        return files.place(account, config.name());
       }
       int at = Math.floorMod(31 * account.hashCode() + config.name().hashCode(), memory.length);
       if (memory[at] == null) {
@@ -377,87 +351,6 @@ public final class StreamHost implements HealthCheck {
     if (files != null) {
       closed.add(files.close().toCompletableFuture());
     }
-    return CompletableFuture.allOf(closed.toArray(new CompletableFuture<?>[0]))
-        .whenComplete(
-            (done, failure) -> {
-              if (workers != null) {
-                workers.shutdown();
-              }
-            });
-  }
-
-  private abstract class HostSetting implements Shard.Setting {
-
-    @Override
-    public InternalClient client(String account) {
-      return clients.open(account);
-    }
-
-    @Override
-    public ShardConsumers consumers(Shard shard) {
-      return consumers.apply(shard);
-    }
-
-    @Override
-    public ShardReplicas replicas(Shard shard, RecordLog journal) {
-      int sharing = journal instanceof MemoryLog ? Shard.MEMORY_SHARDS : 1;
-      return replicas == null
-          ? null
-          : replicas.of(shard, journal, options.get().cluster().limits(sharing));
-    }
-
-    @Override
-    public ShardSources sources(Shard shard) {
-      return sources.apply(shard);
-    }
-
-    @Override
-    public StreamTable.Listener listener(Shard shard) {
-      return new Subscriptions(shard, StreamHost.this::local, options, batches);
-    }
-  }
-
-  private final class MemorySetting extends HostSetting {
-
-    private final MemoryLog log;
-
-    MemorySetting(MemoryLog log) {
-      this.log = log;
-    }
-
-    @Override
-    public RecordLog open(Executor owner) {
-      return log;
-    }
-  }
-
-  private final class FileSetting extends HostSetting {
-    @Override
-    public ShardReplicas replicas(Shard shard, RecordLog journal) {
-      if (leaving == null) {
-        return super.replicas(shard, journal);
-      }
-      ShardReplicas former = leaving.of(shard, journal, options.get().cluster().limits(1));
-      leftCluster = former.log().leaveCluster();
-      return former;
-    }
-
-    @Override
-    public RecordLog open(Executor owner) throws IOException {
-      workers = executors.pool("store", 2);
-      workers.scheduleWithFixedDelay(clients::findMissing, 1, 1, TimeUnit.SECONDS);
-      journal =
-          new JournalLog(
-              directory,
-              journals,
-              new JournalLog.Settings(
-                  JournalLog.Settings.durable().segmentSize(),
-                  options.get().syncInterval().toMillis(),
-                  options.get().scrubInterval().toMillis(),
-                  options.get().encryption()),
-              owner,
-              workers);
-      return journal;
-    }
+    return CompletableFuture.allOf(closed.toArray(new CompletableFuture<?>[0]));
   }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
  * @param enabled whether the server has JetStream
  * @param storeDir directory of streams in files, empty for the server's {@code store_dir}
  * @param journal kind of journal for streams in files, empty for the default
+ * @param fileShards how many shards take new streams in files
  * @param syncInterval how long acknowledged messages may wait until they are on stable storage,
  *     zero for not at all
  * @param scrubInterval the time within which the whole store is read to find damage, zero for never
@@ -29,6 +30,7 @@ public record JetStreamOptions(
     boolean enabled,
     String storeDir,
     String journal,
+    int fileShards,
     Duration syncInterval,
     Duration scrubInterval,
     Encryption encryption,
@@ -43,6 +45,9 @@ public record JetStreamOptions(
     ServerLimits limits,
     ClusterSettings cluster) {
 
+  /** With more, the segments of their write-ahead logs would be too small. */
+  public static final int MAX_FILE_SHARDS = 8;
+
   /** A server whose configuration says nothing. */
   public static final JetStreamOptions DISABLED = of(false);
 
@@ -54,6 +59,7 @@ public record JetStreamOptions(
         enabled,
         "",
         "",
+        1,
         Duration.ZERO,
         Duration.ofDays(1),
         Encryption.NONE,
@@ -74,6 +80,7 @@ public record JetStreamOptions(
         enabled,
         storeDir,
         journal,
+        fileShards,
         syncInterval,
         scrubInterval,
         encryption,

@@ -77,6 +77,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
             fields.bool("enable", "enabled").orElse(true),
             fields.text("store", "store_dir", "storedir").orElse(""),
             fields.text("journal").orElse(""),
+            fileShards(fields, standard.fileShards()),
             syncInterval(fields),
             fields.durationOrSeconds("scrub_interval").orElse(standard.scrubInterval()),
             encryption(fields),
@@ -115,6 +116,19 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
           "Expected an absolute size for \"%s\" between %d and %d, got %d"
               .formatted(key, LEAST_IO, MOST_IO, limit));
     }
+  }
+
+  private static int fileShards(ConfigFields fields, int standard) {
+    String key = "file_shards";
+    long count = fields.integer(key).orElse(standard);
+    if (count < 1 || count > JetStreamOptions.MAX_FILE_SHARDS) {
+      fields.error(
+          key,
+          "%s must be from 1 to %d, got %d"
+              .formatted(key, JetStreamOptions.MAX_FILE_SHARDS, count));
+      return standard;
+    }
+    return (int) count;
   }
 
   private static boolean tarBackups(ConfigFields fields) {
@@ -257,6 +271,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
                 fixed(
                     "JetStreamMaxCatchup", from.cluster().maxCatchup(), to.cluster().maxCatchup()))
         .or(() -> fixed("raft_heartbeat", from.cluster().heartbeat(), to.cluster().heartbeat()))
+        .or(() -> fixed("file_shards", from.fileShards(), to.fileShards()))
         .or(() -> fixed("SyncInterval", from.syncInterval(), to.syncInterval()))
         .or(() -> fixed("scrub_interval", from.scrubInterval(), to.scrubInterval()))
         .or(() -> fixed("JetStreamCipher", from.encryption().cipher(), to.encryption().cipher()))

@@ -76,6 +76,7 @@ final class Inbox {
   /** Bytes that may wait before publishers do. */
   private final long patience;
 
+  private final long maxRefused;
   private final List<Runnable> publishers = new ArrayList<>();
   private Parcel first;
   private Parcel last;
@@ -92,7 +93,8 @@ final class Inbox {
   private long held;
 
   /** Makes the inbox of one of several shards that share a sixteenth of the heap. */
-  Inbox(int shards) {
+  Inbox(int shards, int fileShards) {
+    maxRefused = MOST_REFUSED / fileShards;
     room = Math.max(2 * LARGEST, Runtime.getRuntime().maxMemory() / 16 / shards);
     patience = Math.min(8 << 20, room / 4);
   }
@@ -126,7 +128,7 @@ final class Inbox {
     if (isOver) {
       length = message.replyLength();
       refused += length + OVERHEAD;
-      if (length == 0 || refused > MOST_REFUSED) {
+      if (length == 0 || refused > maxRefused) {
         return;
       }
     } else {

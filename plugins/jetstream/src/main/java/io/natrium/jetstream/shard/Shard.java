@@ -65,6 +65,11 @@ public final class Shard implements Executor {
       return null;
     }
 
+    /** How many file shards share the heap with this one, itself included; 1 in memory. */
+    default int fileShards() {
+      return 1;
+    }
+
     /** Makes the clock, in ns since 1970. */
     default LongSupplier clock() {
       return new SteadyClock();
@@ -76,7 +81,7 @@ public final class Shard implements Executor {
 
   private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
 
-  /** Bytes in flight over which no more publishes are taken; fewer where the heap is small. */
+  /** Bytes in flight in all file shards, or in a memory shard, over which publishes wait. */
   private static final long MOST_IN_FLIGHT =
       Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 32);
 
@@ -98,6 +103,7 @@ public final class Shard implements Executor {
 
   private final Setting setting;
   private final boolean takesGuests;
+  private final long maxInFlight;
   private final Turn turn;
   private final Inbox inbox;
   private final Runnable wake = this::wake;
@@ -141,13 +147,20 @@ public final class Shard implements Executor {
   public Shard(Setting setting, boolean takesGuests, ThreadFactory threads) {
     this.setting = setting;
     this.takesGuests = takesGuests;
-    inbox = new Inbox(takesGuests ? MEMORY_SHARDS : 1);
+    maxInFlight = MOST_IN_FLIGHT / fileShards();
+    inbox = new Inbox(takesGuests ? MEMORY_SHARDS : fileShards(), fileShards());
     clock = setting.clock();
     turn = new Turn(new Rounds(), threads);
   }
 
-  /** Opens the log and recovers what it has. Blocks; the first call. */
+  /** Recovers and starts. Blocks; the first call. */
   public void open() throws IOException {
+    recover();
+    start();
+  }
+
+  /** Opens the log and recovers what it has. Tasks and messages wait for {@link #start}. Blocks. */
+  public void recover() throws IOException {
     log = setting.open(this);
     replicas = setting.replicas(this, log);
     log = replicas == null ? log : replicas.log();
@@ -172,7 +185,16 @@ public final class Shard implements Executor {
     for (Stream stream : table.all()) {
       alarm(stream, now);
     }
+  }
+
+  /** Starts the thread of a shard that has recovered. */
+  public void start() {
     turn.start();
+  }
+
+  /** The number by which this shard divides its limits on the heap. Thread: any. */
+  public int fileShards() {
+    return setting.fileShards();
   }
 
   // ---- for the streams and consumers, on the thread of the shard
@@ -481,7 +503,7 @@ public final class Shard implements Executor {
 
   /** Takes the messages that wait; gives whether some are left that can be taken at once. */
   private boolean receive() {
-    if (log.waiting() >= MOST_IN_FLIGHT) {
+    if (log.waiting() >= maxInFlight) {
       return waitsNot();
     }
     boolean isLeftOver = parcel != null;
@@ -499,7 +521,7 @@ public final class Shard implements Executor {
       }
       parcel = inbox.recycle(parcel);
       nextMessage = 0;
-      if (log.waiting() >= MOST_IN_FLIGHT) {
+      if (log.waiting() >= maxInFlight) {
         return waitsNot();
       }
     }

@@ -144,6 +144,20 @@ class JetStreamSectionTest {
         ReloadPlan.Apply.class, section.plan(large, JetStreamOptions.DISABLED), "switched off");
   }
 
+  @Test
+  void shouldTakeOneToEightFileShardsAtTheStartOnly() {
+    JetStreamOptions eight = read(map("file_shards", 8));
+    assertEquals(8, eight.fileShards());
+    assertEquals(
+        "config reload not supported for file_shards: old=1, new=8",
+        refusal(JetStreamOptions.ENABLED, eight));
+    assertFalse(problems.hasErrors());
+    for (int wrong : new int[] {-1, 0, 9}) {
+      read(map("file_shards", wrong));
+      assertTrue(problems.toString().contains("file_shards must be from 1 to 8, got " + wrong));
+    }
+  }
+
   private String refusal(JetStreamOptions from, JetStreamOptions to) {
     return assertInstanceOf(ReloadPlan.Reject.class, section.plan(from, to)).reason();
   }

@@ -29,10 +29,25 @@ public final class StoreCommand implements OfflineCommand {
              natrium store dump DIRECTORY [STREAM]  show the messages
              natrium store backup DIRECTORY TARGET  copy a store, also one that a server uses
       DIRECTORY is the store_dir of the server, or a copy that backup made.
+      Each command covers all shards of the store.
       A failed read ends a command. With --skip-unreadable, check and repair count the pages
       that the disk cannot read as lost instead.
       To see names and messages of an encrypted store, put its key into NATRIUM_STORE_KEY.
       """;
+
+  /** Gives an exit status. */
+  @FunctionalInterface
+  private interface ShardCommand {
+    int run(Path shard) throws IOException;
+  }
+
+  /** What the checks of shards have found together. */
+  private static final class Totals {
+    int shards;
+    long messages;
+    int streams;
+    int damaged;
+  }
 
   /** Makes the command. */
   public StoreCommand() {}
@@ -62,10 +77,11 @@ public final class StoreCommand implements OfflineCommand {
         throw new IOException(directory + " is no store");
       }
       return switch (verb) {
-        case "check" -> check(directory, access, out);
-        case "repair" -> repair(directory, access, out);
-        case "stat" -> stat(directory, out);
-        case "dump" -> dump(directory, count == 2 ? arguments.get(2) : "", out);
+        case "check" -> checkAll(directory, access, out);
+        case "repair" -> each(directory, out, shard -> repair(shard, access, out));
+        case "stat" -> each(directory, out, shard -> stat(shard, out));
+        case "dump" ->
+            each(directory, out, shard -> dump(shard, count == 2 ? arguments.get(2) : "", out));
         default -> backup(directory, Path.of(arguments.get(2)), out);
       };
     } catch (IOException e) {
@@ -80,8 +96,35 @@ public final class StoreCommand implements OfflineCommand {
     return Files.isDirectory(below) ? below : directory;
   }
 
+  /** Runs a command on each shard, under a heading if there are several; gives the worst status. */
+  private static int each(Path store, PrintStream out, ShardCommand command) throws IOException {
+    List<Path> shards = StoreShards.written(store);
+    int status = 0;
+    for (Path shard : shards) {
+      if (shards.size() > 1) {
+        out.println((shard.equals(store) ? "shard-0" : shard.getFileName()) + ":");
+      }
+      status = Math.max(status, command.run(shard));
+    }
+    return status;
+  }
+
   private static int backup(Path directory, Path target, PrintStream out) throws IOException {
     int losses = new StoreBackup(directory, target).run();
+    try {
+      for (Path shard : StoreShards.written(directory)) {
+        if (!shard.equals(directory)) {
+          losses += new StoreBackup(shard, target.resolve(shard.getFileName())).run();
+        }
+      }
+    } catch (IOException e) {
+      try {
+        StoreBackup.clear(target); // without a shard it would pass for a whole store
+      } catch (IOException kept) {
+        e.addSuppressed(kept);
+      }
+      throw e;
+    }
     out.println(losses == 0 ? "copied" : "copied; records are lost in " + losses + " places");
     return losses == 0 ? 0 : FAILED;
   }
@@ -95,7 +138,20 @@ public final class StoreCommand implements OfflineCommand {
         (stream, record) -> {});
   }
 
-  private static int check(Path directory, UnaryOperator<JournalProvider> access, PrintStream out)
+  private static int checkAll(Path store, UnaryOperator<JournalProvider> access, PrintStream out)
+      throws IOException {
+    Totals all = new Totals();
+    int status = each(store, out, shard -> check(shard, access, all, out));
+    if (all.shards > 1) {
+      out.printf(
+          "total: %d messages in %d streams, %d damaged segments%n",
+          all.messages, all.streams, all.damaged);
+    }
+    return status;
+  }
+
+  private static int check(
+      Path directory, UnaryOperator<JournalProvider> access, Totals all, PrintStream out)
       throws IOException {
     try (StoreInventory store = read(directory, access)) {
       List<Segment> damaged = store.damaged();
@@ -109,6 +165,10 @@ public final class StoreCommand implements OfflineCommand {
       out.printf(
           "%d messages in %d streams, %d damaged segments%n",
           messages, store.streams().size(), damaged.size());
+      all.shards++;
+      all.messages += messages;
+      all.streams += store.streams().size();
+      all.damaged += damaged.size();
       return damaged.size() + store.losses() == 0 ? 0 : FAILED;
     }
   }
@@ -127,7 +187,7 @@ public final class StoreCommand implements OfflineCommand {
 
   private static int repair(Path directory, UnaryOperator<JournalProvider> access, PrintStream out)
       throws IOException {
-    if (check(directory, access, out) == 0) {
+    if (check(directory, access, new Totals(), out) == 0) {
       out.println("nothing to repair");
       return 0;
     }
@@ -137,7 +197,7 @@ public final class StoreCommand implements OfflineCommand {
     }
     out.println(
         "repaired; what was left of damaged segments is in " + directory.resolve("quarantine"));
-    return check(directory, access, out);
+    return check(directory, access, new Totals(), out);
   }
 
   private static int stat(Path directory, PrintStream out) throws IOException {

@@ -6,16 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The groups of a shard that end while their streams stay. Owner: the shard. */
 final class Dissolutions {
-  private static final Logger LOG = LoggerFactory.getLogger(Dissolutions.class);
   private static final int MAX_NAMED = 10;
 
   private final Map<Group, CompletableFuture<Void>> inFlight = new HashMap<>();
-  private final CompletableFuture<Void> alone = new CompletableFuture<>();
 
   /** Completes when the journal has stored the end of the group. */
   CompletableFuture<Void> begin(Group group) {
@@ -41,17 +37,10 @@ final class Dissolutions {
     failed.forEach(each -> each.completeExceptionally(cause));
   }
 
-  /** Completes when {@link #leaveCluster} has taken effect. */
-  CompletionStage<Void> alone() {
-    return alone;
-  }
-
-  /** Ends all groups after a recovery, or none if one of them has another voter. */
-  void leaveCluster(List<Group> groups) throws IOException {
-    List<Group> ofStreams =
-        groups.stream().filter(group -> group.number() != ReplicatedLog.META).toList();
+  /** Fails if the group of a stream has another voter. */
+  static void requireOnlyVoter(List<Group> groups) throws IOException {
     List<String> shared =
-        ofStreams.stream()
+        ofStreams(groups).stream()
             .filter(group -> !isOnlyVoter(group))
             .map(group -> group.state().title())
             .toList();
@@ -62,21 +51,18 @@ final class Dissolutions {
               + (shared.size() > MAX_NAMED ? " and more" : "")
               + ". Start the server with its cluster block and its server_name. To leave the cluster, first scale each of these streams to one replica");
     }
-    if (!groups.isEmpty()) {
-      LOG.warn(
-          "The store belonged to a member of a cluster. Its streams go on without the cluster");
-    }
+  }
+
+  /** Ends groups that have passed {@link #requireOnlyVoter}. */
+  CompletionStage<Void> beginAll(List<Group> groups) {
     // An entry that the only voter has stored is committed.
-    ofStreams.forEach(group -> group.log().commit(group.log().last().index()));
-    CompletableFuture.allOf(groups.stream().map(this::begin).toArray(CompletableFuture[]::new))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                alone.complete(null);
-              } else {
-                alone.completeExceptionally(failure);
-              }
-            });
+    ofStreams(groups).forEach(group -> group.log().commit(group.log().last().index()));
+    return CompletableFuture.allOf(
+        groups.stream().map(this::begin).toArray(CompletableFuture[]::new));
+  }
+
+  private static List<Group> ofStreams(List<Group> groups) {
+    return groups.stream().filter(group -> group.number() != ReplicatedLog.META).toList();
   }
 
   private static boolean isOnlyVoter(Group group) {

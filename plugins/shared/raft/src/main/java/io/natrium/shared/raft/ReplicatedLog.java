@@ -115,6 +115,11 @@ public final class ReplicatedLog implements RecordLog {
     }
   }
 
+  /** Whether the journal has any group. */
+  public boolean hasGroups() {
+    return !all().isEmpty();
+  }
+
   /** Whether the journal has a member of the meta group. Thread: any. */
   public boolean hasMeta() {
     return hasMeta;
@@ -144,14 +149,20 @@ public final class ReplicatedLog implements RecordLog {
   }
 
   /**
-   * Has the recovery dissolve all groups, because the server has no cluster any more. It fails if a
-   * stream has other voters.
+   * Has the recovery start no group, because the server has no cluster any more. The recovery fails
+   * if a stream has other voters.
+   */
+  public void leaveCluster() {
+    isAlone = true;
+  }
+
+  /**
+   * Ends all groups after {@link #leaveCluster}, once no log of the server has failed its recovery.
    *
    * @return completes when the streams run without their groups
    */
-  public CompletionStage<Void> leaveCluster() {
-    isAlone = true;
-    return dissolutions.alone();
+  public CompletionStage<Void> dissolveAll() {
+    return dissolutions.beginAll(all());
   }
 
   /** Deals with timers and with the messages of peers; called at the beginning of each round. */
@@ -189,7 +200,7 @@ public final class ReplicatedLog implements RecordLog {
       }
     }
     if (isAlone) {
-      dissolutions.leaveCluster(all());
+      Dissolutions.requireOnlyVoter(all());
     }
   }
 

@@ -1,0 +1,299 @@
+package io.natrium.jetstream.host;
+
+import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.shard.Shard;
+import io.natrium.jetstream.stream.StoreHasGroupsException;
+import io.natrium.jetstream.stream.Stream;
+import io.natrium.shared.log.JournalLog;
+import io.natrium.shared.log.StoreShards;
+import io.natrium.spi.plugin.PluginExecutors;
+import io.natrium.spi.store.JournalProvider;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The shards of the store, each with a thread and a log of its own. Those that exist are opened
+ * whatever {@code file_shards} says: it only chooses where new streams go. Owner: whoever has the
+ * lock of the {@link StreamHost}.
+ */
+@NullMarked
+final class FileShards {
+
+  private static final Logger LOG = LoggerFactory.getLogger(FileShards.class);
+
+  /** The number of the meta group's shard, which gets no streams. */
+  private static final int META = -1;
+
+  private static final long MIN_SEGMENT = 2 << 20;
+
+  /**
+   * Who makes the Raft groups of the shards.
+   *
+   * @param cluster null unless the server is in a cluster
+   * @param former for a shard that turns out to have groups although the server is in no cluster
+   */
+  record Groups(@Nullable HostedReplicas cluster, Supplier<HostedReplicas> former) {}
+
+  private record Open(Shard shard, JournalLog log) {}
+
+  private final Path store;
+  private final JetStreamOptions options;
+  private final PluginExecutors executors;
+  private final ShardSettings settings;
+  private final ShardPlacement placement;
+  private final Map<Integer, Open> open = new LinkedHashMap<>();
+  private final List<ScheduledExecutorService> pools = new ArrayList<>();
+
+  /** Shards whose groups end, because the server has left its cluster. */
+  private final List<Shard> leaving = new ArrayList<>();
+
+  /** Names a stream that two shards have, empty if there is none. */
+  private volatile String conflict = "";
+
+  /** Shards of streams, among which heap and write-ahead log are divided. */
+  private int sharing = 1;
+
+  FileShards(
+      Path store, JetStreamOptions options, PluginExecutors executors, ShardSettings settings) {
+    this.store = store;
+    this.options = options;
+    this.executors = executors;
+    this.settings = settings;
+    placement = new ShardPlacement(options.fileShards());
+  }
+
+  /**
+   * Recovers all shards before any of them runs, so that what one sends to a stream of another
+   * finds it. After a failure all are closed. Blocks.
+   */
+  void open(JournalProvider journals, Groups groups) throws IOException {
+    try {
+      recoverAll(journals, groups);
+    } catch (IOException | RuntimeException e) {
+      CompletionStage<Void> closed = close();
+      all().forEach(Shard::start); // only to run the task that closes it
+      awaitClosed(closed, e);
+      throw e;
+    }
+    all().forEach(Shard::start);
+    if (!leaving.isEmpty()) {
+      LOG.warn(
+          "The store belonged to a member of a cluster. Its streams go on without the cluster");
+    }
+    try {
+      leaving.forEach(FileShards::dissolveGroups);
+    } catch (CompletionException e) {
+      IOException failure =
+          new IOException("could not take the streams out of their groups", e.getCause());
+      awaitClosed(close(), failure);
+      throw failure;
+    }
+  }
+
+  private void recoverAll(JournalProvider journals, Groups groups) throws IOException {
+    SortedSet<Integer> existing = StoreShards.numbers(store);
+    int[] missing =
+        IntStream.range(0, options.fileShards()).filter(at -> !existing.contains(at)).toArray();
+    sharing = existing.size() + missing.length;
+    for (int number : existing) {
+      recover(number, journals, groups);
+    }
+    if (!conflict.isEmpty()) {
+      throw new IOException(
+          conflict
+              + ". To keep the second: move its directory away, start the server, delete the stream, stop the server, and move the directory back");
+    }
+    boolean hasMeta = !Files.notExists(StoreShards.meta(store));
+    if (hasMeta) {
+      recover(META, journals, groups);
+    }
+    // Only now: a start that fails, as with a wrong key, must create nothing.
+    for (int number : missing) {
+      recover(number, journals, groups);
+    }
+    if (!hasMeta && groups.cluster() != null && !shard(0).replicas().log().hasMeta()) {
+      recover(META, journals, groups);
+    }
+  }
+
+  private void recover(int number, JournalProvider journals, Groups groups) throws IOException {
+    ScheduledExecutorService workers = executors.pool("store" + suffix(number), 2);
+    pools.add(workers);
+    try {
+      recover(number, new Log(number, journals, workers), groups.cluster());
+    } catch (IOException | UncheckedIOException e) {
+      if (!StoreHasGroupsException.isCauseOf(e)) {
+        throw e;
+      }
+      recover(number, new Log(number, journals, workers), groups.former().get());
+      if (shard(number).replicas().log().hasGroups()) {
+        leaving.add(shard(number));
+      }
+    }
+  }
+
+  private void recover(int number, Log log, @Nullable HostedReplicas replicas) throws IOException {
+    int share = number == META ? JetStreamOptions.MAX_FILE_SHARDS : sharing;
+    Shard shard =
+        new Shard(
+            settings.ofFiles(log, replicas, share),
+            false,
+            executors.threads("files" + suffix(number)));
+    shard.recover();
+    open.put(number, new Open(shard, Objects.requireNonNull(log.opened)));
+  }
+
+  private static String suffix(int number) {
+    return number == 0 ? "" : number == META ? "-meta" : "-" + number;
+  }
+
+  private Path directory(int number) {
+    return number == META ? StoreShards.meta(store) : StoreShards.of(store, number);
+  }
+
+  private static void dissolveGroups(Shard shard) {
+    CompletableFuture<Void> ended =
+        CompletableFuture.supplyAsync(() -> shard.replicas().log().dissolveAll(), shard)
+            .thenCompose(dissolved -> dissolved);
+    shard.whenEnded().thenRun(() -> ended.completeExceptionally(new IOException(shard.failure())));
+    ended.join();
+  }
+
+  private static void awaitClosed(CompletionStage<Void> closed, Exception cause) {
+    try {
+      closed.toCompletableFuture().join();
+    } catch (CompletionException e) {
+      cause.addSuppressed(e.getCause());
+    }
+  }
+
+  List<Shard> all() {
+    return open.values().stream().map(Open::shard).toList();
+  }
+
+  private Shard shard(int number) {
+    return Objects.requireNonNull(open.get(number)).shard();
+  }
+
+  /** The shard that has a stream, or is to create it. */
+  Shard place(String account, String stream) {
+    return shard(
+        placement.place(
+            new ShardPlacement.Name(account, stream), at -> failure(shard(at)).isEmpty()));
+  }
+
+  /** Why a shard stores nothing any more, empty while it does. Thread: any. */
+  static String failure(Shard shard) {
+    return shard.failure().isEmpty() ? shard.table().logFailure() : shard.failure();
+  }
+
+  /** The shard of the meta group. A member that an earlier release put into shard 0 stays there. */
+  Shard meta() {
+    return shard(open.containsKey(META) && !shard(0).replicas().log().hasMeta() ? META : 0);
+  }
+
+  /** Runs a task that may block once a second, until the shards are closed. */
+  void eachSecond(Runnable task) {
+    pools.get(0).scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);
+  }
+
+  /** Changes to another kind of journal. Blocks until no shard uses the former kind any more. */
+  void use(JournalProvider journals) {
+    for (Open each : open.values()) {
+      CompletableFuture<Void> changed = new CompletableFuture<>();
+      each.shard().execute(() -> each.log().use(journals).thenAccept(changed::complete));
+      each.shard().whenEnded().thenAccept(changed::complete);
+      changed.join();
+    }
+  }
+
+  /**
+   * Stores what has come, and ends.
+   *
+   * @return completes when all logs are closed
+   */
+  CompletionStage<Void> close() {
+    return CompletableFuture.allOf(
+            all().stream()
+                .map(shard -> shard.close().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new))
+        .whenComplete((closed, failure) -> pools.forEach(ScheduledExecutorService::shutdown));
+  }
+
+  /** The log of one shard, which tells the placement of its streams. */
+  private final class Log implements ShardSettings.FileLog {
+
+    private final int number;
+    private final JournalProvider journals;
+    private final ScheduledExecutorService workers;
+    private @Nullable JournalLog opened;
+
+    Log(int number, JournalProvider journals, ScheduledExecutorService workers) {
+      this.number = number;
+      this.journals = journals;
+      this.workers = workers;
+    }
+
+    @Override
+    public JournalLog open(Executor owner) throws IOException {
+      long whole = JournalLog.Settings.durable().segmentSize();
+      long segmentSize = number == META ? MIN_SEGMENT : Math.max(MIN_SEGMENT, whole / sharing);
+      opened =
+          new JournalLog(
+              directory(number),
+              journals,
+              new JournalLog.Settings(
+                  segmentSize,
+                  options.syncInterval().toMillis(),
+                  options.scrubInterval().toMillis(),
+                  options.encryption()),
+              owner,
+              workers);
+      return opened;
+    }
+
+    @Override
+    public void added(Stream stream) {
+      placement
+          .added(name(stream), number)
+          .ifPresent(
+              other ->
+                  conflict =
+                      "Stream '%s > %s' is in both %s and %s"
+                          .formatted(
+                              stream.account(),
+                              stream.name(),
+                              directory(other),
+                              directory(number)));
+    }
+
+    @Override
+    public void removed(Stream stream) {
+      placement.removed(name(stream), number);
+    }
+
+    private static ShardPlacement.Name name(Stream stream) {
+      return new ShardPlacement.Name(stream.account(), stream.name());
+    }
+  }
+}
