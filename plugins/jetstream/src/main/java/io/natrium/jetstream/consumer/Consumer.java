@@ -39,6 +39,7 @@ final class Consumer {
     SENT,
     SKIPPED,
     NO_MESSAGE,
+    SEARCHING,
     FULL,
     HELD
   }
@@ -202,6 +203,8 @@ final class Consumer {
       Turn turn = deliver(now);
       if (turn == Turn.SENT) {
         sent++;
+      } else if (turn == Turn.SEARCHING) {
+        return Outcome.MORE;
       } else if (turn == Turn.NO_MESSAGE) {
         receivers.onEnd(now);
         return receivers.isReady() ? Outcome.HUNGRY : Outcome.BLOCKED;
@@ -226,8 +229,8 @@ final class Consumer {
       return Turn.FULL;
     }
     long sequence = upcoming.first();
-    if (sequence == 0) {
-      return Turn.NO_MESSAGE;
+    if (sequence <= 0) {
+      return sequence == Upcoming.SEARCHING ? Turn.SEARCHING : Turn.NO_MESSAGE;
     }
     long growth = COPIES * pending.growth();
     if ((growth > 0 || state.givenUp().size() > 0) && !hasHeap(growth)) {

@@ -52,6 +52,7 @@ final class ConsumerIndex {
     group.members().add(consumer);
     if (group.members().size() == 1) {
       groups.put(group.subjects(), group);
+      group.follow(messages.lastSequence());
       if (group.subjects().isEmpty()) {
         everything = group;
       }

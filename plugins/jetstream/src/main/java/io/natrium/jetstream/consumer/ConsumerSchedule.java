@@ -14,6 +14,12 @@ final class ConsumerSchedule {
   /** Consumers in one round, which may run on the loop of a publisher and has to be short. */
   private static final int AT_ONCE = 256;
 
+  /**
+   * The work of one round in the steps of a search, a few milliseconds. Counting work instead of
+   * time keeps simulations repeatable.
+   */
+  static final long ROUND_STEPS = 1 << 20;
+
   /** The place of a consumer in the schedule. */
   abstract static class Entry {
 
@@ -28,6 +34,12 @@ final class ConsumerSchedule {
   private final ArrayDeque<Entry> ready = new ArrayDeque<>();
   private Entry[] heap = new Entry[16];
   private int size;
+  private long spent;
+
+  /** Counts work towards the budget of the round. */
+  void spend(long steps) {
+    spent += steps;
+  }
 
   /** Has a consumer run soon. */
   void wake(Entry entry) {
@@ -94,7 +106,9 @@ final class ConsumerSchedule {
       unschedule(entry);
       wake(entry);
     }
-    for (int left = Math.min(ready.size(), AT_ONCE); left > 0 && !ready.isEmpty(); left--) {
+    spent = 0;
+    int left = Math.min(ready.size(), AT_ONCE);
+    for (; left > 0 && !ready.isEmpty() && spent < ROUND_STEPS; left--) {
       Entry entry = ready.poll();
       entry.ready = false;
       entry.run(now);

@@ -14,6 +14,9 @@ final class FilterGroup {
   /** Removals that a consumer is told although it does not ask how much is left. */
   private static final int PATIENCE = 64;
 
+  /** So many of the latest matching messages are remembered. */
+  private static final int RECENT = 16;
+
   private final List<String> subjects;
   private final StoredMessages.Filter filter;
   private final List<ScheduledConsumer> members = new ArrayList<>();
@@ -22,6 +25,13 @@ final class FilterGroup {
   private final List<ScheduledConsumer> full = new ArrayList<>();
   private long stored;
   private long lastSearch;
+
+  /** The latest matching messages by {@link #stored}, as a ring; empty until there is one. */
+  private long[] recent = {};
+
+  /** The ring has all matching messages behind this sequence. */
+  private long recentAfter = Long.MAX_VALUE;
+
   private int slowest;
   private long nothingBelow = Long.MAX_VALUE;
 
@@ -71,6 +81,16 @@ final class FilterGroup {
     return false;
   }
 
+  /** From this sequence on one of the consumers needs every matching message. */
+  long needsAllFrom() {
+    long from = Long.MAX_VALUE;
+    for (ScheduledConsumer each : members) {
+      ConsumerState state = each.consumer().state();
+      from = Math.min(from, Math.max(state.next(), state.resume() + 1));
+    }
+    return from;
+  }
+
   /** Whether one of the consumers has had a matching message acknowledged. */
   boolean hasAcknowledged(long sequence) {
     for (int i = 0; i < members.size(); i++) {
@@ -91,8 +111,35 @@ final class FilterGroup {
     return stored;
   }
 
+  /** The group is told of every matching message behind a sequence. */
+  void follow(long last) {
+    recentAfter = subjects.isEmpty() ? Long.MAX_VALUE : last;
+  }
+
+  /**
+   * Finds the next message like {@link StoredMessages#seek}. A consumer that has caught up needs no
+   * search, however many messages of other subjects have come.
+   */
+  long seek(StoredMessages messages, long from, long maxSteps) {
+    if (from <= recentAfter) {
+      return messages.seek(from, filter, maxSteps);
+    }
+    for (long at = Math.max(0, stored - RECENT); at < stored; at++) {
+      long sequence = recent[(int) (at % RECENT)];
+      if (sequence >= from && messages.contains(sequence)) {
+        return sequence;
+      }
+    }
+    return 0;
+  }
+
   /** A message was stored that matches. */
-  void onStored() {
+  void onStored(long sequence) {
+    if (recentAfter != Long.MAX_VALUE) {
+      recent = recent.length == 0 ? new long[RECENT] : recent;
+      recentAfter = Math.max(recentAfter, recent[(int) (stored % RECENT)]);
+      recent[(int) (stored % RECENT)] = sequence;
+    }
     stored++;
     if (!hungry.isEmpty()) {
       for (ScheduledConsumer each : hungry) {

@@ -74,7 +74,8 @@ public final class HostedConsumers implements ShardConsumers {
     StreamConfig config = stream.config();
     String name = config.name();
     ConsumerIndex index = new ConsumerIndex(stream.messages());
-    RetentionCheck retention = new RetentionCheck(stream.messages(), index, config.retention());
+    RetentionCheck retention =
+        new RetentionCheck(stream.messages(), index, schedule, config.retention());
     AccountOutlet outlet =
         accounts.computeIfAbsent(
             stream.account(),

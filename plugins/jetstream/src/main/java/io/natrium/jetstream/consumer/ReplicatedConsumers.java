@@ -13,9 +13,6 @@ import java.util.Set;
  */
 final class ReplicatedConsumers implements ConsumerReplica {
 
-  /** A new leader looks at no more messages than this, or it would outlast its lease. */
-  private static final long MOST_SWEPT = 500_000;
-
   private final Shard shard;
   private final StreamConsumers running;
   private final ConsumerSubscriptions subscriptions;
@@ -122,9 +119,7 @@ final class ReplicatedConsumers implements ConsumerReplica {
     subscriptions.allow(true);
     write(record -> running.restore(ConsumerRecord.read(record), shard.now()));
     // The former leader may have ended between a change of the consumers and the removals from it.
-    if (running.messages().lastSequence() - running.messages().firstSequence() < MOST_SWEPT) {
-      running.retention().sweep();
-    }
+    running.retention().sweep();
     isRunning = true;
     redirect();
     running.all().forEach(this::redirectLostPulls);

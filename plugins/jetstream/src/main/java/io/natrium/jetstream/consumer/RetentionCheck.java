@@ -3,20 +3,49 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Lets go of the messages that no consumer needs any more, where the stream keeps them for its
  * consumers only. Owned by the stream's thread.
  */
-final class RetentionCheck {
+final class RetentionCheck extends ConsumerSchedule.Entry {
+
+  /** Messages that a sweep looks at in one round. */
+  private static final int SWEPT_AT_ONCE = 4096;
+
+  /** With more sweeps than this, one over all messages takes their place. */
+  private static final int MAX_SWEEPS = 16;
+
+  /** The chosen messages from {@code next} to before {@code end} are still to be looked at. */
+  private static final class Sweep {
+    private final StoredMessages.Filter filter;
+    private final long end;
+    private long next;
+
+    Sweep(StoredMessages.Filter filter, long end) {
+      this.filter = filter;
+      this.end = end;
+    }
+  }
 
   private final StoredMessages messages;
   private final ConsumerIndex index;
   private final Record record = new Record();
+  private final Deque<Sweep> sweeps = new ArrayDeque<>(1);
+  private final ConsumerSchedule schedule;
   private Retention retention;
 
-  RetentionCheck(StoredMessages messages, ConsumerIndex index, Retention retention) {
+  RetentionCheck(
+      StoredMessages messages,
+      ConsumerIndex index,
+      ConsumerSchedule schedule,
+      Retention retention) {
+    this.schedule = schedule;
     this.messages = messages;
     this.index = index;
     this.retention = retention;
@@ -24,7 +53,16 @@ final class RetentionCheck {
 
   /** Takes another retention. Whoever does it looks at all messages if there are any. */
   void configure(Retention changed) {
+    if (changed != retention) {
+      cancel();
+    }
     retention = changed;
+  }
+
+  /** Ends all sweeps, because the consumers stop here. Whoever starts them again sweeps anew. */
+  void cancel() {
+    sweeps.clear();
+    schedule.remove(this);
   }
 
   /** A consumer has settled a message. */
@@ -60,7 +98,8 @@ final class RetentionCheck {
 
   /**
    * Looks at all messages, because a consumer came, went or changed. A work queue keeps what nobody
-   * has acknowledged; other streams do not. Reads no message.
+   * has acknowledged; other streams do not. Reads no message, and goes on in later rounds if there
+   * are many.
    */
   void sweep() {
     sweep(messages.filter(List.of()));
@@ -79,12 +118,70 @@ final class RetentionCheck {
         }
       }
     }
-    for (long sequence = messages.next(messages.firstSequence(), filter);
-        sequence != 0 && sequence < end;
-        sequence = messages.next(sequence + 1, filter)) {
-      if (!isNeeded(sequence, retention == Retention.WORKQUEUE)) {
-        messages.settled(sequence);
+    if (sweeps.size() >= MAX_SWEEPS) {
+      sweeps.clear();
+      sweep();
+      return;
+    }
+    sweeps.add(new Sweep(filter, Math.min(end, neededFrom(filter))));
+    if (sweeps.size() == 1) {
+      sweepSome();
+    }
+  }
+
+  /**
+   * A sequence from which on all chosen messages are needed. Where a large stream has few subjects,
+   * this spares a sweep the backlog of the remaining consumers.
+   */
+  private long neededFrom(StoredMessages.Filter filter) {
+    long first = messages.firstSequence();
+    if (messages.lastSequence() - first < SWEPT_AT_ONCE
+        || messages.subjectCount() > SWEPT_AT_ONCE) {
+      return Long.MAX_VALUE;
+    }
+    Map<FilterGroup, Long> byGroup = new IdentityHashMap<>();
+    long neededFrom = 0;
+    long[] lasts = messages.lastPerSubject(first, messages.choice(List.of()));
+    for (long last : lasts) {
+      if (messages.describe(last, record) && filter.matches(record)) {
+        long from = last + 1;
+        for (int i = index.match(record.message()) - 1; i >= 0; i--) {
+          from =
+              Math.min(from, byGroup.computeIfAbsent(index.matched(i), FilterGroup::needsAllFrom));
+        }
+        neededFrom = Math.max(neededFrom, from);
       }
+    }
+    return neededFrom;
+  }
+
+  @Override
+  void run(long now) {
+    if (!sweeps.isEmpty()) {
+      sweepSome();
+    }
+  }
+
+  private void sweepSome() {
+    Sweep sweep = sweeps.element();
+    long limit = messages.searchSteps() + ConsumerSchedule.ROUND_STEPS;
+    int swept = 0;
+    while (sweep.next < sweep.end && swept < SWEPT_AT_ONCE && messages.searchSteps() < limit) {
+      long found = messages.seek(sweep.next, sweep.filter, limit - messages.searchSteps());
+      if (found > 0 && found < sweep.end && !isNeeded(found, retention == Retention.WORKQUEUE)) {
+        messages.settled(found);
+      }
+      sweep.next = found == 0 ? sweep.end : found < 0 ? -found : found + 1;
+      swept++;
+    }
+    if (sweep.next >= sweep.end) {
+      sweeps.remove(sweep);
+      schedule.spend(ConsumerSchedule.ROUND_STEPS * swept / SWEPT_AT_ONCE);
+    } else {
+      schedule.spend(ConsumerSchedule.ROUND_STEPS);
+    }
+    if (!sweeps.isEmpty()) {
+      schedule.wake(this);
     }
   }
 

@@ -17,6 +17,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /** Messages that it may deliver before others have their turn. */
   private static final int TURN = 256;
 
+  /** What a delivery costs, in the steps of a search. */
+  private static final int DELIVERY_STEPS = 400;
+
   /** Bytes of heap that a consumer takes beside its configuration. */
   private static final int OVERHEAD = 1500;
 
@@ -155,7 +158,11 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
       consumer.subscribers().among(home.count());
     }
     consumer.gate().holdIn(commitsDeliveries() ? home.log().held() : null);
+    long before = consumer.state().deliveredNumber();
+    consumer.upcoming().beginTurn();
     Outcome outcome = consumer.run(now, TURN);
+    long deliveries = consumer.state().deliveredNumber() - before;
+    home.schedule().spend(consumer.upcoming().endTurn() + deliveries * DELIVERY_STEPS);
     count();
     long abandoned = consumer.abandonedAt(now);
     home.onChanged(this, now);

@@ -386,6 +386,7 @@ final class StreamConsumers implements StreamListener {
   /** Gives no consumer a turn until {@link #release}. */
   void hold() {
     isHeld = true;
+    retention.cancel();
   }
 
   boolean isHeld() {
@@ -395,6 +396,7 @@ final class StreamConsumers implements StreamListener {
   /** Stops all consumers without deleting them, because another replica runs them. */
   void release() {
     isHeld = false;
+    retention.cancel();
     List.copyOf(consumers.values()).forEach(each -> remove(each, Status.LEADERSHIP_CHANGE));
   }
 
@@ -416,6 +418,7 @@ final class StreamConsumers implements StreamListener {
 
   /** Ends all, because the stream or the server does. */
   void close(String status) {
+    retention.cancel();
     for (ScheduledConsumer each : consumers.values()) {
       end(each, status);
       if (status.equals(Status.CONSUMER_DELETED)) {
@@ -526,7 +529,7 @@ final class StreamConsumers implements StreamListener {
   public void onStored(Record message) {
     int count = index.match(message.message());
     for (int i = 0; i < count; i++) {
-      index.matched(i).onStored();
+      index.matched(i).onStored(message.sequence());
     }
   }
 

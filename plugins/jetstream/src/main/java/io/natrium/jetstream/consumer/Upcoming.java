@@ -9,6 +9,12 @@ import java.util.Arrays;
  */
 final class Upcoming {
 
+  /** From {@link #first}: the search goes on in the next turn. */
+  static final long SEARCHING = -1;
+
+  /** Steps that the searches of one turn may take. */
+  private static final long TURN_STEPS = ConsumerSchedule.ROUND_STEPS / 4;
+
   private final StoredMessages messages;
   private final ConsumerState state;
   private FilterGroup group;
@@ -23,6 +29,9 @@ final class Upcoming {
 
   private int place = -1;
   private int unasked;
+
+  /** The stream's count of steps at which the turn began, -1 outside a turn. */
+  private long turnStart = -1;
 
   Upcoming(StoredMessages messages, ConsumerState state, FilterGroup group) {
     this.messages = messages;
@@ -61,7 +70,19 @@ final class Upcoming {
     return state.next();
   }
 
-  /** The sequence of the next message, 0 if there is none. */
+  /** Limits the searches until {@link #endTurn}. */
+  void beginTurn() {
+    turnStart = messages.searchSteps();
+  }
+
+  /** Returns the steps that the searches of the turn have taken. */
+  long endTurn() {
+    long steps = messages.searchSteps() - turnStart;
+    turnStart = -1;
+    return steps;
+  }
+
+  /** The sequence of the next message, 0 if there is none; or {@link #SEARCHING}. */
   long first() {
     if (state.resume() > 0) {
       findLasts();
@@ -74,7 +95,12 @@ final class Upcoming {
     if (state.next() > messages.lastSequence()) {
       return 0;
     }
-    long found = messages.next(state.next(), group.filter());
+    long left = turnStart < 0 ? Long.MAX_VALUE : turnStart + TURN_STEPS - messages.searchSteps();
+    long found = left <= 0 ? -state.next() : group.seek(messages, state.next(), left);
+    if (found < 0) {
+      state.passTo(-found);
+      return SEARCHING;
+    }
     if (found == 0) {
       state.passTo(messages.lastSequence() + 1);
       end = group.stored();
@@ -89,7 +115,7 @@ final class Upcoming {
       while (count > 0 && found[count - 1] > state.resume()) {
         count--;
       }
-      lasts = Arrays.copyOf(found, count);
+      lasts = count == found.length ? found : Arrays.copyOf(found, count);
       at = 0;
     }
   }

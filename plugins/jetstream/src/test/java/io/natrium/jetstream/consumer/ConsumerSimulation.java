@@ -73,8 +73,9 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
     schedule = new ConsumerSchedule();
     writer = new ConsumerLog(log);
     writer.begin(found.written());
+    stream.stepsPerMiss = ConsumerSchedule.ROUND_STEPS / 8; // so that searches take several turns
     ConsumerIndex index = new ConsumerIndex(stream);
-    RetentionCheck kept = new RetentionCheck(stream, index, retention);
+    RetentionCheck kept = new RetentionCheck(stream, index, schedule, retention);
     ConsumerContext context =
         new ConsumerContext(
             "S",

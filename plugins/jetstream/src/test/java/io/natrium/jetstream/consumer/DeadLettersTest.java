@@ -46,7 +46,7 @@ class DeadLettersTest {
     byte[] headers =
         "NATS/1.0\r\nMine: a\r\nNats-Rollup: all\r\nNats-Msg-Id: 7\r\n\r\n".getBytes(UTF_8);
     it.stream.store(Message.of("s.a", null, headers, "1".getBytes(UTF_8)), it.now);
-    it.consumer.upcoming().group().onStored();
+    it.consumer.upcoming().group().onStored(it.stream.last);
     it.fetch(1);
     it.pass(1000);
     it.fetch(1);

@@ -74,7 +74,7 @@ final class Fixture implements ConsumerEvents {
         Record record = new Record();
         stream.read(sequence, record);
         if (consumer.upcoming().group().filter().matches(record)) {
-          consumer.upcoming().group().onStored();
+          consumer.upcoming().group().onStored(sequence);
         }
       }
     }

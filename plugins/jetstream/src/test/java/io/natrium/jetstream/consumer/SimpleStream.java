@@ -24,6 +24,11 @@ final class SimpleStream implements StoredMessages {
   private final Record asked = new Record();
   long last;
 
+  /** The steps that it takes to pass over a message of another subject. */
+  long stepsPerMiss;
+
+  private long steps;
+
   /** What retention does. */
   LongConsumer settled = messages::remove;
 
@@ -84,6 +89,26 @@ final class SimpleStream implements StoredMessages {
       }
     }
     return 0;
+  }
+
+  @Override
+  public long seek(long from, Filter filter, long maxSteps) {
+    long start = steps;
+    for (Map.Entry<Long, Stored> each : messages.tailMap(from).entrySet()) {
+      if (steps - start >= maxSteps) {
+        return -each.getKey();
+      }
+      if (matches(filter, each.getValue())) {
+        return each.getKey();
+      }
+      steps += stepsPerMiss;
+    }
+    return 0;
+  }
+
+  @Override
+  public long searchSteps() {
+    return steps;
   }
 
   @Override

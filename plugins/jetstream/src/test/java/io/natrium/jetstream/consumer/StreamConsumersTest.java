@@ -32,7 +32,7 @@ class StreamConsumersTest {
   private StreamConsumers of(Retention retention) {
     StreamConfig config = StreamConfig.builder().name("S").retention(retention).build();
     ConsumerIndex index = new ConsumerIndex(it.stream);
-    RetentionCheck check = new RetentionCheck(it.stream, index, retention);
+    RetentionCheck check = new RetentionCheck(it.stream, index, schedule, retention);
     ConsumerLog log = new ConsumerLog(new SimulatedLog());
     return new StreamConsumers(config, 1, it.context(), index, check, schedule, log, () -> {});
   }
@@ -194,5 +194,90 @@ class StreamConsumersTest {
         assertThrows(ApiException.class, () -> create("TWO", Action.ANY, deep)).error());
     consumers.delete("ONE", it.now);
     create("TWO", Action.ANY, deep);
+  }
+
+  private void createDurable(String name, String filter) {
+    create(name, Action.CREATE, config -> config.durableName(name).filterSubject(filter));
+  }
+
+  private int runAll() {
+    int rounds = 1;
+    while (schedule.run(it.now)) {
+      rounds++;
+    }
+    return rounds;
+  }
+
+  private void fillForTwo() {
+    consumers = of(Retention.INTEREST);
+    createDurable("ALL", "s.*");
+    createDurable("A", "s.a");
+    for (int i = 0; i < 10_000; i++) {
+      publish(i % 2 == 0 ? "s.a" : "s.b");
+    }
+  }
+
+  @Test
+  void sweepsALongBacklogOverSeveralRounds() {
+    fillForTwo();
+
+    consumers.delete("ALL", it.now);
+
+    assertTrue(it.stream.messages.size() > 7000);
+    runAll();
+    assertEquals(5000, it.stream.messages.size());
+    assertEquals(5000, consumers.info("A", it.now).pending());
+  }
+
+  @Test
+  void endsASweepWhenAnotherReplicaTakesTheConsumers() {
+    fillForTwo();
+    consumers.delete("ALL", it.now);
+    int left = it.stream.messages.size();
+
+    consumers.release();
+    runAll();
+
+    assertEquals(left, it.stream.messages.size());
+  }
+
+  @Test
+  void sweepsNothingThatAnotherConsumerHasAhead() {
+    fillForTwo();
+    runAll();
+
+    consumers.delete("A", it.now);
+
+    assertEquals(ConsumerSchedule.NEVER, schedule.due());
+    assertEquals(10_000, it.stream.messages.size());
+  }
+
+  @Test
+  void searchesOverSeveralRoundsAndNotAtAllOnceItHasCaughtUp() {
+    it.stream.stepsPerMiss = ConsumerSchedule.ROUND_STEPS / 40;
+    for (int i = 0; i < 100; i++) {
+      publish("s.b");
+    }
+    publish("s.a");
+    createDurable("A", "s.a");
+    ScheduledConsumer consumer = consumers.all().iterator().next();
+    Upcoming upcoming = consumer.consumer().upcoming();
+
+    int turns = 0;
+    for (long first = Upcoming.SEARCHING; first != 101; turns++) {
+      assertEquals(Upcoming.SEARCHING, first);
+      upcoming.beginTurn();
+      first = upcoming.first();
+      upcoming.endTurn();
+    }
+    assertTrue(turns >= 9, "turns " + turns);
+
+    consumer.consumer().state().passTo(102);
+    for (int i = 0; i < 100; i++) {
+      publish(i == 70 ? "s.a" : "s.b");
+    }
+    upcoming.beginTurn();
+    assertEquals(172, upcoming.first());
+    assertEquals(0, upcoming.endTurn());
   }
 }
