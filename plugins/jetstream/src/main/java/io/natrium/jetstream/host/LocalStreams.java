@@ -14,6 +14,9 @@ import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.CopyingStream;
+import io.natrium.jetstream.stream.LimitPlan;
+import io.natrium.jetstream.stream.PurgePlan;
+import io.natrium.jetstream.stream.RemovalPlan;
 import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.SourceRewind;
 import io.natrium.jetstream.stream.Stream;
@@ -31,6 +34,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 
 /** The streams of one account on this server. Thread: any. */
 final class LocalStreams implements AccountStreams {
@@ -218,20 +222,55 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public CompletionStage<StreamInfo> update(StreamConfig config) {
-    return change(
-            config.name(),
-            (stream, ticket, now) -> {
-              bytes.heap().require(weight(config) - weight(stream.config()));
-              SourceRewind.rewind(
-                  stream,
-                  places
-                      .get(stream.name())
-                      .shard()
-                      .sources()
-                      .addedWithStart(stream.config(), config));
-              stream.changes().update(config, ticket, now);
-            })
+    return with(config.name(), place -> update(place, config))
         .thenCompose(changed -> info(config.name()));
+  }
+
+  private CompletionStage<Long> update(Place place, StreamConfig config) {
+    Stream stream = place.stream();
+    bytes.heap().require(weight(config) - weight(stream.config()));
+    Change update =
+        (same, ticket, now) -> {
+          SourceRewind.rewind(
+              stream, place.shard().sources().addedWithStart(stream.config(), config));
+          stream.changes().update(config, ticket, now);
+        };
+    LimitPlan plan = new LimitPlan(stream, config);
+    return plan.isQuick() ? write(place, update) : removeInBatches(place, plan, update);
+  }
+
+  /** Writes the batches of a plan, each in a later round, then a last record. Sums the results. */
+  private CompletionStage<Long> removeInBatches(Place place, RemovalPlan plan, Change last) {
+    CompletableFuture<Long> result = new CompletableFuture<>();
+    nextBatch(place, plan, last, 0, result);
+    return result;
+  }
+
+  private void nextBatch(
+      Place place, RemovalPlan plan, Change last, long removed, CompletableFuture<Long> result) {
+    Stream stream = place.stream();
+    LongStream.Builder batch = LongStream.builder();
+    boolean[] isLast = {false};
+    with(
+            stream.name(),
+            current -> {
+              ErrorCode.STREAM_NOT_FOUND.when(current.stream() != stream || stream.isEnding());
+              isLast[0] = !plan.next(batch);
+              Change remove =
+                  (same, ticket, now) ->
+                      stream.changes().remove(batch.build().toArray(), ticket, now);
+              return write(current, isLast[0] ? last : remove);
+            })
+        .whenComplete(
+            (count, failure) -> {
+              if (failure != null) {
+                result.completeExceptionally(failure);
+              } else if (isLast[0]) {
+                result.complete(removed + count);
+              } else {
+                nextBatch(place, plan, last, removed + count, result);
+              }
+            });
   }
 
   @Override
@@ -251,7 +290,19 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public CompletionStage<Long> purge(String name, Purge purge) {
-    return change(name, (stream, ticket, now) -> stream.changes().purge(purge, ticket, now));
+    return with(
+        name,
+        place -> {
+          if (PurgePlan.isQuick(place.stream(), purge)) {
+            return write(
+                place, (stream, ticket, now) -> stream.changes().purge(purge, ticket, now));
+          }
+          PurgePlan plan = new PurgePlan(place.stream(), purge);
+          return removeInBatches(
+              place,
+              plan,
+              (stream, ticket, now) -> stream.changes().purge(plan.rest(), ticket, now));
+        });
   }
 
   @Override

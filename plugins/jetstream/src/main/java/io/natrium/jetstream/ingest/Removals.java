@@ -56,6 +56,16 @@ public final class Removals {
     log.add(removal.finish(record, stream, ticket, now));
   }
 
+  /** Adds a record of messages, ascending, whose result has the ticket. */
+  public void writeAll(long[] sequences, long ticket, long now) {
+    writeSettled(now);
+    removal.begin();
+    for (long sequence : sequences) {
+      removal.add(sequence, sequence);
+    }
+    log.add(removal.finish(record, stream, ticket, now));
+  }
+
   /** Adds a record that removes nothing. */
   public void writeEmpty(long ticket, long now) {
     log.add(removal.begin().finish(record, stream, ticket, now));

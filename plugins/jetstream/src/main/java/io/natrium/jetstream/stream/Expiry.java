@@ -38,8 +38,8 @@ public final class Expiry {
   /** A little more than that, as the index counts time. */
   private static final long MILLISECOND = 1 << 20;
 
-  /** Messages that expire with one record at most. */
-  private static final int EXPIRED_AT_ONCE = 10_000;
+  /** Messages that are looked at for one record at most. */
+  private static final int EXPIRED_AT_ONCE = RemovalPlan.BATCH;
 
   /** The ns after which a failed read is repeated. */
   private static final long RETRY_DELAY = 1_000_000_000;
@@ -140,7 +140,7 @@ public final class Expiry {
       }
       log.add(removal.finish(record, number, TICKET, now));
     }
-    return isMore ? now : due();
+    return isMore ? now + 1 : due();
   }
 
   /** Forgets old ids, which is all that a follower does; gives the time at which to look again. */
@@ -160,8 +160,8 @@ public final class Expiry {
         } else {
           expiries.add(sequence, now + RETRY_DELAY);
         }
-        left--;
       }
+      left--;
     }
     return left == 0;
   }
@@ -177,8 +177,8 @@ public final class Expiry {
           break;
         }
         expired.add(sequence);
-        left--;
       }
+      left--;
       aged = sequence + 1;
     }
     return left == 0;

@@ -67,6 +67,11 @@ public final class StreamChanges {
     removals.writeDeletion(sequence, erase, ticket, now);
   }
 
+  /** Adds a record of a batch of a {@link RemovalPlan}, whose result has the ticket. */
+  public void remove(long[] sequences, long ticket, long now) {
+    removals.writeAll(sequences, ticket, now);
+  }
+
   /** Adds a record that changes nothing: its result says that those before it are in effect. */
   public void mark(long ticket, long now) {
     removals.writeEmpty(ticket, now);
