@@ -1,0 +1,74 @@
+package io.natrium.shared.log.chunk;
+
+import java.util.Arrays;
+
+/**
+ * Where the blocks of a chunk are. Stored as their number, then the length and the count of messages
+ * of each. A rebuilt table has an entry of length 0 for the messages between sound blocks.
+ * Immutable once it is read.
+ */
+public final class BlockTable {
+  private int[] offsets = new int[4];
+  private int[] lengths = new int[4];
+  private int[] limits = new int[4];
+  private int size;
+
+  static BlockTable read(Bytes from) {
+    BlockTable table = new BlockTable();
+    int offset = 0;
+    for (int left = from.getInt(); left > 0; left--) {
+      int length = from.getInt();
+      table.add(offset, length, from.getInt());
+      offset += length;
+    }
+    return table;
+  }
+
+  void write(Bytes to) {
+    to.put(size);
+    for (int block = 0; block < size; block++) {
+      to.put(lengths[block]).put(count(block));
+    }
+  }
+
+  void add(int offset, int length, int count) {
+    if (size == offsets.length) {
+      offsets = Arrays.copyOf(offsets, 2 * size);
+      lengths = Arrays.copyOf(lengths, 2 * size);
+      limits = Arrays.copyOf(limits, 2 * size);
+    }
+    offsets[size] = offset;
+    lengths[size] = length;
+    limits[size] = first(size) + count;
+    size++;
+  }
+
+  /** Number of blocks. */
+  public int size() {
+    return size;
+  }
+
+  /** The block with the message of an ordinal. */
+  public int blockOf(int ordinal) {
+    int found = Arrays.binarySearch(limits, 0, size, ordinal);
+    return found >= 0 ? found + 1 : -found - 1;
+  }
+
+  /** Ordinal of the first message of a block; the number of messages for {@link #size}. */
+  public int first(int block) {
+    return block == 0 ? 0 : limits[block - 1];
+  }
+
+  int count(int block) {
+    return limits[block] - first(block);
+  }
+
+  int offset(int block) {
+    return offsets[block];
+  }
+
+  /** Bytes that a block has stored. */
+  public int length(int block) {
+    return lengths[block];
+  }
+}

@@ -1,0 +1,25 @@
+package io.natrium.shared.log.chunk;
+
+import io.natrium.spi.session.Message;
+
+/** A flyweight for a message of a chunk. Belongs to one thread. */
+public final class ChunkMessage {
+  final Bytes cursor = new Bytes();
+  private final Message message = new Message();
+  long sequence;
+  long time;
+
+  public long sequence() {
+    return sequence;
+  }
+
+  /** Nanoseconds since 1970. */
+  public long time() {
+    return time;
+  }
+
+  /** Subject, headers and payload, borrowed from the block. */
+  public Message message() {
+    return message;
+  }
+}
