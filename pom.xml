@@ -80,6 +80,7 @@
     <pf4j.version>3.15.0</pf4j.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <aircompressor.version>2.0.3</aircompressor.version>
     <microraft.version>0.9</microraft.version>
     <bouncycastle.version>1.84</bouncycastle.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -257,6 +258,11 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.airlift</groupId>
+        <artifactId>aircompressor</artifactId>
+        <version>${aircompressor.version}</version>
       </dependency>
       <dependency>
         <groupId>io.microraft</groupId>

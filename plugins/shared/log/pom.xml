@@ -26,6 +26,10 @@
       <groupId>io.natrium</groupId>
       <artifactId>natrium-s2</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.airlift</groupId>
+      <artifactId>aircompressor</artifactId>
+    </dependency>
     <!-- Has the JSON parser. -->
     <dependency>
       <groupId>io.natrium</groupId>

@@ -15,6 +15,7 @@ import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.source.HostedSources;
 import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.shared.log.ChunkJournals;
 import io.natrium.shared.log.JournalMeter;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.GoDuration;
@@ -91,6 +92,7 @@ final class RunningJetStream {
     meter.onUnwritten(
         new OutOfStorage(context, () -> profile.get().cluster(), options.get().domain()));
     streams.uncleanElections(new UncleanElections(context, options));
+    streams.chunkJournals(meter.around(new ChunkJournals()));
     streams.use(meter.around(journals));
     try {
       streams.open(Peer.idOf(context.server().name()));

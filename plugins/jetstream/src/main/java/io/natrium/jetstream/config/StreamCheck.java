@@ -70,6 +70,7 @@ final class StreamCheck {
     markers();
     schedules();
     persistence();
+    ChunkCompression.check(config);
     return config;
   }
 

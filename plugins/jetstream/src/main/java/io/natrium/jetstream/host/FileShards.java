@@ -4,6 +4,7 @@ import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.StoreHasGroupsException;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.shared.log.DiskBudget;
 import io.natrium.shared.log.JournalLog;
 import io.natrium.shared.log.StoreShards;
 import io.natrium.spi.plugin.PluginExecutors;
@@ -46,6 +47,12 @@ final class FileShards {
 
   private static final long MIN_SEGMENT = 2 << 20;
 
+  /** Bytes of the block caches of all shards. */
+  private static final long CACHE_SIZE = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+  /** Reads that may wait for the disk at the same time. A thread begins when it is first needed. */
+  private static final int READERS = 8;
+
   /**
    * Who makes the Raft groups of the shards.
    *
@@ -61,6 +68,9 @@ final class FileShards {
   private final PluginExecutors executors;
   private final ShardSettings settings;
   private final ShardPlacement placement;
+  private final JournalProvider chunks;
+  private final DiskBudget budget;
+  private final ScheduledExecutorService readers;
   private final Map<Integer, Open> open = new LinkedHashMap<>();
   private final List<ScheduledExecutorService> pools = new ArrayList<>();
 
@@ -74,7 +84,15 @@ final class FileShards {
   private int sharing = 1;
 
   FileShards(
-      Path store, JetStreamOptions options, PluginExecutors executors, ShardSettings settings) {
+      Path store,
+      JetStreamOptions options,
+      PluginExecutors executors,
+      ShardSettings settings,
+      JournalProvider chunks,
+      DiskBudget budget) {
+    this.chunks = chunks;
+    this.budget = budget;
+    readers = executors.pool("store-reader", READERS);
     this.store = store;
     this.options = options;
     this.executors = executors;
@@ -237,7 +255,11 @@ final class FileShards {
             all().stream()
                 .map(shard -> shard.close().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
-        .whenComplete((closed, failure) -> pools.forEach(ScheduledExecutorService::shutdown));
+        .whenComplete(
+            (closed, failure) -> {
+              pools.forEach(ScheduledExecutorService::shutdown);
+              readers.shutdown();
+            });
   }
 
   /** The log of one shard, which tells the placement of its streams. */
@@ -267,6 +289,7 @@ final class FileShards {
                   options.syncInterval().toMillis(),
                   options.scrubInterval().toMillis(),
                   options.encryption()),
+              new JournalLog.Resources(chunks, budget, readers, CACHE_SIZE * segmentSize / whole),
               owner,
               workers);
       return opened;

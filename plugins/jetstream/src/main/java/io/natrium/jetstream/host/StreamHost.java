@@ -12,6 +12,8 @@ import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.shard.ShardSources;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.ShardConsumers;
+import io.natrium.shared.log.ChunkJournals;
+import io.natrium.shared.log.DiskBudget;
 import io.natrium.shared.log.FileJournals;
 import io.natrium.shared.log.MemoryLog;
 import io.natrium.shared.raft.LocalPeer;
@@ -76,6 +78,7 @@ public final class StreamHost implements HealthCheck {
   private final Shard[] memory = new Shard[Shard.MEMORY_SHARDS];
   private final MemoryLog[] memoryLogs = new MemoryLog[Shard.MEMORY_SHARDS];
   private JournalProvider journals = new FileJournals();
+  private JournalProvider chunkJournals = new ChunkJournals();
 
   /** Null until the store is opened. */
   private FileShards files;
@@ -176,6 +179,11 @@ public final class StreamHost implements HealthCheck {
     return replicas;
   }
 
+  /** Sets what opens the folders of chunks. Call it before {@link #open}. */
+  public synchronized void chunkJournals(JournalProvider provider) {
+    chunkJournals = provider;
+  }
+
   /** Sets who decides on unclean elections. Call it before {@link #open}. */
   public synchronized void uncleanElections(UncleanElection.Policy policy) {
     uncleanElections = policy;
@@ -196,7 +204,14 @@ public final class StreamHost implements HealthCheck {
   }
 
   private void openFiles() throws IOException {
-    FileShards opened = new FileShards(directory, options.get(), executors, settings);
+    FileShards opened =
+        new FileShards(
+            directory,
+            options.get(),
+            executors,
+            settings,
+            chunkJournals,
+            new DiskBudget(() -> limit(Storage.FILE)));
     opened.open(journals, new FileShards.Groups(replicas, this::formerReplicas));
     opened.eachSecond(clients::findMissing);
     shards.addAll(opened.all());

@@ -22,6 +22,9 @@ public final class Settling {
   private int written;
   private int end;
 
+  /** Where the last move was found. The next one is most often beside it. */
+  private int moved;
+
   /** Adds a message. */
   public void add(long sequence, long position) {
     if (end == sequences.length) {
@@ -81,9 +84,11 @@ public final class Settling {
 
   /** A message has moved within the log. */
   public void move(long from, long to) {
-    for (int i = start; i < end; i++) {
-      if (positions[i] == from) {
-        positions[i] = to;
+    for (int left = end - start; left > 0; left--) {
+      moved = moved + 1 >= start && moved + 1 < end ? moved + 1 : start;
+      if (positions[moved] == from) {
+        positions[moved] = to;
+        return;
       }
     }
   }

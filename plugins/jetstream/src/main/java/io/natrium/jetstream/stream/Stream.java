@@ -580,8 +580,11 @@ public final class Stream implements PublishTarget {
 
   /** A message has moved within the log. */
   void moved(long sequence, long from, long to) {
-    messages.move(sequence, to);
-    removals.settling().move(from, to);
+    if (removals.settling().isEmpty() || messages.contains(sequence)) {
+      messages.move(sequence, to);
+    } else {
+      removals.settling().move(from, to);
+    }
   }
 
   /** Makes a record with all there is to say of the stream beside its messages. */

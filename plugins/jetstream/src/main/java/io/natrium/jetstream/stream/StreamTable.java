@@ -1,6 +1,8 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.config.ChunkCompression;
+import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.Storage;
@@ -11,6 +13,8 @@ import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.ShadowStream;
+import io.natrium.shared.log.chunk.Codec;
+import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -24,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -438,6 +443,24 @@ public final class StreamTable implements RecordLog.Applier {
     if (of != null) {
       of.messages().losses().add(sequence, sequence);
     }
+  }
+
+  @Override
+  public Map<Long, Codec> codecs() {
+    Map<Long, Codec> codecs = new HashMap<>();
+    for (Stream stream : all()) {
+      if (ChunkCompression.isZstd(stream.config())) {
+        codecs.put(stream.number(), Codec.ZSTD);
+      } else if (stream.config().compression() == Compression.S2) {
+        codecs.put(stream.number(), Codec.S2);
+      }
+    }
+    return codecs;
+  }
+
+  @Override
+  public Predicate<Message> keptHeaders() {
+    return new TimerHeaders();
   }
 
   @Override

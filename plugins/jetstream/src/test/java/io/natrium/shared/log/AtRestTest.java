@@ -83,8 +83,6 @@ class AtRestTest {
     server.api("STREAM.MSG.DELETE.S", "{'seq':3}");
     server.start("");
     await(() -> !StoreContent.has(server.store(), "private"));
-    // The index comes when there is nothing to compact.
-    await(() -> !StoreContent.files(server.store().resolve("index")).isEmpty());
     assertEquals(1, server.start("").state("S").number("messages"));
   }
 

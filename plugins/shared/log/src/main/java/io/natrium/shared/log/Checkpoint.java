@@ -1,5 +1,6 @@
 package io.natrium.shared.log;
 
+import io.natrium.shared.log.chunk.Bytes;
 import io.natrium.spi.store.Journal;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -9,9 +10,9 @@ import java.util.Map;
 
 /**
  * What a log writes at the beginning of a segment, so that a start need not apply everything from
- * the first day on: which segments there are and which of their messages are released, then the
- * states of streams and consumers. All of it stands there twice, so that damage to one place costs
- * nothing.
+ * the first day on: which segments and chunks there are and which of their messages are released,
+ * then the states of streams and consumers. All of it stands there twice, so that damage to one
+ * place costs nothing.
  */
 final class Checkpoint {
 
@@ -24,13 +25,16 @@ final class Checkpoint {
   /** An erasure; stream: number of its segment, sequence: offset, time: 1 if that is compacted. */
   private static final int ERASURE = 66;
 
+  /** A chunk file; stream: its number, time: its size, payload: see {@link Chunks}. */
+  private static final int CHUNK_FILE = 67;
+
   private static final int SEGMENT_HEAD = 24;
 
   private Checkpoint() {}
 
   /** True for records that stand in checkpoints only. */
   static boolean isType(int type) {
-    return type == SEGMENT || type == END || type == ERASURE;
+    return type == SEGMENT || type == END || type == ERASURE || type == CHUNK_FILE;
   }
 
   /** Writes what a start has to know of a segment. */
@@ -44,6 +48,13 @@ final class Checkpoint {
     Record record = new Record().set(RecordType.STREAM, segment.number, place, segment.size);
     record.message().wrap(payload).payload(0, payload.length);
     to.add(record, SEGMENT);
+  }
+
+  /** Writes what a start has to know of a chunk file. */
+  static void addChunkFile(BatchGroup to, ChunkFile file, Bytes state) {
+    Record record = new Record().set(RecordType.STREAM, file.number, 0, file.size);
+    record.message().wrap(state.array()).payload(0, state.position());
+    to.add(record, CHUNK_FILE);
   }
 
   /** Writes an erasure that a start has to make up for. */
@@ -109,6 +120,16 @@ final class Checkpoint {
       int length = RecordFormat.getInt(record, 0);
       segment.dead = OffsetSet.read(record, at + SEGMENT_HEAD, length - at - SEGMENT_HEAD);
       return segment;
+    }
+
+    /** Adds the chunk files to a table. */
+    void chunkFiles(Chunks table) {
+      for (byte[] record : ordered) {
+        if (record[8] == CHUNK_FILE) {
+          Bytes state = new Bytes(record, RecordFormat.HEADER);
+          table.restore(RecordFormat.getInt(record, 12), RecordFormat.getLong(record, 24), state);
+        }
+      }
     }
 
     /** The erasures in some segments. */

@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class Checkpoints {
 
-  /** How many times longer than a checkpoint the log grows before the next one. */
+  /** How many times longer than a checkpoint the log grows before the next one, space allowing. */
   private static final int SHARE = 8;
 
   /** Segments to be read at a start at most, though each may hold little. */
@@ -20,6 +20,7 @@ final class Checkpoints {
   private static final long MAX_RECENT_BATCHES = Runtime.getRuntime().maxMemory() / 1024;
 
   private final Segments segments;
+  private final Chunks chunks;
   private final JournalWriter writer;
   private final Housekeeping housekeeping;
   private final Shredding shredding;
@@ -32,8 +33,11 @@ final class Checkpoints {
   /** The last batch of a checkpoint that is not on stable storage yet, or 0. */
   private long pending;
 
+  /** The segment that begins with the last one. */
   private Segment segment;
+
   private List<Segment> dropped = List.of();
+  private List<ChunkFile> droppedFiles = List.of();
 
   /** Bytes of the last one. */
   private long size;
@@ -46,17 +50,20 @@ final class Checkpoints {
 
   private boolean isBarred;
   private boolean isAsked;
+  private boolean isDiskFull;
   private long garbage;
   private boolean isGarbageKnown;
 
   Checkpoints(
       Segments segments,
+      Chunks chunks,
       JournalWriter writer,
       Housekeeping housekeeping,
       Shredding shredding,
       RecordLog.Applier applier,
       long segmentSize) {
     this.segments = segments;
+    this.chunks = chunks;
     this.writer = writer;
     this.housekeeping = housekeeping;
     this.shredding = shredding;
@@ -69,6 +76,7 @@ final class Checkpoints {
     for (Segment one : segments.order()) {
       end -= one.isSettled ? 0 : one.size;
       endBatch = one.isSettled && !one.isCompacted ? one.last : endBatch;
+      segment = segment == null && !one.isSettled ? one : segment;
     }
     isGarbageKnown = false;
   }
@@ -99,7 +107,7 @@ final class Checkpoints {
       return isPossible();
     }
     long since = writer.written() - end;
-    if (!isPossible() || since < SHARE * size) {
+    if (!isPossible() || since < Math.min(SHARE * size, 2 * Math.max(segmentSize, size))) {
       return false;
     }
     Segment current = writer.current();
@@ -129,6 +137,41 @@ final class Checkpoints {
     return isPossible() && freed >= segmentSize / 32 + 2 * size;
   }
 
+  /** Says whether the disk is too full to keep the former checkpoint. */
+  void diskFull(boolean isFull) {
+    isDiskFull = isFull;
+  }
+
+  /**
+   * True if one would free space that writes are about to wait for.
+   *
+   * @param isStuck whether nothing else can be sealed, so that the recent segments have to be
+   */
+  boolean relieves(boolean isStuck) {
+    isGarbageKnown = false;
+    long freed = garbage();
+    for (Segment one : segments.order()) {
+      freed += isStuck && isRecentAndLive(one) ? one.size : 0;
+    }
+    return isPossible() && freed >= segmentSize / 8 + 2 * size;
+  }
+
+  /** True if one would let a chunk file go, or let recent messages be sealed if that is wanted. */
+  boolean tidies(boolean wantsSealing) {
+    return isPossible()
+        && (chunks.deadBytes() > 0
+            || wantsSealing && segments.order().stream().anyMatch(Checkpoints::isRecentAndLive));
+  }
+
+  private static boolean isRecentAndLive(Segment one) {
+    return !one.isSettled && !one.isDamaged && one.live > 0;
+  }
+
+  /** True if one is about to be written or to take effect. */
+  boolean isUnderWay() {
+    return pending != 0 || isAsked && isPossible();
+  }
+
   private boolean isPossible() {
     return pending == 0 && !isBarred && writer.failure() == null;
   }
@@ -146,11 +189,9 @@ final class Checkpoints {
       isGarbageKnown = true;
       garbage = 0;
       for (Segment one : segments.order()) {
-        garbage += one.live == 0 ? one.size : 0;
+        garbage += one.live == 0 && !one.isBusy ? one.size : 0;
       }
-      for (Segment one : housekeeping.replaced()) {
-        garbage += one.size;
-      }
+      garbage += chunks.deadBytes();
     }
     return garbage;
   }
@@ -164,6 +205,7 @@ final class Checkpoints {
     housekeeping.finishMoves();
     state = open.another();
     List<Segment> unused = addSegments();
+    List<ChunkFile> unusedFiles = chunks.addTo(state);
     shredding.addTo(state);
     applier.checkpoint();
     Checkpoint.end(state);
@@ -177,8 +219,8 @@ final class Checkpoints {
       pending = writer.last();
       segment = writer.current();
       dropped = unused;
-      dropped.forEach(one -> one.isDropped = true);
-      housekeeping.replaced().removeAll(unused);
+      droppedFiles = unusedFiles;
+      droppedFiles.forEach(chunks::drop);
       end = writer.written();
       endBatch = writer.last();
       size = end - begin;
@@ -190,12 +232,15 @@ final class Checkpoints {
     all.clear();
   }
 
-  /** Adds the segments of use and returns the others. */
+  /**
+   * Adds the segments of use and returns the others. The one with the former checkpoint stays, so
+   * that the loss of one file does not take the list of all chunks.
+   */
   private List<Segment> addSegments() {
-    List<Segment> unused = new ArrayList<>(housekeeping.replaced());
+    List<Segment> unused = new ArrayList<>();
     int place = 0;
     for (Segment one : segments.order()) {
-      if (one.live == 0 && !housekeeping.isReading(one)) {
+      if (one.live == 0 && !one.isBusy && (one != segment || isDiskFull)) {
         unused.add(one);
       } else {
         Checkpoint.add(state, one, place++);
@@ -209,10 +254,14 @@ final class Checkpoints {
     isBarred = false;
   }
 
-  /** Frees what the last checkpoint does not speak of, once it is on stable storage. */
-  void forced() {
+  /**
+   * Frees what the last checkpoint does not speak of, once it is on stable storage.
+   *
+   * @return whether that is now
+   */
+  boolean forced() {
     if (pending == 0 || writer.durable() < pending) {
-      return;
+      return false;
     }
     pending = 0;
     segments.order().removeAll(dropped);
@@ -224,7 +273,9 @@ final class Checkpoints {
     }
     isGarbageKnown = false;
     shredding.forced();
-    housekeeping.delete(dropped);
+    housekeeping.delete(dropped, droppedFiles);
     dropped = List.of();
+    droppedFiles = List.of();
+    return true;
   }
 }

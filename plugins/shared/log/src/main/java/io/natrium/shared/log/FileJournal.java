@@ -26,6 +26,7 @@ final class FileJournal implements Journal {
 
   private final Path directory;
   private final SegmentFiles files;
+  private final String extension;
   private final long ahead;
 
   // owner
@@ -36,6 +37,11 @@ final class FileJournal implements Journal {
   private long filled;
 
   FileJournal(Path directory, long segmentSize) throws IOException {
+    this(directory, segmentSize, "seg");
+  }
+
+  FileJournal(Path directory, long segmentSize, String extension) throws IOException {
+    this.extension = extension;
     ahead = Math.min(MOST_AHEAD, segmentSize / 16);
     this.directory = directory;
     files = new SegmentFiles(directory);
@@ -89,7 +95,7 @@ final class FileJournal implements Journal {
   }
 
   private void begin() throws IOException {
-    Path file = directory.resolve(SegmentFiles.name(number + 1, "seg"));
+    Path file = directory.resolve(SegmentFiles.name(number + 1, extension));
     current = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     number++;
     end = 0;

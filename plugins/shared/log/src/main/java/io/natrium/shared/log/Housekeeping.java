@@ -2,9 +2,10 @@ package io.natrium.shared.log;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -15,21 +16,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Erases messages, frees space, writes indexes and scrubs, one task after another on a thread that
- * may block. Owner: the thread of the log.
+ * Erases, deletes, seals and scrubs, one task after another on a thread that may block. Owner: the
+ * thread of the log.
  */
 final class Housekeeping {
 
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
 
-  /** Messages whose move is told at a time, so that others wait no longer than a millisecond. */
-  private static final int MOVES = 2048;
-
   private static final long FIRST_RETRY = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long MAX_RETRY = TimeUnit.SECONDS.toNanos(30);
 
-  /** Live bytes of neighbours that are put together. A compaction takes heap for each message. */
-  private static final long MAX_RUN = Runtime.getRuntime().maxMemory() / 8;
+  /** Chunk files that one task deletes, so that a large stream holds up no sealing for long. */
+  private static final int DELETED_AT_ONCE = 16;
 
   /** A task that may block. */
   private interface Work {
@@ -38,15 +36,15 @@ final class Housekeeping {
 
   private final StoreFiles files;
   private final Segments segments;
+  private final Chunks chunks;
+  private final Sealer sealer;
   private final RecordLog.Applier applier;
-  private final long segmentSize;
   private final Executor owner;
   private final ScheduledExecutorService workers;
-
   private final ArrayDeque<Segment> unused = new ArrayDeque<>();
+  private final ArrayDeque<ChunkFile> unusedFiles = new ArrayDeque<>();
   private final ArrayDeque<Erasure> erasures = new ArrayDeque<>();
-  private final List<Erasure> erasedMeanwhile = new ArrayList<>();
-  private final List<Segment> replaced = new ArrayList<>();
+  private final Set<ChunkFile> wipes = new LinkedHashSet<>();
 
   /** No failed task is tried again before this {@code System.nanoTime()}. */
   private long nextTry = System.nanoTime();
@@ -59,16 +57,17 @@ final class Housekeeping {
 
   private boolean isDeletionFailing;
 
-  private Compaction compaction;
-  private Segment target;
-  private int moved;
-  private RecordReader reader;
+  /** Whether the last task deleted chunk files, so that a sealing comes first now. */
+  private boolean hasDeletedFiles;
+
+  private SegmentReads reads;
+  private Runnable onProgress = () -> {};
   private long secret;
 
-  /** Null unless a segment is to be scrubbed. */
+  /** Null unless a file is to be scrubbed. */
   private Runnable wantedScrub;
 
-  /** Begins at random, so that a server that restarts often comes to every segment. */
+  /** Begins at random, so that a server that restarts often comes to every file. */
   private int scrubbed = ThreadLocalRandom.current().nextInt(1 << 30);
 
   private Runnable whenPaused;
@@ -83,24 +82,30 @@ final class Housekeeping {
   Housekeeping(
       StoreFiles files,
       Segments segments,
+      Chunks chunks,
+      Sealer sealer,
       RecordLog.Applier applier,
-      long segmentSize,
       Executor owner,
       ScheduledExecutorService workers) {
     this.files = files;
     this.segments = segments;
+    this.chunks = chunks;
+    this.sealer = sealer;
     this.applier = applier;
-    this.segmentSize = segmentSize;
     this.owner = owner;
     this.workers = workers;
   }
 
-  /** Begins, once the store is recovered. */
-  void begin(RecordReader newReader, long newSecret) {
-    reader = newReader;
+  /**
+   * Begins, once the store is recovered.
+   *
+   * @param progress told when a task has ended; must not use the log before it returns
+   */
+  void begin(SegmentReads newReads, long newSecret, Runnable progress) {
+    reads = newReads;
     secret = newSecret;
+    onProgress = progress;
     isBusy = false;
-    next();
   }
 
   /** The erasures that are not done yet. */
@@ -108,19 +113,31 @@ final class Housekeeping {
     return erasures;
   }
 
-  /** Segments whose messages have moved; the next checkpoint makes them unused. */
-  List<Segment> replaced() {
-    return replaced;
+  /** Whether a file is being overwritten, or waits for that. */
+  boolean isWiping(ChunkFile file) {
+    return wipes.contains(file);
   }
 
-  /** True if a segment is being read, so that it must stay. */
-  boolean isReading(Segment segment) {
-    return compaction != null && compaction.sources().contains(segment);
+  /** Bytes of the segments that wait to be deleted. */
+  long unusedBytes() {
+    return unused.stream().mapToLong(segment -> segment.size).sum();
   }
 
-  /** Deletes segments that no checkpoint speaks of any more. */
-  void delete(List<Segment> dropped) {
+  /** Whether it will free space without anybody's help. */
+  boolean isFreeing() {
+    return !isClosed
+        && mayRetry()
+        && (!unused.isEmpty() || !unusedFiles.isEmpty() || !wipes.isEmpty() || sealer.hasWork());
+  }
+
+  private boolean mayRetry() {
+    return System.nanoTime() - nextTry >= 0;
+  }
+
+  /** Deletes what no checkpoint speaks of any more. */
+  void delete(List<Segment> dropped, List<ChunkFile> droppedFiles) {
     unused.addAll(dropped);
+    unusedFiles.addAll(droppedFiles);
     next();
   }
 
@@ -130,15 +147,13 @@ final class Housekeeping {
     next();
   }
 
-  /** Sees to it that a copy is erased too, if compaction is making one. */
-  void eraseCopy(Erasure erasure) {
-    if (compaction != null) {
-      erasedMeanwhile.add(erasure);
-    }
+  /** Overwrites files whose messages have moved. */
+  void wipe(List<ChunkFile> moved) {
+    wipes.addAll(moved);
   }
 
   /**
-   * Has the next segment in turn scrubbed.
+   * Has the next segment or chunk file in turn scrubbed.
    *
    * @param onLostState runs if the damage may have taken records that a recovery needs
    */
@@ -149,7 +164,7 @@ final class Housekeeping {
 
   /** Uses a quiet moment. */
   void idle() {
-    isReserveTried = false;
+    isReserveTried = files.reserve().isWhole();
     next();
   }
 
@@ -177,20 +192,25 @@ final class Housekeeping {
       told.run();
       return;
     }
-    boolean mayRetry = System.nanoTime() - nextTry >= 0;
-    Segment deletable = mayRetry || !isDeletionFailing ? deletable() : null;
-    if (!erasures.isEmpty() && (mayRetry || !isErasureFailing)) {
+    boolean mayErase = mayRetry() || !isErasureFailing;
+    boolean mayDelete = mayRetry() || !isDeletionFailing;
+    Segment deletable = mayDelete ? deletable() : null;
+    if (!erasures.isEmpty() && mayErase) {
       erase();
+    } else if (!wipes.isEmpty() && mayErase) {
+      wipe(wipes.iterator().next());
     } else if (deletable != null) {
       isDeletionFailing = true; // until it has succeeded
       run(() -> files.delete(deletable), () -> deleted(deletable));
+    } else if (!unusedFiles.isEmpty() && mayDelete && !hasDeletedFiles) {
+      deleteFiles();
     } else if (!isReserveTried) {
       isReserveTried = true;
       run(() -> files.reserve().take(), () -> {});
     } else if (wantedScrub != null && !segments.order().isEmpty()) {
       scrubNext(wantedScrub);
-    } else if (compaction == null && mayRetry) {
-      compactOrIndex();
+    } else if (!seal() && !unusedFiles.isEmpty() && mayDelete) {
+      deleteFiles();
     }
   }
 
@@ -213,7 +233,85 @@ final class Housekeeping {
     run(() -> erasure.run(files, secret), () -> erased(erasure));
   }
 
+  private void erased(Erasure erasure) {
+    isErasureFailing = false;
+    erasures.removeLastOccurrence(erasure);
+    reads.forget(erasure.segment());
+  }
+
+  private void wipe(ChunkFile file) {
+    isErasureFailing = true;
+    run(
+        () -> files.wipe(file),
+        () -> {
+          isErasureFailing = false;
+          wipes.remove(file);
+          chunks.wiped(file);
+        });
+  }
+
+  private void deleted(Segment segment) {
+    isDeletionFailing = false;
+    unused.remove(segment);
+    reads.forget(segment);
+    segments.forget(segment);
+  }
+
+  private void deleteFiles() {
+    List<ChunkFile> some = unusedFiles.stream().limit(DELETED_AT_ONCE).toList();
+    isDeletionFailing = true;
+    hasDeletedFiles = true;
+    run(
+        () -> {
+          for (ChunkFile file : some) {
+            files.chunks().delete(file.number);
+          }
+        },
+        () -> {
+          isDeletionFailing = false;
+          some.forEach(any -> chunks.deleted(unusedFiles.remove()));
+        });
+  }
+
+  /** Begins a sealing; false if there is none to begin. */
+  private boolean seal() {
+    hasDeletedFiles = false;
+    Sealing sealing = sealer.isBusy() || !mayRetry() ? null : sealer.begin(secret);
+    if (sealing != null) {
+      run(
+          sealing::run,
+          () -> {
+            sealer.sealed();
+            move();
+          },
+          sealer::end);
+    }
+    return sealing != null;
+  }
+
+  private void move() {
+    if (isClosed) {
+      return;
+    }
+    if (sealer.move()) {
+      owner.execute(this::move);
+    } else {
+      onProgress.run();
+    }
+  }
+
+  /** Tells the rest of the moves at once, since a checkpoint is to be written. */
+  void finishMoves() {
+    while (sealer.move()) {
+      // until none is left
+    }
+  }
+
   private void run(Work task, Runnable then) {
+    run(task, then, () -> {});
+  }
+
+  private void run(Work task, Runnable then, Runnable onFailure) {
     isBusy = true;
     try {
       workers.execute(
@@ -232,7 +330,7 @@ final class Housekeeping {
               work.unlock();
             }
             IOException cause = failure;
-            owner.execute(() -> done(cause, then));
+            owner.execute(() -> done(cause, cause == null ? then : onFailure));
           });
     } catch (RejectedExecutionException e) {
       isClosed = true; // the server ends
@@ -247,14 +345,9 @@ final class Housekeeping {
     if (failure != null) {
       retryLater();
       LOG.warn("Cannot tidy the store {}: {}", files.directory().path(), failure.toString());
-      if (target == null) { // else the moves of a compaction are being told
-        compaction = null;
-        erasedMeanwhile.clear();
-      }
-    } else {
-      then.run();
     }
-    next();
+    then.run();
+    onProgress.run();
   }
 
   private void retryLater() {
@@ -263,23 +356,24 @@ final class Housekeeping {
     retryDelay = Math.min(Math.max(FIRST_RETRY, 2 * retryDelay), MAX_RETRY);
     nextTry = now + retryDelay;
     try {
-      workers.schedule(() -> owner.execute(this::next), retryDelay, TimeUnit.NANOSECONDS);
+      workers.schedule(onProgress, retryDelay, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       isClosed = true; // the server ends
     }
   }
 
-  private void deleted(Segment segment) {
-    isDeletionFailing = false;
-    unused.remove(segment);
-    reader.forget(segment);
-    segments.forget(segment);
-  }
-
   private void scrubNext(Runnable onLostState) {
     wantedScrub = null;
-    scrubbed = (scrubbed + 1) % segments.order().size();
-    Segment segment = segments.order().get(scrubbed);
+    List<Segment> order = segments.order();
+    scrubbed = (scrubbed + 1) % (order.size() + chunks.files().size());
+    if (scrubbed < order.size()) {
+      scrub(order.get(scrubbed), onLostState);
+    } else {
+      scrub(List.copyOf(chunks.files().values()).get(scrubbed - order.size()));
+    }
+  }
+
+  private void scrub(Segment segment, Runnable onLostState) {
     Scrub scrub = new Scrub(segment);
     run(
         () -> scrub.run(files, secret),
@@ -299,152 +393,17 @@ final class Housekeeping {
         });
   }
 
-  private void erased(Erasure erasure) {
-    isErasureFailing = false;
-    erasures.removeLastOccurrence(erasure);
-    erasure.segment().isIndexed = false;
-    reader.forget(erasure.segment());
-  }
-
-  private void compactOrIndex() {
-    List<Segment> sparse = sparse();
-    if (!sparse.isEmpty()) {
-      Compaction next = new Compaction(files, secret, sparse);
-      compaction = next;
-      run(next::run, this::compacted);
-      return;
-    }
-    for (Segment segment : segments.order()) {
-      if (segment.isSettled && !segment.isIndexed && !segment.isDamaged && segment.live > 0) {
-        boolean[] isSound = new boolean[1];
-        run(
-            () ->
-                isSound[0] =
-                    SegmentIndex.write(files.index(segment), files.of(segment), segment, secret),
-            () -> {
-              segment.isIndexed = isSound[0];
-              segment.isDamaged = !isSound[0];
-            });
-        return;
-      }
-    }
-  }
-
-  /**
-   * Neighbours to put together: those of which half is dead, or small ones that are twice as large
-   * together as each alone, so that nothing is copied too often.
-   */
-  private List<Segment> sparse() {
-    List<Segment> order = segments.order();
-    for (int i = 0; i < order.size(); i++) {
-      List<Segment> run = new ArrayList<>();
-      long live = 0;
-      long size = 0;
-      long largest = 0;
-      boolean isSparse = false;
-      for (int k = i; k < order.size(); k++) {
-        Segment segment = order.get(k);
-        if (segment.isDropped) {
-          continue;
-        }
-        boolean isHalfDead = segment.live * 2 <= segment.size;
-        if (!segment.isSettled
-            || segment.isDamaged
-            || !isHalfDead && segment.size > segmentSize / 2
-            || live + segment.live
-                > (run.isEmpty() ? segmentSize : Math.min(segmentSize, MAX_RUN))) {
-          break;
-        }
-        run.add(segment);
-        live += segment.live;
-        size += segment.size;
-        largest = Math.max(largest, segment.size);
-        isSparse |= isHalfDead && segment.live > 0 && isWorthCopying(segment);
-      }
-      if (live > 0 && (isSparse || run.size() > 1 && size >= 2 * largest)) {
-        return run;
-      }
-    }
-    return List.of();
-  }
-
-  /** The framing of a journal makes a small segment look half dead, however often it is copied. */
-  private boolean isWorthCopying(Segment segment) {
-    return segment.size - segment.live >= segmentSize / 64
-        && !(segment.isCompacted && segment.dead.length() == 0);
-  }
-
-  private void compacted() {
-    if (compaction.isDamaged()) {
-      compaction.sources().forEach(segment -> segment.isDamaged = true);
-      compaction = null;
-      return;
-    }
-    if (compaction.number() >= 0) {
-      target = segments.create(true, compaction.number(), 0);
-      target.size = compaction.size();
-      target.last = compaction.last();
-      target.isSettled = true;
-    }
-    moved = 0;
-    move();
-  }
-
-  private void move() {
-    if (compaction != null && target != null && !isClosed) {
-      move(Math.min(compaction.count(), moved + MOVES));
-    }
-  }
-
-  private void move(int until) {
-    for (; moved < until; moved++) {
-      Segment source = compaction.source(moved);
-      long offset = compaction.from(moved);
-      int length = compaction.length(moved);
-      long to = Position.of(target.slot, compaction.to(moved), length);
-      if (source.dead.contains(offset)) {
-        target.dead.add(compaction.to(moved));
-      } else {
-        target.live += Position.size(to);
-        applier.moved(
-            compaction.stream(moved),
-            compaction.sequence(moved),
-            Position.of(source.slot, offset, length),
-            to);
-      }
-    }
-    if (moved < compaction.count()) {
-      owner.execute(this::move);
-    } else {
-      finished();
-    }
-  }
-
-  /** Tells the rest of the moves at once, since a checkpoint is to be written. */
-  void finishMoves() {
-    if (target != null) {
-      move(compaction.count());
-    }
-  }
-
-  private void finished() {
-    List<Segment> order = segments.order();
-    order.add(order.indexOf(compaction.sources().get(0)), target);
-    order.removeAll(compaction.sources());
-    replaced.addAll(compaction.sources());
-    Compaction ended = compaction;
-    Segment filled = target;
-    compaction = null;
-    target = null;
-    for (Erasure erasure : erasedMeanwhile) {
-      for (int i = 0; i < ended.count(); i++) {
-        if (ended.source(i) == erasure.segment() && ended.from(i) == erasure.offset()) {
-          erasures.add(new Erasure(filled, ended.to(i)));
-        }
-      }
-    }
-    erasedMeanwhile.clear();
-    next();
+  private void scrub(ChunkFile file) {
+    ChunkScrub scrub = new ChunkScrub(file);
+    run(
+        () -> scrub.run(files),
+        () -> {
+          file.isDamaged = false; // a peer may have replaced the damaged messages
+          ChunkScrub.report(scrub.damaged(), files, applier);
+          if (scrub.hasDamagedFooter() && file.liveChunks > 0) {
+            chunks.footerDamaged(file);
+          }
+        });
   }
 
   /** Waits for the task that runs; no other begins. */
@@ -452,7 +411,7 @@ final class Housekeeping {
     isClosed = true;
     work.lock();
     try {
-      compaction = null;
+      wantedScrub = null;
     } finally {
       work.unlock();
     }

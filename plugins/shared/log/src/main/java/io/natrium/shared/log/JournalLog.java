@@ -13,13 +13,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records in a journal. While a thread forces a batch, the next one gathers; so the busier the disk
- * is, the larger are the batches.
+ * Records in a write-ahead log of bounded size, from which messages that last are sealed into
+ * chunks. While a thread forces a batch, the next one gathers; so the busier the disk is, the
+ * larger are the batches.
  *
  * <p>Owner: the thread that runs the tasks of {@code owner}.
  */
@@ -34,9 +34,19 @@ public final class JournalLog implements RecordLog {
    *     nothing then, but a power loss may take what was acknowledged
    * @param scrubMillis the time within which every segment is read to find damage, 0 for never
    * @param encryption of all records
+   * @param keptSegments a segment is sealed once so many newer ones are full
    */
   public record Settings(
-      long segmentSize, long syncMillis, long scrubMillis, Encryption encryption) {
+      long segmentSize,
+      long syncMillis,
+      long scrubMillis,
+      Encryption encryption,
+      int keptSegments) {
+
+    /** With the shortest log. */
+    public Settings(long segmentSize, long syncMillis, long scrubMillis, Encryption encryption) {
+      this(segmentSize, syncMillis, scrubMillis, encryption, 1);
+    }
 
     /** Without scrub and encryption. */
     public Settings(long segmentSize, long syncMillis) {
@@ -45,27 +55,40 @@ public final class JournalLog implements RecordLog {
 
     /** Stable storage before anything takes effect. */
     public static Settings durable() {
-      return new Settings(64 << 20, 0);
+      return new Settings(16 << 20, 0);
+    }
+  }
+
+  /**
+   * What a log needs for its chunks.
+   *
+   * @param chunks opens their folder; it must keep nothing between two appends
+   * @param readers threads that load blocks
+   * @param cacheSize max bytes of blocks in memory
+   */
+  public record Resources(
+      JournalProvider chunks, DiskBudget budget, Executor readers, long cacheSize) {
+
+    /** Plain files without a limit, and a small cache. */
+    public Resources(Executor readers) {
+      this(new ChunkJournals(), new DiskBudget(() -> -1), readers, 1 << 20);
     }
   }
 
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
 
-  private static final long IDLE_MILLIS = 100;
-
   /** When records are forced that took effect before, where the settings do not say. */
   private static final long ASYNC_MILLIS = 100;
 
-  /**
-   * For so long erasures gather before they get a checkpoint; longer where checkpoints are large.
-   */
-  private static final long SHRED_MILLIS = 500;
+  /** What {@link #waiting} adds while writes have to wait for space. */
+  private static final long THROTTLED = 1L << 40;
 
   private final Settings settings;
-  private final Executor owner;
-  private final ScheduledExecutorService workers;
+  private final Resources resources;
+  private final Timers timers;
   private final StoreFiles files;
   private final Segments segments = new Segments();
+  private final Chunks chunks;
   private final JournalWriter writer;
   private final BatchPool pool = new BatchPool();
 
@@ -76,10 +99,10 @@ public final class JournalLog implements RecordLog {
   private final BlockingQueue<Optional<IOException>> forces = new LinkedBlockingQueue<>();
 
   private Applier applier;
-  private Housekeeping housekeeping;
+  private Maintenance maintenance;
   private Checkpoints checkpoints;
-  private Shredding shredding;
-  private RecordReader reader;
+  private SegmentReads segmentReads;
+  private ChunkReads chunkReads;
   private StoredBatches stored;
 
   /** What was added since the last batch was written. */
@@ -98,17 +121,12 @@ public final class JournalLog implements RecordLog {
   private long forcing;
   private boolean isForceWanted;
   private boolean isForceScheduled;
-  private boolean isIdleScheduled;
-  private long noted;
 
   /** The kind of journal to go on with, null for the present one. */
   private JournalProvider successor;
 
   private CompletableFuture<Void> succeeded;
-  private boolean isShredScheduled;
   private boolean isRecovered;
-  private boolean isFull;
-  private boolean isClosed;
 
   /**
    * Opens the store of a directory.
@@ -125,10 +143,25 @@ public final class JournalLog implements RecordLog {
       Executor owner,
       ScheduledExecutorService workers)
       throws IOException {
+    this(path, provider, settings, new Resources(workers), owner, workers);
+  }
+
+  /** Opens a store likewise, with resources that it may share with others. */
+  public JournalLog(
+      Path path,
+      JournalProvider provider,
+      Settings settings,
+      Resources resources,
+      Executor owner,
+      ScheduledExecutorService workers)
+      throws IOException {
     this.settings = settings;
-    this.owner = owner;
-    this.workers = workers;
-    files = new StoreFiles(path, provider, settings.segmentSize(), settings.encryption());
+    this.resources = resources;
+    timers = new Timers(owner, workers);
+    files =
+        new StoreFiles(
+            path, provider, resources.chunks(), settings.segmentSize(), settings.encryption());
+    chunks = new Chunks(files.keys());
     encoder = new RecordEncoder(files.keys());
     decoder = new RecordDecoder(files.keys());
     writer = new JournalWriter(files, segments);
@@ -137,67 +170,45 @@ public final class JournalLog implements RecordLog {
   @Override
   public void recover(Applier receiver) throws IOException {
     applier = receiver;
-    long segmentSize = settings.segmentSize();
-    housekeeping = new Housekeeping(files, segments, applier, segmentSize, owner, workers);
-    shredding = new Shredding(files.keys(), housekeeping);
-    stored = new StoredBatches(applier, shredding);
-    checkpoints = new Checkpoints(segments, writer, housekeeping, shredding, applier, segmentSize);
-    StoreRewrite.encrypt(files, settings.encryption());
-    Recovery recovery = new Recovery(files, segments);
+    maintenance =
+        new Maintenance(settings, files, segments, chunks, writer, applier, timers, new Writes());
+    checkpoints = maintenance.checkpoints();
+    stored = new StoredBatches(applier, maintenance.shredding());
+    StoreRewrite.encrypt(files, settings, applier.keptHeaders());
+    Recovery recovery = new Recovery(files, segments, chunks);
     recovery.find();
     long secret = recovery.secret() == 0 ? StoreDirectory.newSecret() : recovery.secret();
     files.directory().keepSecret(secret);
     files.directory().keep(settings.encryption());
     open = new BatchGroup(pool, RecordFormat.key(secret));
-    reader = new RecordReader(files, segments, secret);
+    BlockCache cache = new BlockCache(resources.cacheSize());
+    Loads loads = new Loads(timers, resources.readers(), resources.cacheSize());
+    segmentReads = new SegmentReads(files, segments, cache, loads, secret);
+    chunkReads = new ChunkReads(files, chunks, cache, loads);
     writer.begin(secret, recovery.highest(), recovery.last());
-    new Replay(files, this, applier, shredding).run(recovery, segments);
+    new Replay(files, chunks, this, applier, maintenance.shredding()).run(recovery, segments);
     if (files.keys().isRotated()) {
       LOG.info("The store has its new key; prev_key is not needed any more");
     }
     isRecovered = true;
-    checkpoints.begin();
-    recovery.erasures().forEach(housekeeping::erase);
-    housekeeping.begin(reader, secret);
-    shredLater();
-    scrubLater();
-    if (!files.reserve().hasRoom()) {
-      noteFull();
-    }
+    recovery.erasures().forEach(maintenance.housekeeping()::erase);
+    maintenance.begin(resources.budget(), segmentReads, secret);
   }
 
-  /** Spreads the segments evenly over the time of a scrub. */
-  private void scrubLater() {
-    if (settings.scrubMillis() > 0) {
-      long pause = settings.scrubMillis() / (segments.order().size() + 1);
-      later(
-          Math.max(1, pause),
-          () -> {
-            housekeeping.scrub(this::checkpointSoon);
-            scrubLater();
-          });
+  private final class Writes implements Maintenance.Writes {
+    @Override
+    public void proceed() {
+      proceedIfIdle();
     }
-  }
 
-  private void shredLater() {
-    if (!isShredScheduled && shredding.wantsCheckpoint()) {
-      isShredScheduled = true;
-      later(
-          SHRED_MILLIS + (checkpoints.size() >> 10),
-          () -> {
-            isShredScheduled = false;
-            if (shredding.wantsCheckpoint()) {
-              checkpointSoon();
-              shredLater();
-            }
-          });
+    @Override
+    public boolean isIdle() {
+      return flight == null && !isWanted;
     }
-  }
 
-  private void checkpointSoon() {
-    checkpoints.ask();
-    if (flight == null && !isApplying) {
-      proceed();
+    @Override
+    public boolean trim() {
+      return pool.trim();
     }
   }
 
@@ -209,14 +220,14 @@ public final class JournalLog implements RecordLog {
    */
   public CompletionStage<Void> use(JournalProvider provider) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    housekeeping.pause(
-        () -> {
-          successor = provider;
-          succeeded = done;
-          if (flight == null && !isApplying) {
-            proceed();
-          }
-        });
+    maintenance
+        .housekeeping()
+        .pause(
+            () -> {
+              successor = provider;
+              succeeded = done;
+              timers.soon(this::proceedIfIdle);
+            });
     return done;
   }
 
@@ -236,7 +247,7 @@ public final class JournalLog implements RecordLog {
     }
     writer.ended();
     successor = null;
-    housekeeping.resume();
+    maintenance.housekeeping().resume();
     succeeded.complete(null);
     return true;
   }
@@ -257,12 +268,16 @@ public final class JournalLog implements RecordLog {
 
   @Override
   public long waiting() {
-    return stored.waiting();
+    return stored.waiting() + (maintenance.isThrottled() ? THROTTLED : 0);
   }
 
   @Override
   public void commit() {
     isWanted = open.count() > 0;
+    proceedIfIdle();
+  }
+
+  private void proceedIfIdle() {
     if (flight == null && !isApplying) {
       proceed();
     }
@@ -311,6 +326,10 @@ public final class JournalLog implements RecordLog {
     }
     BatchGroup written = open;
     open = written.another();
+    for (Batch batch : written.batches()) {
+      segmentReads.appended(batch);
+    }
+    maintenance.written();
     return written;
   }
 
@@ -335,43 +354,31 @@ public final class JournalLog implements RecordLog {
     }
     isForcing = true;
     forcing = writer.last();
-    workers.execute(
-        () -> {
-          Optional<IOException> result = Optional.empty();
-          try {
-            files.journal().force();
-          } catch (IOException e) {
-            result = Optional.of(e);
-          }
-          forces.add(result);
-          owner.execute(this::forced);
-        });
+    timers
+        .workers()
+        .execute(
+            () -> {
+              Optional<IOException> result = Optional.empty();
+              try {
+                files.journal().force();
+              } catch (IOException e) {
+                result = Optional.of(e);
+              }
+              forces.add(result);
+              timers.owner().execute(this::forced);
+            });
   }
 
   private void forceLater() {
     if (!isForceScheduled) {
       isForceScheduled = true;
-      later(
+      timers.later(
           settings.syncMillis() > 0 ? settings.syncMillis() : ASYNC_MILLIS,
           () -> {
             isForceScheduled = false;
             force();
           });
     }
-  }
-
-  /** Runs a task of the owner after a time, unless the log is closed by then. */
-  private void later(long millis, Runnable task) {
-    if (workers.isShutdown()) {
-      return; // the server ends, and close does the rest
-    }
-    Runnable unlessClosed =
-        () -> {
-          if (!isClosed) {
-            task.run();
-          }
-        };
-    workers.schedule(() -> owner.execute(unlessClosed), millis, TimeUnit.MILLISECONDS);
   }
 
   private void forced() {
@@ -391,7 +398,7 @@ public final class JournalLog implements RecordLog {
       return;
     }
     writer.durable(forcing);
-    checkpoints.forced();
+    maintenance.synced();
     if (flight != null && forcing >= flightEnd) {
       land();
     }
@@ -399,14 +406,6 @@ public final class JournalLog implements RecordLog {
       force();
     }
     proceed();
-    idleLater();
-  }
-
-  private void idleLater() {
-    if (!isIdleScheduled) {
-      isIdleScheduled = true;
-      later(IDLE_MILLIS, this::idle);
-    }
   }
 
   /** Applies the batches that are on stable storage. The next ones are written first. */
@@ -436,7 +435,7 @@ public final class JournalLog implements RecordLog {
     stored.apply(group);
     isApplying = false;
     group.clear();
-    shredLater();
+    maintenance.shredLater();
   }
 
   /** Drops all that was added and not applied. */
@@ -447,115 +446,80 @@ public final class JournalLog implements RecordLog {
     files.keys().forgetUnsaved();
     stored.rejected();
     isWanted = false;
-    noteFull();
+    maintenance.noteFull();
+    if (checkpoints.isUnderWay() && writer.failure() == null) {
+      force(); // the checkpoint was to go with the batch
+    }
     applier.rejected(cause, writer.failure() != null);
   }
 
   @Override
   public boolean isFull() {
-    return isFull;
+    return maintenance.isFull();
   }
 
   @Override
   public boolean isLowOnSpace() {
-    return isFull || files.reserve().isLowOnSpace();
-  }
-
-  private void noteFull() {
-    if (!isFull && writer.failure() == null) {
-      isFull = true;
-      later(IDLE_MILLIS, this::seekRoom);
-    }
-  }
-
-  /** Frees what can be freed, until the disk has room again. */
-  private void seekRoom() {
-    checkpoints.retry();
-    isFull = !files.reserve().hasRoom();
-    if (isFull) {
-      if (checkpoints.freesSpace()) {
-        checkpointSoon();
-      }
-      housekeeping.idle();
-      later(IDLE_MILLIS, this::seekRoom);
-    }
-  }
-
-  /** Uses a quiet moment. */
-  private void idle() {
-    isIdleScheduled = false;
-    checkpoints.retry();
-    if (flight != null || isWanted || writer.failure() != null) {
-      return;
-    }
-    if (!pool.trim()) {
-      idleLater();
-    }
-    if (checkpoints.isWorthwhile()) {
-      writeCheckpoint();
-    }
-    note();
-    housekeeping.idle();
-  }
-
-  private void note() {
-    if (noted != writer.durable()) {
-      noted = writer.durable();
-      try {
-        files.directory().note(noted);
-      } catch (IOException e) {
-        LOG.debug("Cannot note the last batch of {}", files.directory().path(), e);
-      }
-    }
+    return isFull() || files.reserve().isLowOnSpace();
   }
 
   @Override
   public void read(long position, Record into) throws IOException {
-    reader.read(position, into);
-    decoder.decode(into, true);
+    if (Position.isInChunk(position)) {
+      chunkReads.read(position, into);
+    } else {
+      segmentReads.read(position, into);
+      decoder.decode(into, true);
+    }
+  }
+
+  @Override
+  public boolean load(long position, Runnable whenLoaded) {
+    return Position.isInChunk(position)
+        ? chunkReads.load(position, whenLoaded)
+        : segmentReads.load(position, whenLoaded);
   }
 
   @Override
   public boolean isCached(long position) {
-    return reader.isCached(position);
+    return Position.isInChunk(position)
+        ? chunkReads.isCached(position)
+        : segmentReads.isCached(position);
   }
 
   @Override
   public void release(long position) {
-    Segment segment = segments.at(Position.slot(position));
-    if (segment.dead.add(Position.offset(position))) {
-      segment.live -= Position.size(position);
-      if (segment.live == 0) {
-        checkpoints.garbageChanged();
-      }
+    if (Position.isInChunk(position)) {
+      chunks.release(position);
+    } else if (segments.release(position)) {
+      checkpoints.garbageChanged();
     }
   }
 
   @Override
   public void erase(long position) {
     release(position);
-    Erasure erasure = new Erasure(segments.at(Position.slot(position)), Position.offset(position));
-    shredding.erase(erasure);
-    housekeeping.eraseCopy(erasure);
+    maintenance.erase(position);
   }
 
   @Override
   public void abort() throws IOException {
     if (isRecovered) {
       isRecovered = false;
-      housekeeping.close();
+      maintenance.close();
     }
     close();
   }
 
   @Override
   public void close() throws IOException {
-    if (isClosed) {
+    if (timers.isClosed()) {
       return;
     }
     boolean isInterrupted = Thread.interrupted(); // it would close the files
     try (files) {
       if (isRecovered) { // else a checkpoint would keep half of the state
+        maintenance.close();
         commit();
         while (isForcing || writer.durable() != writer.last() && writer.failure() == null) {
           if (!isForcing) {
@@ -563,13 +527,12 @@ public final class JournalLog implements RecordLog {
           }
           forced(forces.take());
         }
-        note();
-        housekeeping.close();
+        maintenance.note();
       }
     } catch (InterruptedException | RejectedExecutionException e) {
       throw (IOException) new InterruptedIOException("The store was not closed").initCause(e);
     } finally {
-      isClosed = true;
+      timers.close();
       if (isInterrupted) {
         Thread.currentThread().interrupt();
       }

@@ -2,14 +2,37 @@ package io.natrium.shared.log;
 
 /**
  * Where a record is: a slot of the table of segments, how long it is at most, and its offset. The
- * length lets it be read with one call.
+ * length lets it be read with one call. A sealed message has a slot of the table of chunks, its
+ * ordinal there, and the length.
  */
 final class Position {
 
   private static final int SLOT_SHIFT = 40;
   private static final int SIZE_SHIFT = 32;
 
+  private static final long IN_CHUNK = 1L << 62;
+  private static final int CHUNK_SHIFT = 24;
+  private static final int ORDINAL_SHIFT = 8;
+
   private Position() {}
+
+  /** The position of a sealed message whose subject, headers and payload have a length. */
+  static long inChunk(int slot, int ordinal, int length) {
+    long place = (long) slot << CHUNK_SHIFT | (long) ordinal << ORDINAL_SHIFT;
+    return IN_CHUNK | place | sizeClass(RecordFormat.HEADER + length);
+  }
+
+  static boolean isInChunk(long position) {
+    return position >= IN_CHUNK;
+  }
+
+  static int chunk(long position) {
+    return (int) (position >>> CHUNK_SHIFT);
+  }
+
+  static int ordinal(long position) {
+    return (int) (position >>> ORDINAL_SHIFT) & 0xffff;
+  }
 
   static long of(int slot, long offset, int length) {
     return (long) slot << SLOT_SHIFT | (long) sizeClass(length) << SIZE_SHIFT | offset >>> 2;
@@ -25,7 +48,7 @@ final class Position {
 
   /** The length, up to an eighth more. The same for each record of a length. */
   static int size(long position) {
-    int size = (int) (position >>> SIZE_SHIFT) & 0xff;
+    int size = (int) (isInChunk(position) ? position : position >>> SIZE_SHIFT) & 0xff;
     int shift = size >>> 3;
     return (8 + (size & 7) << shift) << 2;
   }

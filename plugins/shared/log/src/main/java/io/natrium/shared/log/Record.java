@@ -1,5 +1,6 @@
 package io.natrium.shared.log;
 
+import io.natrium.shared.log.chunk.ChunkMessage;
 import io.natrium.spi.session.Message;
 
 /**
@@ -44,6 +45,12 @@ public final class Record {
         .headers(other.headerOffset(), other.headerLength())
         .payload(other.payloadOffset(), other.payloadLength());
     return this;
+  }
+
+  /** Points the record at a sealed message. */
+  Record of(long itsStream, ChunkMessage sealed) {
+    return set(RecordType.MESSAGE, itsStream, sealed.sequence(), sealed.time())
+        .with(sealed.message());
   }
 
   /** Lets the record take effect once it is written, before it is on stable storage. */

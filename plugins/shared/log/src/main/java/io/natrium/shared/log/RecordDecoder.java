@@ -6,6 +6,7 @@ import io.natrium.shared.log.encryption.KeyRing;
 import io.natrium.shared.s2.BlockDecoder;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
+import java.util.function.IntFunction;
 
 /**
  * Takes records out of their {@link Envelope}. A decoded record is valid until the next call.
@@ -13,7 +14,7 @@ import java.io.IOException;
  */
 final class RecordDecoder {
 
-  private final KeyRing keys;
+  private final IntFunction<DataKey> keys;
   private final byte[] nonce = new byte[Aead.NONCE];
   private final byte[] associated = new byte[Envelope.ASSOCIATED];
   private final Aead aead = new Aead(nonce, associated);
@@ -21,12 +22,17 @@ final class RecordDecoder {
   private byte[] expanded = {};
 
   RecordDecoder(KeyRing keys) {
+    this(keys::find);
+  }
+
+  /** Makes a decoder that finds keys by their ids, and gets null for one that is missing. */
+  RecordDecoder(IntFunction<DataKey> keys) {
     this.keys = keys;
   }
 
   /** False if a stored record is encrypted with a key that is not there. */
   boolean hasKey(Record stored) {
-    return !Envelope.isEncrypted(stored) || keys.find(Envelope.keyId(stored)) != null;
+    return !Envelope.isEncrypted(stored) || keys.apply(Envelope.keyId(stored)) != null;
   }
 
   /**
@@ -73,7 +79,7 @@ final class RecordDecoder {
   }
 
   private void decrypt(Record record, int flags, boolean hasPayload) throws IOException {
-    DataKey key = keys.find(Envelope.keyId(record));
+    DataKey key = keys.apply(Envelope.keyId(record));
     if (key == null) {
       throw new IOException("The key of the record is missing");
     }

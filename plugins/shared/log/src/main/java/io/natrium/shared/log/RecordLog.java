@@ -1,7 +1,11 @@
 package io.natrium.shared.log;
 
+import io.natrium.shared.log.chunk.Codec;
+import io.natrium.spi.session.Message;
 import java.io.IOException;
+import java.util.Map;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * The records of many streams in one order, in memory or in a journal. Owner: the thread of the
@@ -61,7 +65,7 @@ public interface RecordLog extends AutoCloseable {
     void rejected(IOException cause, boolean lost);
 
     /**
-     * Says that a message has another position, because its segment is about to be deleted.
+     * Says that a message has another position, because it was sealed or its chunk was rewritten.
      *
      * @param sequence of the message in its stream
      */
@@ -89,6 +93,21 @@ public interface RecordLog extends AutoCloseable {
      * @param positions true for the damaged ones; borrowed for the call
      */
     default void damaged(LongPredicate positions) {}
+
+    /** How chunks are compressed from now on, for the streams that want it. */
+    default Map<Long, Codec> codecs() {
+      return Map.of();
+    }
+
+    /**
+     * Chooses the messages whose headers and exact time {@link #restore} needs. Of another sealed
+     * message it gets the time to 2^20 ns, and one line feed for its headers.
+     *
+     * @return a test that any thread may call
+     */
+    default Predicate<Message> keptHeaders() {
+      return message -> true;
+    }
   }
 
   /**

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Reads single records, and ahead while they are read in order. Owner: the thread of the log. */
+/**
+ * Reads single records, and ahead while they are read in order. For the store commands. Belongs to
+ * one thread.
+ */
 final class RecordReader {
 
   private static final int LEAST = 1 << 10;
@@ -16,7 +19,6 @@ final class RecordReader {
   private final StoreFiles files;
   private final Segments segments;
   private final CRC32C crc = new CRC32C();
-  private final RecentRecords recent = new RecentRecords();
   private final int key;
   private byte[] bytes = new byte[LEAST];
   private Segment segment;
@@ -28,21 +30,6 @@ final class RecordReader {
     this.files = files;
     this.segments = segments;
     key = RecordFormat.key(secret);
-  }
-
-  /** Forgets what was read of a segment, which is deleted or changed. */
-  void forget(Segment changed) {
-    recent.forget(changed);
-    if (segment == changed) {
-      segment = null;
-    }
-  }
-
-  /** Whether {@link #read} needs no file for a record. */
-  boolean isCached(long position) {
-    Segment wanted = segments.at(Position.slot(position));
-    return has(wanted, Position.offset(position), Position.size(position))
-        || recent.find(wanted, position) != null;
   }
 
   private boolean has(Segment wanted, long offset, int length) {
@@ -58,11 +45,6 @@ final class RecordReader {
     Segment wanted = segments.at(Position.slot(position));
     long offset = Position.offset(position);
     int size = Position.size(position);
-    byte[] copy = has(wanted, offset, size) ? null : recent.find(wanted, position);
-    if (copy != null) {
-      RecordFormat.read(copy, 0, RecordFormat.getInt(copy, 0), into);
-      return;
-    }
     boolean isThere = has(wanted, offset, RecordFormat.HEADER);
     int at = isThere ? (int) (offset - from) : -1;
     if (!isThere || !isSound(at)) {
@@ -70,9 +52,6 @@ final class RecordReader {
       loadSound(wanted, offset, size);
     }
     int length = RecordFormat.getInt(bytes, at);
-    if (!isThere) {
-      recent.keep(wanted, position, bytes, at, length);
-    }
     RecordFormat.read(bytes, at, length, into);
   }
 

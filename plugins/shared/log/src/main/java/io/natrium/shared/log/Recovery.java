@@ -6,8 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,9 @@ final class Recovery {
   interface Receiver {
     void restore(Record stored, long position);
 
+    /** Takes a chunk with live messages, before the messages of the segments. */
+    void restore(Chunk chunk) throws IOException;
+
     void apply(Record stored, long position);
 
     default void restored(boolean isWhole) {}
@@ -39,6 +44,7 @@ final class Recovery {
 
   private final StoreFiles files;
   private final Segments segments;
+  private final Chunks chunks;
 
   private final Record record = new Record();
 
@@ -61,8 +67,9 @@ final class Recovery {
   private int losses;
   private boolean isForeign;
 
-  Recovery(StoreFiles files, Segments segments) {
+  Recovery(StoreFiles files, Segments segments, Chunks chunks) {
     this.files = files;
+    this.chunks = chunks;
     this.segments = segments;
 
     secret = files.directory().secret();
@@ -106,7 +113,9 @@ final class Recovery {
     applier = receiver;
     restore();
     applier.restored(checkpoint == null || checkpoint.isWhole());
+    int restoreLosses = losses;
     applyRecent();
+    deleteUnknownChunks(checkpoint == null || !checkpoint.isWhole() || losses > restoreLosses);
     if (losses > 0) {
       LOG.error(
           "The store {} is damaged: records are lost in {} places; see natrium store repair",
@@ -298,6 +307,10 @@ final class Recovery {
           applier.restore(RecordFormat.read(state, 0, length, record), -1);
         }
       }
+      checkpoint.chunkFiles(chunks);
+      for (Chunk chunk : chunks.streams().values().stream().flatMap(Set::stream).toList()) {
+        applier.restore(chunk);
+      }
       for (Segment segment : checkpoint.segments(segments)) {
         Long size = (segment.isCompacted ? compacted : journal).remove(segment.number);
         restore(segment, size == null ? 0 : size);
@@ -308,6 +321,37 @@ final class Recovery {
     }
     for (int number : compacted.keySet()) {
       files.delete(true, number);
+    }
+  }
+
+  /**
+   * Deletes the files of a sealing that no checkpoint has put into effect.
+   *
+   * @param isInDoubt whether damage may have taken the checkpoint that knew them
+   */
+  private void deleteUnknownChunks(boolean isInDoubt) throws IOException {
+    if (!files.hasChunks() || files.isReadOnly()) {
+      return;
+    }
+    Set<Integer> present = new HashSet<>();
+    for (Journal.Segment file : files.chunks().segments()) {
+      if (chunks.files().containsKey(file.number())) {
+        present.add(file.number());
+        continue;
+      }
+      if (isInDoubt) {
+        LOG.error(
+            "No checkpoint knows the chunk file {}; it is kept in {}",
+            file.number(),
+            files.quarantine(file.number(), file.size()));
+      }
+      files.chunks().delete(file.number());
+    }
+    for (ChunkFile file : List.copyOf(chunks.files().values())) {
+      if (file.liveChunks == 0 && !present.contains(file.number)) {
+        chunks.drop(file); // a new file may get its number
+        chunks.deleted(file);
+      }
     }
   }
 
@@ -328,7 +372,7 @@ final class Recovery {
           }
         };
     long reached = SegmentIndex.read(files.index(segment), segment, secret, receiver);
-    segment.isIndexed = reached == segment.size;
+    boolean isIndexed = reached == segment.size;
     if (size < segment.size) {
       segment.isDamaged = true;
       segment.size = size;
@@ -339,7 +383,7 @@ final class Recovery {
       return;
     }
     segments.order().add(segment);
-    if (!segment.isIndexed) {
+    if (!isIndexed) {
       scan(segment, 0, reached, receiver);
     }
   }

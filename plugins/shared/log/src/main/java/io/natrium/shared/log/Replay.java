@@ -1,5 +1,8 @@
 package io.natrium.shared.log;
 
+import io.natrium.shared.log.chunk.ChunkIndex;
+import io.natrium.shared.log.chunk.ChunkReader;
+import io.natrium.shared.log.chunk.Frames;
 import io.natrium.shared.log.encryption.KeyRing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,10 +18,13 @@ final class Replay implements Recovery.Receiver {
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
 
   private final StoreFiles files;
+  private final Chunks chunks;
   private final RecordLog log;
   private final RecordLog.Applier applier;
   private final Shredding shredding;
   private final RecordDecoder decoder;
+  private final Frames frames = new Frames();
+  private final Record record = new Record();
   private final Set<Integer> usedKeys = new HashSet<>();
   private final Set<Long> streams = new HashSet<>();
 
@@ -27,8 +33,14 @@ final class Replay implements Recovery.Receiver {
 
   private boolean isDamaged;
 
-  Replay(StoreFiles files, RecordLog log, RecordLog.Applier applier, Shredding shredding) {
+  Replay(
+      StoreFiles files,
+      Chunks chunks,
+      RecordLog log,
+      RecordLog.Applier applier,
+      Shredding shredding) {
     this.files = files;
+    this.chunks = chunks;
     this.log = log;
     this.applier = applier;
     this.shredding = shredding;
@@ -65,6 +77,59 @@ final class Replay implements Recovery.Receiver {
       log.release(position); // its stream is deleted
     } else if (decode(stored, position, isState)) {
       applier.restore(stored, position);
+    }
+  }
+
+  @Override
+  public void restore(Chunk chunk) throws IOException {
+    boolean hasStream = streams.contains(ShadowStream.owner(chunk.stream()));
+    if (!hasStream && isDamaged) {
+      LOG.error(
+          "Damage has taken the configuration of a stream; its messages are kept in {}",
+          files.quarantine(chunk.file.number, chunk.file.size));
+    }
+    if (chunk.descriptor.isEncrypted()) {
+      if (chunk.key == null && hasStream) {
+        throw files.missingKey();
+      } else if (chunk.key == null) {
+        chunks.releaseAll(chunk); // its stream is deleted
+        return;
+      }
+      usedKeys.add(chunk.key.id());
+    }
+    ChunkReader reader = files.reader(chunk, frames);
+    ChunkIndex index = reader.index(applier.keptHeaders());
+    if (reader.isFooterDamaged()) {
+      chunks.footerDamaged(chunk.file);
+    }
+    restoreEach(chunk, index);
+  }
+
+  private void restoreEach(Chunk chunk, ChunkIndex index) {
+    int lost = 0;
+    for (ChunkIndex.Cursor at = index.cursor(); at.next(); ) {
+      if (!chunk.isLive(at.ordinal())) {
+        continue;
+      }
+      if (at.isLost()) {
+        lost++;
+        chunks.releaseLost(chunk, at.ordinal());
+        if (chunk.sequenceWithoutGaps(at.ordinal()) > 0) {
+          lost(chunk.stream(), chunk.sequenceWithoutGaps(at.ordinal()));
+        }
+      } else {
+        at.describe(
+            record.set(RecordType.MESSAGE, chunk.stream(), at.sequence(), at.time()).message());
+        applier.restore(record, chunk.position(at.ordinal(), at.length()));
+      }
+    }
+    if (lost > 0) {
+      LOG.error(
+          "The file {} of the store {} is damaged or missing: {} messages are lost",
+          chunk.file,
+          files.directory().path(),
+          lost);
+      lost();
     }
   }
 

@@ -56,17 +56,28 @@ final class Reserve {
     return true;
   }
 
+  long size() {
+    return size;
+  }
+
   boolean isWhole() {
     return held >= size;
   }
 
   /** Whether the disk has room for what the reserve lacks, and for some messages. */
   boolean hasRoom() {
-    File disk = file.getParent().toFile();
-    return disk.getTotalSpace() == 0 || disk.getUsableSpace() >= size - held + size / 4;
+    return hasRoomFor(0);
   }
 
-  /** Whether the disk has less room than two segments take, and less than an eighth of its size. */
+  /** Whether it has room for more bytes beside that. */
+  boolean hasRoomFor(long bytes) {
+    File disk = file.getParent().toFile();
+    return disk.getTotalSpace() == 0 || disk.getUsableSpace() >= size - held + size / 4 + bytes;
+  }
+
+  /**
+   * Whether the disk has less room than eight segments take, and less than an eighth of its size.
+   */
   boolean isLowOnSpace() {
     File disk = file.getParent().toFile();
     long usable = disk.getUsableSpace();

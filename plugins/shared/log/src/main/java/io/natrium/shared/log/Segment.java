@@ -9,7 +9,7 @@ final class Segment {
   /** Its place in the table, which positions name. */
   final int slot;
 
-  /** Whether it is in the journal of what compaction has moved. */
+  /** Whether it is in the second journal, which a rewrite fills, as compaction did in format 2. */
   final boolean isCompacted;
 
   /** Its number in its journal. */
@@ -33,11 +33,11 @@ final class Segment {
   /** Whether a checkpoint after it is on stable storage: only its messages are of use then. */
   boolean isSettled;
 
-  /** Whether a checkpoint does without it; it is deleted once that is on stable storage. */
-  boolean isDropped;
+  /** Whether it is being sealed, so that it has to stay. */
+  boolean isBusy;
 
-  /** Whether its index is written. */
-  boolean isIndexed;
+  /** What the cache has of it. */
+  SegmentReads.Page[] pages = {};
 
   /** Whether it is as it was promised; if not, it is left alone. */
   boolean isDamaged;

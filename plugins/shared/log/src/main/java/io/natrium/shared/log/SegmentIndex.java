@@ -1,21 +1,18 @@
 package io.natrium.shared.log;
 
-import io.natrium.spi.store.Journal;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
  * The messages of a segment without their payloads, in a file beside the journal, so that a start
- * need not read everything. It can be made again at any time.
+ * need not read everything. Formats 1 and 2 wrote it; it serves until its segment is sealed.
  *
  * <p>A head with the segment's size and the store's secret is followed by blocks: length, CRC32C,
  * and records as in the segment, which have their offset instead of a checksum. A block of length 0
@@ -36,34 +33,6 @@ final class SegmentIndex {
 
   private SegmentIndex() {}
 
-  /**
-   * Writes the index of a segment. Messages that are released are in it too, since the last
-   * checkpoint may be from a time when they were not. Thread: one that may block.
-   *
-   * @return false if the segment is damaged; it gets no index then
-   */
-  static boolean write(Path file, Journal journal, Segment segment, long secret)
-      throws IOException {
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
-    boolean isSound;
-    try (OutputStream out = Files.newOutputStream(draft)) {
-      out.write(head(segment, secret));
-      Blocks blocks = new Blocks(out);
-      new RecordScanner(
-              journal, new Journal.Segment(segment.number, segment.size), 0, secret, blocks)
-          .run(0, segment.before, segment.last);
-      blocks.flush();
-      blocks.flush(); // the end
-      isSound = blocks.isSound;
-    }
-    if (isSound) {
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } else {
-      Files.delete(draft);
-    }
-    return isSound;
-  }
-
   private static byte[] head(Segment segment, long secret) {
     byte[] head = new byte[HEAD];
     RecordFormat.putInt(head, 0, MAGIC);
@@ -72,49 +41,6 @@ final class SegmentIndex {
     RecordFormat.putLong(head, 16, secret);
     RecordFormat.putLong(head, 24, segment.last);
     return head;
-  }
-
-  private static final class Blocks implements RecordScanner.Receiver {
-    private final OutputStream out;
-    private final CRC32C crc = new CRC32C();
-    private byte[] block = new byte[BLOCK];
-    private int end = 8;
-    private boolean isSound = true;
-
-    Blocks(OutputStream out) {
-      this.out = out;
-    }
-
-    @Override
-    public void record(long offset, byte[] bytes, int at, int length) throws IOException {
-      if (!RecordFormat.isMessage(bytes, at)) {
-        return;
-      }
-      int kept = RecordFormat.payloadAt(bytes, at);
-      if (end + kept + 4 > block.length) {
-        flush();
-        if (block.length < kept + 16) {
-          block = new byte[kept + 16];
-        }
-      }
-      System.arraycopy(bytes, at, block, end, kept);
-      RecordFormat.putInt(block, end + 4, (int) (offset >>> 2));
-      end += RecordFormat.padded(kept);
-    }
-
-    @Override
-    public void lost() {
-      isSound = false;
-    }
-
-    void flush() throws IOException {
-      crc.reset();
-      crc.update(block, 8, end - 8);
-      RecordFormat.putInt(block, 0, end - 8);
-      RecordFormat.putInt(block, 4, (int) crc.getValue());
-      out.write(block, 0, end);
-      end = 8;
-    }
   }
 
   /**

@@ -38,4 +38,13 @@ final class Segments {
     slots[segment.slot] = null;
     unused.add(segment.slot);
   }
+
+  /** Releases a message; returns whether it was the last one of its segment. */
+  boolean release(long position) {
+    Segment segment = at(Position.slot(position));
+    if (segment.dead.add(Position.offset(position))) {
+      segment.live -= Position.size(position);
+    }
+    return segment.live == 0;
+  }
 }

@@ -1,5 +1,6 @@
 package io.natrium.shared.log;
 
+import io.natrium.shared.log.ChunkFile.Erasing;
 import io.natrium.shared.log.encryption.DataKey;
 import io.natrium.shared.log.encryption.KeyRing;
 import java.io.IOException;
@@ -20,6 +21,7 @@ final class Shredding {
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
 
   private final KeyRing keys;
+  private final Chunks chunks;
   private final Housekeeping housekeeping;
 
   // these wait for the next checkpoint
@@ -28,10 +30,12 @@ final class Shredding {
 
   // these wait until the last checkpoint is on stable storage
   private List<Erasure> dueErasures = List.of();
+  private List<ChunkFile> dueFiles = List.of();
   private List<DataKey> dueKeys = List.of();
 
-  Shredding(KeyRing keys, Housekeeping housekeeping) {
+  Shredding(KeyRing keys, Chunks chunks, Housekeeping housekeeping) {
     this.keys = keys;
+    this.chunks = chunks;
     this.housekeeping = housekeeping;
   }
 
@@ -47,7 +51,18 @@ final class Shredding {
   }
 
   boolean wantsCheckpoint() {
-    return !erasures.isEmpty() || !deleted.isEmpty();
+    return !erasures.isEmpty() || !deleted.isEmpty() || !rewrittenFiles().isEmpty();
+  }
+
+  /** The chunk files that can be overwritten once a checkpoint says where their messages are. */
+  private List<ChunkFile> rewrittenFiles() {
+    if (chunks.flagged().isEmpty()) {
+      return List.of();
+    }
+    return chunks.flagged().stream()
+        .filter(file -> file.erasing == Erasing.WIPE)
+        .filter(file -> !dueFiles.contains(file) && !housekeeping.isWiping(file))
+        .toList();
   }
 
   /** Adds the erasures that are not done to a checkpoint. */
@@ -65,6 +80,7 @@ final class Shredding {
   void written(BatchGroup checkpoint, BatchGroup following) {
     dueErasures = List.copyOf(erasures);
     erasures.clear();
+    dueFiles = rewrittenFiles();
     if (!deleted.isEmpty()) {
       checkpoint.streams(deleted::remove); // another stream has the number now
       Set<Long> gone = new HashSet<>(deleted);
@@ -76,6 +92,8 @@ final class Shredding {
 
   /** Destroys what waited for the checkpoint that is on stable storage now. */
   void forced() {
+    housekeeping.wipe(dueFiles);
+    dueFiles = List.of();
     dueErasures.forEach(housekeeping::erase);
     dueErasures = List.of();
     keys.destroy(dueKeys);

@@ -66,7 +66,7 @@ final class StoreBackup {
   private void copy() throws IOException {
     Path pinned = to.resolve("pinned");
     List<Path> links = new ArrayList<>();
-    for (String journal : new String[] {"journal", "compacted"}) {
+    for (String journal : new String[] {"journal", "compacted", StoreFiles.CHUNKS}) {
       if (!Files.notExists(from.resolve(journal))) {
         Files.createDirectories(pinned.resolve(journal));
         Files.createDirectories(to.resolve(journal));

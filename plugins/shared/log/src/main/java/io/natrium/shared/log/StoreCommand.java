@@ -154,7 +154,7 @@ public final class StoreCommand implements OfflineCommand {
       Path directory, UnaryOperator<JournalProvider> access, Totals all, PrintStream out)
       throws IOException {
     try (StoreInventory store = read(directory, access)) {
-      List<Segment> damaged = store.damaged();
+      List<String> damaged = store.damaged();
       damaged.forEach(segment -> out.println("DAMAGED segment " + segment));
       printLosses(store, out);
       if (store.lacksKeys()) {
@@ -224,6 +224,9 @@ public final class StoreCommand implements OfflineCommand {
     for (Segment segment : store.segments()) {
 
       out.printf("%-18s %10d %10d%n", segment, segment.size, segment.live);
+    }
+    for (ChunkFile file : store.chunkFiles()) {
+      out.printf("%-18s %10d %10d%n", file, file.size, file.size - file.garbage());
     }
     return 0;
   }

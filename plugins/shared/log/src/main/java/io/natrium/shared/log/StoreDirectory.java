@@ -29,8 +29,8 @@ final class StoreDirectory implements AutoCloseable {
 
   private static final int IDENTITY_MAGIC = 0x53_524e; // "NRS"
 
-  /** The version of everything in the store. 2 has envelopes, and erasures in checkpoints. */
-  private static final int VERSION = 2;
+  /** The version of everything in the store. 2 has envelopes and erasures, 3 has chunks. */
+  private static final int VERSION = 3;
 
   private static final int NOTE_MAGIC = 0x014c_524e; // "NRL", 1
 

@@ -2,6 +2,13 @@ package io.natrium.shared.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.log.chunk.BlockTable;
+import io.natrium.shared.log.chunk.ChunkDescriptor;
+import io.natrium.shared.log.chunk.ChunkIndex;
+import io.natrium.shared.log.chunk.ChunkMessage;
+import io.natrium.shared.log.chunk.ChunkReader;
+import io.natrium.shared.log.chunk.Frames;
+import io.natrium.shared.log.chunk.MessageBlock;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.encryption.KeyFiles;
 import io.natrium.spi.json.JsonException;
@@ -12,6 +19,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -60,6 +70,9 @@ final class StoreInventory implements Recovery.Receiver, AutoCloseable {
   private final StoreFiles files;
   private final Visitor visitor;
   private final Segments segments = new Segments();
+  private final Chunks chunks;
+  private final Frames frames = new Frames();
+  private final Set<ChunkFile> damagedFiles = new LinkedHashSet<>();
   private final RecordReader reader;
   private final RecordDecoder decoder;
   private final Record read = new Record();
@@ -86,7 +99,8 @@ final class StoreInventory implements Recovery.Receiver, AutoCloseable {
     try {
       keys = new KeyFiles(directory).ids();
       decoder = new RecordDecoder(files.keys());
-      Recovery recovery = new Recovery(files, segments);
+      chunks = new Chunks(files.keys());
+      Recovery recovery = new Recovery(files, segments, chunks);
       recovery.find();
       secret = recovery.secret();
       reader = new RecordReader(files, segments, secret);
@@ -108,12 +122,20 @@ final class StoreInventory implements Recovery.Receiver, AutoCloseable {
     return segments.order();
   }
 
-  /** The segments with damage, also in records that nobody needs. Reads all of them. */
-  List<Segment> damaged() throws IOException {
-    List<Segment> damaged = new ArrayList<>();
+  Collection<ChunkFile> chunkFiles() {
+    return chunks.files().values();
+  }
+
+  /**
+   * The names of the chunk files with a damaged message, and of the segments with any damage. Reads
+   * all segments.
+   */
+  List<String> damaged() throws IOException {
+    List<String> damaged = new ArrayList<>();
+    damagedFiles.forEach(file -> damaged.add(file.toString()));
     for (Segment one : segments()) {
       if (one.isDamaged || new Scrub(one).run(files, secret).places() > 0) {
-        damaged.add(one);
+        damaged.add(one.toString());
       }
     }
     return damaged;
@@ -136,6 +158,76 @@ final class StoreInventory implements Recovery.Receiver, AutoCloseable {
   @Override
   public void restore(Record stored, long position) {
     take(stored, position, position >= 0);
+  }
+
+  @Override
+  public void restore(Chunk chunk) throws IOException {
+    ChunkReader from = files.reader(chunk, frames);
+    BitSet lost;
+    if (chunk.descriptor.isEncrypted() && chunk.key == null) {
+      lacksKeys |= !keys.contains((int) chunk.descriptor.keyId());
+      lost = from.damaged();
+      countUnreadable(chunk, lost);
+    } else {
+      lost = visitEach(chunk, from);
+    }
+    lost.andNot(chunk.released());
+    if (!lost.isEmpty()) {
+      losses++;
+      damagedFiles.add(chunk.file);
+      nameLost(chunk, lost, from);
+    }
+  }
+
+  /** Returns the ordinals of the messages that are damaged. */
+  private BitSet visitEach(Chunk chunk, ChunkReader from) throws IOException {
+    BitSet lost = new BitSet();
+    BlockTable table = from.table();
+    ChunkMessage found = new ChunkMessage();
+    for (int number = 0; number < table.size(); number++) {
+      MessageBlock block = from.block(table, number, from::scratch);
+      for (int ordinal = block.first(); ordinal < block.limit(); ordinal++) {
+        if (!block.read(ordinal, found)) {
+          lost.set(ordinal);
+        } else if (chunk.isLive(ordinal)) {
+          visitSealed(read.of(chunk.stream(), found), RecordFormat.length(read));
+        }
+      }
+    }
+    return lost;
+  }
+
+  /** Without the key, only the first and the last sequence of a chunk with gaps are known. */
+  private void countUnreadable(Chunk chunk, BitSet lost) {
+    ChunkDescriptor sealed = chunk.descriptor;
+    for (int ordinal = 0; ordinal < sealed.count(); ordinal++) {
+      if (chunk.isLive(ordinal) && !lost.get(ordinal)) {
+        long sequence = ordinal == sealed.count() - 1 ? sealed.last() : sealed.first() + ordinal;
+        read.set(RecordType.MESSAGE, chunk.stream(), sequence, 0).enveloped(true);
+        visitSealed(read, sealed.length() / sealed.count());
+      }
+    }
+  }
+
+  private void visitSealed(Record message, int bytes) {
+    if (!ShadowStream.isShadow(message.stream())) {
+      Contents stream = stream(message.stream());
+      stream.isBehindDamage = false; // the index names what is lost
+      count(stream, message.sequence(), bytes);
+      visitor.visit(stream, message);
+    }
+  }
+
+  private void nameLost(Chunk chunk, BitSet lost, ChunkReader from) throws IOException {
+    if (chunk.sequenceWithoutGaps(0) > 0) {
+      lost.stream().forEach(ordinal -> lost(chunk.stream(), chunk.sequenceWithoutGaps(ordinal)));
+    } else if (!chunk.descriptor.isEncrypted() || chunk.key != null) {
+      for (ChunkIndex.Cursor at = from.index(message -> false).cursor(); at.next(); ) {
+        if (lost.get(at.ordinal()) && !at.isLost()) {
+          lost(chunk.stream(), at.sequence());
+        }
+      }
+    }
   }
 
   @Override
@@ -168,20 +260,20 @@ final class StoreInventory implements Recovery.Receiver, AutoCloseable {
     }
     Contents stream = stream(record.stream());
     if (record.type() == RecordType.MESSAGE) {
-      count(stream, record.sequence(), position);
+      count(stream, record.sequence(), Position.size(position));
     } else if (record.type() == RecordType.STREAM && !record.isEnveloped()) {
       stream.name = name(record.message());
     }
     visitor.visit(stream, record);
   }
 
-  private static void count(Contents stream, long sequence, long position) {
+  private static void count(Contents stream, long sequence, int bytes) {
     if (stream.isBehindDamage && sequence > stream.last + 1) {
       stream.lose(stream.last + 1, sequence - 1);
     }
     stream.isBehindDamage = false;
     stream.messages++;
-    stream.bytes += Position.size(position);
+    stream.bytes += bytes;
     stream.first = Math.min(stream.first, sequence);
     stream.last = Math.max(stream.last, sequence);
   }

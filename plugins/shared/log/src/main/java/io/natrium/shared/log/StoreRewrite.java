@@ -1,6 +1,10 @@
 package io.natrium.shared.log;
 
+import io.natrium.shared.log.ChunkFileWriter.Encoding;
+import io.natrium.shared.log.ChunkFileWriter.NewFile;
+import io.natrium.shared.log.encryption.DataKey;
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.spi.session.Message;
 import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
@@ -9,8 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +40,7 @@ final class StoreRewrite {
 
   private final StoreFiles files;
   private final Segments segments = new Segments();
+  private final Chunks chunks;
   private final Recovery recovery;
   private final Recoding recoding;
   private final Record record = new Record();
@@ -44,14 +53,18 @@ final class StoreRewrite {
   private StoreRewrite(StoreFiles files, Recoding recoding) throws IOException {
     this.files = files;
     this.recoding = recoding;
-    recovery = new Recovery(files, segments);
+    chunks = new Chunks(files.keys());
+    recovery = new Recovery(files, segments, chunks);
     recovery.find();
     checkpoint = new BatchGroup(new BatchPool(), RecordFormat.key(recovery.secret()));
   }
 
   /** Leaves out what is damaged, and keeps the damaged segments in quarantine. Needs no key. */
   static void repair(StoreFiles files) throws IOException {
-    new StoreRewrite(files, stored -> stored).run(false);
+    StoreRewrite rewrite = new StoreRewrite(files, stored -> stored);
+    rewrite.gather();
+    rewrite.releaseDamagedInChunks();
+    rewrite.finish(false);
   }
 
   /**
@@ -59,7 +72,10 @@ final class StoreRewrite {
    *
    * @throws IOException also if the store is encrypted and the configuration has no key
    */
-  static void encrypt(StoreFiles files, Encryption encryption) throws IOException {
+  static void encrypt(
+      StoreFiles files, JournalLog.Settings settings, Predicate<Message> keptHeaders)
+      throws IOException {
+    Encryption encryption = settings.encryption();
     if (files.directory().suits(encryption)) {
       return;
     }
@@ -75,11 +91,14 @@ final class StoreRewrite {
             decoder.decode(stored, true);
             return encoder.encode(stored);
           };
-      new StoreRewrite(files, recoding).run(true);
+      StoreRewrite rewrite = new StoreRewrite(files, recoding);
+      rewrite.gather();
+      rewrite.encryptChunks(new ChunkFileWriter(files, settings.segmentSize(), keptHeaders));
+      rewrite.finish(true);
     }
   }
 
-  private void run(boolean isAll) throws IOException {
+  private void gather() throws IOException {
     try {
       Gathering found = new Gathering();
       recovery.apply(found);
@@ -89,10 +108,51 @@ final class StoreRewrite {
             "The store belongs to a cluster and has lost recent records: start the server as it was, so that it learns of the loss and its peers heal it");
       }
       files.directory().keepSecret(recovery.secret());
-      addSegments(isAll);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  /** The damaged bytes stay in their chunk, where nothing refers to them. */
+  private void releaseDamagedInChunks() throws IOException {
+    for (ChunkFile file : chunks.files().values()) {
+      releaseLost(file, new ChunkScrub(file).run(files).damaged());
+    }
+  }
+
+  private void releaseLost(ChunkFile file, Map<Chunk, BitSet> damaged) throws IOException {
+    file.isDamaged = false;
+    if (!damaged.isEmpty()) {
+      Path folder = files.quarantine(file.number, file.size);
+      LOG.warn("The damaged file {} is kept as it is in {}", file, folder);
+    }
+    damaged.forEach(
+        (chunk, lost) -> lost.stream().forEach(each -> chunks.releaseLost(chunk, each)));
+  }
+
+  private void encryptChunks(ChunkFileWriter output) throws IOException {
+    Map<Long, DataKey> keys = new HashMap<>();
+    Sealing.Encodings encodings =
+        (stream, former) ->
+            new Encoding(
+                former.codec(), keys.computeIfAbsent(ShadowStream.owner(stream), files.keys()::of));
+    for (ChunkFile file : List.copyOf(chunks.files().values())) {
+      SealPlan plan = SealPlan.rewrite(List.of(file), chunks);
+      Sealing sealing = new Sealing(files, recovery.secret(), plan, output, encodings);
+      sealing.run();
+      releaseLost(file, sealing.damagedMessages());
+      file.chunks.forEach(chunks::releaseAll);
+      chunks.drop(file);
+      for (NewFile written : sealing.written()) {
+        ChunkFile copy = chunks.addFile(written.number, written.size);
+        written.chunks.forEach(each -> chunks.add(copy, each.offset, each.descriptor, each.weight));
+      }
+    }
+  }
+
+  private void finish(boolean isAll) throws IOException {
+    addSegments(isAll);
+    chunks.addTo(checkpoint);
     Checkpoint.end(checkpoint);
     Path drafts = files.directory().directory("draft");
     Path draft = drafts.resolve(SegmentFiles.name(1, "seg"));
@@ -190,6 +250,11 @@ final class StoreRewrite {
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
+    }
+
+    @Override
+    public void restore(Chunk chunk) {
+      // chunks are dealt with file by file
     }
 
     @Override

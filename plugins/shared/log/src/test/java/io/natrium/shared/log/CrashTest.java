@@ -46,6 +46,7 @@ class CrashTest {
             directory,
             disk,
             new JournalLog.Settings(SEGMENT, syncMillis, 0, encryption),
+            TestLogs.resources(disk, workers),
             owner,
             workers);
     streams.log = log;
@@ -66,6 +67,7 @@ class CrashTest {
     streams = open(syncMillis);
     int rounds = Integer.getInteger("natrium.crash.rounds", 25);
     int survived = 0;
+    int moves = 0;
     for (int round = 0; round < rounds; round++) {
       // the states after each record that is under way, from the last applied one on
       List<String> possible = new ArrayList<>();
@@ -102,6 +104,7 @@ class CrashTest {
         disk.kill();
       }
       ModelStreams ended = streams;
+      moves += ended.moves;
       // the system takes the lock of a process that ends; here it has to be given back
       try {
         ended.log.close();
@@ -132,6 +135,7 @@ class CrashTest {
       survived += found;
     }
     assertTrue(survived > rounds);
+    assertTrue(moves > 0, "nothing was sealed");
     streams.log.close();
   }
 

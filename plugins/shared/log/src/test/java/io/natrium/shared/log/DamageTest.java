@@ -3,6 +3,7 @@ package io.natrium.shared.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.shared.log.encryption.Encryption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Damages the files of a store. Every message must be there as it was, or be known to be lost; and
- * no more may be lost than what the damage has touched.
+ * Damages the files of a write-ahead log. Every message must be there as it was, or be known to be
+ * lost; and no more may be lost than what the damage has touched.
  */
 class DamageTest {
 
@@ -106,7 +107,7 @@ class DamageTest {
         new JournalLog(
             directory,
             new FileJournals(),
-            new JournalLog.Settings(SEGMENT, 0),
+            TestLogs.neverSealing(SEGMENT, 0, Encryption.NONE),
             owner,
             new DirectWorkers());
     streams.log.recover(streams);

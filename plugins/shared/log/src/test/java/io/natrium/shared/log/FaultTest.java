@@ -49,7 +49,13 @@ class FaultTest {
   private ModelStreams open(JournalProvider journals) throws IOException {
     ModelStreams opened = new ModelStreams();
     opened.log =
-        new JournalLog(directory, journals, new JournalLog.Settings(SEGMENT, 0), owner, workers);
+        new JournalLog(
+            directory,
+            journals,
+            new JournalLog.Settings(SEGMENT, 0),
+            TestLogs.resources(journals, workers),
+            owner,
+            workers);
     try {
       opened.log.recover(opened);
     } catch (IOException e) {
@@ -98,7 +104,7 @@ class FaultTest {
   void canFreeSpaceOnAFullDisk() throws Exception {
     Path reserve = directory.resolve("RESERVE");
     disk.reserve = reserve;
-    disk.reserved = SEGMENT / 8;
+    disk.reserved = SEGMENT / 2;
     owner.runUntil(() -> reserve.toFile().length() == disk.reserved);
     disk.room = 3 * SEGMENT;
     publish(100_000);

@@ -38,6 +38,21 @@ public final class FaultyJournals implements JournalProvider {
     this.journals = journals;
   }
 
+  /** Chunk files that fail together with the journals. */
+  JournalProvider chunks() {
+    return new JournalProvider() {
+      @Override
+      public String kind() {
+        return "faulty chunks";
+      }
+
+      @Override
+      public Journal open(Path directory, long segmentSize) throws IOException {
+        return FaultyJournals.this.open(new ChunkJournals(), directory, segmentSize);
+      }
+    };
+  }
+
   /** Lets all calls of a kind fail from now on. */
   public void fail(Fault fault) {
     fail(fault, 0, Integer.MAX_VALUE);
@@ -81,8 +96,12 @@ public final class FaultyJournals implements JournalProvider {
 
   @Override
   public Journal open(Path directory, long segmentSize) throws IOException {
+    return open(journals, directory, segmentSize);
+  }
+
+  private Journal open(JournalProvider kind, Path directory, long segmentSize) throws IOException {
     check(Fault.OPEN);
-    return new ForwardingJournal(journals.open(directory, segmentSize)) {
+    return new ForwardingJournal(kind.open(directory, segmentSize)) {
       @Override
       public long append(ByteBuffer batch) throws IOException {
         check(Fault.APPEND);

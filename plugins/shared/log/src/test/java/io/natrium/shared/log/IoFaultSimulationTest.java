@@ -21,9 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Any one kind of I/O call fails for a while: during writes, reads, compaction, erasure, the scrub
- * and starts, in a store of many segments. Afterwards the store has exactly what it has applied,
- * and has reported no damage. {@code -Dnatrium.test.seed} repeats the operations of a failure.
+ * Any one kind of I/O call fails for a while: during writes, reads, sealing, erasure, the scrub and
+ * starts, in a store of many segments. Afterwards the store has exactly what it has applied, and
+ * has reported no damage. {@code -Dnatrium.test.seed} repeats the operations of a failure.
  */
 class IoFaultSimulationTest {
 
@@ -171,6 +171,7 @@ class IoFaultSimulationTest {
                 store,
                 disk,
                 new JournalLog.Settings(SEGMENT, 0, 50, Encryption.NONE),
+                TestLogs.resources(disk.chunks(), workers),
                 owner,
                 workers);
         streams.log.recover(streams);

@@ -2,13 +2,11 @@ package io.natrium.shared.log;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -56,33 +54,6 @@ class JournalLogTest {
       Record record = new Record();
       log.read(applied.messages.get("1/2"), record);
       assertEquals("MESSAGE 1/2 b second", Applied.text(record));
-    }
-  }
-
-  @Test
-  void cachesARecordThatWasReadOutOfOrder() throws Exception {
-    Applied applied = new Applied();
-    try (JournalLog log = open(applied)) {
-      log.add(Applied.message(1, 1, "a", "small"));
-      log.add(Applied.message(1, 2, "b", "large".repeat(1000)));
-      log.add(Applied.message(1, 3, "c", "far away"));
-      log.commit();
-      owner.runUntil(() -> applied.batches == 1);
-      long small = applied.messages.get("1/1");
-      assertFalse(log.isCached(small));
-      Record record = new Record();
-      for (String each : List.of("1/2", "1/1", "1/3")) {
-        log.read(applied.messages.get(each), record);
-      }
-      assertFalse(log.isCached(applied.messages.get("1/2")));
-      assertTrue(log.isCached(small));
-      log.read(small, record);
-      assertEquals("MESSAGE 1/1 a small", Applied.text(record));
-
-      log.erase(small);
-      log.add(Applied.message(1, 4, "d", "next"));
-      log.commit();
-      owner.runUntil(() -> !log.isCached(small));
     }
   }
 

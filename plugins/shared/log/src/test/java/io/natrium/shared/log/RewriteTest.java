@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store of many segments is encrypted, scrubbed and repaired. */
+/** A log of many segments is encrypted, scrubbed and repaired. */
 class RewriteTest {
 
   private static final int MESSAGES = 600;
@@ -49,7 +49,7 @@ class RewriteTest {
     if (streams != null) {
       streams.log.close();
     }
-    JournalLog.Settings settings = new JournalLog.Settings(16 << 10, 0, scrubMillis, encryption);
+    JournalLog.Settings settings = TestLogs.neverSealing(16 << 10, scrubMillis, encryption);
     JournalLog log =
         new JournalLog(
             store,

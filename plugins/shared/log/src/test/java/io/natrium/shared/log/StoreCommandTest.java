@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.shared.log.encryption.Encryption;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -48,7 +49,11 @@ class StoreCommandTest {
     ModelStreams opened = new ModelStreams();
     opened.log =
         new JournalLog(
-            directory, new FileJournals(), new JournalLog.Settings(64 << 10, 0), owner, workers);
+            directory,
+            new FileJournals(),
+            TestLogs.neverSealing(64 << 10, 0, Encryption.NONE),
+            owner,
+            workers);
     opened.log.recover(opened);
     return opened;
   }

@@ -4,18 +4,22 @@ import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
+import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.raft.GroupJournal.Kind;
+import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -423,6 +427,16 @@ public final class ReplicatedLog implements RecordLog {
     @Override
     public void lost(long stream, long sequence) {
       applier.lost(stream, sequence);
+    }
+
+    @Override
+    public Map<Long, Codec> codecs() {
+      return applier.codecs();
+    }
+
+    @Override
+    public Predicate<Message> keptHeaders() {
+      return applier.keptHeaders();
     }
 
     @Override

@@ -3,8 +3,8 @@ package io.natrium.shared.log.chunk;
 import java.util.Arrays;
 
 /**
- * Where the blocks of a chunk are. Stored as their number, then the length and the count of messages
- * of each. A rebuilt table has an entry of length 0 for the messages between sound blocks.
+ * Where the blocks of a chunk are. Stored as their number, then the length and the count of
+ * messages of each. A rebuilt table has an entry of length 0 for the messages between sound blocks.
  * Immutable once it is read.
  */
 public final class BlockTable {
@@ -41,6 +41,11 @@ public final class BlockTable {
     lengths[size] = length;
     limits[size] = first(size) + count;
     size++;
+  }
+
+  /** Whether the blocks of another table have the same messages. */
+  public boolean isLike(BlockTable other) {
+    return this == other || Arrays.equals(limits, 0, size, other.limits, 0, other.size);
   }
 
   /** Number of blocks. */

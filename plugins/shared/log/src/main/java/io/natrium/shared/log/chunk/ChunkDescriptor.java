@@ -38,8 +38,17 @@ public record ChunkDescriptor(
     Codec codec = Codec.values()[from.getInt()];
     long first = from.get();
     return new ChunkDescriptor(
-        stream, id, keyId, codec, first, first + from.get(), from.getInt(),
-        from.getInt(), from.getInt(), from.getInt(), from.getInt());
+        stream,
+        id,
+        keyId,
+        codec,
+        first,
+        first + from.get(),
+        from.getInt(),
+        from.getInt(),
+        from.getInt(),
+        from.getInt(),
+        from.getInt());
   }
 
   /** Writes it in about 25 bytes. */

@@ -99,9 +99,8 @@ public final class ChunkReader {
   }
 
   private BlockTable findBlocks() throws IOException {
-    int end = chunk.blocksLength();
-    byte[] all = new byte[end];
-    readPadded(0, all, end);
+    byte[] all = new byte[chunk.blocksLength()];
+    int end = input.read(0, all, all.length);
     BlockTable table = new BlockTable();
     long budget = 8L * end; // payloads may hold any number of false headers
     int at = 0;

@@ -40,8 +40,12 @@ public final class ChunkWriter {
    * @param keepsHeaders chooses the messages whose headers are also in the index
    */
   public ChunkWriter(
-      long stream, Codec codec, @Nullable DataKey key, Predicate<Message> keepsHeaders,
-      Frames frames, Output output) {
+      long stream,
+      Codec codec,
+      @Nullable DataKey key,
+      Predicate<Message> keepsHeaders,
+      Frames frames,
+      Output output) {
     this.stream = stream;
     this.codec = codec;
     this.key = key;
@@ -127,7 +131,16 @@ public final class ChunkWriter {
     int messagesLength = write(index.messages(), Kind.MESSAGES, Codec.S2, key);
     long keyId = key == null ? ChunkDescriptor.NO_KEY : Integer.toUnsignedLong(key.id());
     return new ChunkDescriptor(
-        stream, id, keyId, codec, first, last, count,
-        blocksLength, tableLength, subjectsLength, messagesLength);
+        stream,
+        id,
+        keyId,
+        codec,
+        first,
+        last,
+        count,
+        blocksLength,
+        tableLength,
+        subjectsLength,
+        messagesLength);
   }
 }

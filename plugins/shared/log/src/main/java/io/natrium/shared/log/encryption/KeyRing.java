@@ -111,6 +111,13 @@ public final class KeyRing {
     return placed == null ? null : placed.key();
   }
 
+  /** The keys by id as they are now, for another thread. */
+  public Map<Integer, DataKey> snapshot() {
+    Map<Integer, DataKey> all = new HashMap<>();
+    byId.forEach((id, placed) -> all.put(id, placed.key()));
+    return all;
+  }
+
   /** Takes some keys out of use for new records, and returns them. They still decrypt. */
   public List<DataKey> retire(Predicate<DataKey> chosen) {
     current.values().removeIf(chosen);

@@ -1,0 +1,25 @@
+package io.natrium.jetstream.config;
+
+import static io.natrium.jetstream.config.ErrorCode.STREAM_INVALID_CONFIG;
+
+/** The metadata key with which a stream asks for stronger compression of its sealed chunks. */
+public final class ChunkCompression {
+
+  private static final String KEY = "natrium.compression";
+  private static final String ZSTD = "zstd";
+
+  private ChunkCompression() {}
+
+  /** Whether chunks are compressed with Zstandard, whatever {@code compression} says. */
+  public static boolean isZstd(StreamConfig config) {
+    return ZSTD.equals(config.metadata().get(KEY));
+  }
+
+  static void check(StreamConfig config) {
+    if (config.metadata().containsKey(KEY)) {
+      STREAM_INVALID_CONFIG.when(!isZstd(config), "metadata " + KEY + " must be " + ZSTD);
+      STREAM_INVALID_CONFIG.when(
+          config.storage() != Storage.FILE, "metadata " + KEY + " requires file storage");
+    }
+  }
+}

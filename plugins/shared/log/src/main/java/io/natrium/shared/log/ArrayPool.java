@@ -1,0 +1,57 @@
+package io.natrium.shared.log;
+
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Arrays to use again, so that a long replay leaves no garbage in the old generation. Thread: any.
+ */
+final class ArrayPool {
+
+  /** Smaller arrays are not worth keeping. */
+  private static final int MIN_LENGTH = 4 << 10;
+
+  /** Arrays come in eight lengths for each power of two. */
+  private static final int STEP_BITS = 3;
+
+  private final long capacity;
+
+  // guarded by this
+  private final Map<Integer, ArrayDeque<byte[]>> spare = new HashMap<>();
+  private long size;
+
+  ArrayPool(long capacity) {
+    this.capacity = capacity;
+  }
+
+  /** An array of at least a length, with any content. */
+  byte[] take(int length) {
+    if (length < MIN_LENGTH) {
+      return new byte[length];
+    }
+    int step = Integer.highestOneBit(length) >> STEP_BITS;
+    int rounded = length + step - 1 & -step;
+    byte[] array = poll(rounded);
+    return array == null ? new byte[rounded] : array;
+  }
+
+  private synchronized byte @Nullable [] poll(int length) {
+    ArrayDeque<byte[]> same = spare.get(length);
+    byte[] array = same == null ? null : same.poll();
+    size -= array == null ? 0 : length;
+    return array;
+  }
+
+  synchronized void give(byte[] array) {
+    if (array.length >= MIN_LENGTH && array.length <= capacity) {
+      if (size + array.length > capacity) { // they have lengths that nobody asks for
+        spare.clear();
+        size = 0;
+      }
+      spare.computeIfAbsent(array.length, any -> new ArrayDeque<>()).push(array);
+      size += array.length;
+    }
+  }
+}
