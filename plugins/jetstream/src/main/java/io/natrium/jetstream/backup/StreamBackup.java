@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Sends a stream as it is at the beginning; messages that are deleted meanwhile are left out. Where
@@ -168,19 +169,26 @@ public final class StreamBackup {
     piece.clear();
     return streams
         .peek(info.config().name(), messages -> add(messages, from, piece))
+        .thenCompose(Function.identity())
         .toCompletableFuture()
         .orTimeout(1, TimeUnit.MINUTES);
   }
 
-  /** Adds some messages; gives where to go on, 0 at the end. */
-  private long add(StoredMessages messages, long from, Packed piece) {
+  /** Adds some messages; gives where to go on once that is loaded, 0 at the end. */
+  private CompletableFuture<Long> add(StoredMessages messages, long from, Packed piece) {
     ErrorCode.STREAM_NOT_FOUND.when(
         source != null && source != messages); // deleted and created again
     source = messages;
     StoredMessages.Filter all = messages.choice(List.of());
     Record record = new Record();
     long sequence = messages.next(from, all);
+    CompletableFuture<Void> loaded = new CompletableFuture<>();
+    Runnable whenLoaded = () -> loaded.complete(null);
     while (isWanted(sequence) && piece.position() < PIECE) {
+      if (!messages.load(sequence, whenLoaded)) {
+        long next = sequence;
+        return loaded.thenApply(done -> next);
+      }
       if (messages.readOrFail(sequence, record)) {
         ArchiveEntry.write(piece, record.time(), sequence, record.message());
         passed++;
@@ -191,7 +199,7 @@ public final class StreamBackup {
       }
     }
     ErrorCode.CLUSTER_NOT_AVAILABLE.when(messages.awaitsRepair());
-    return isWanted(sequence) ? sequence : 0;
+    return CompletableFuture.completedFuture(isWanted(sequence) ? sequence : 0);
   }
 
   private boolean isWanted(long sequence) {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -166,6 +167,12 @@ record ClusterStreams(String account, Node node, Decisions decisions, StreamLead
   @Override
   public <T> CompletionStage<T> read(String name, Function<StoredMessages, T> body) {
     return local().read(name, body);
+  }
+
+  @Override
+  public <T> CompletionStage<T> read(
+      String name, BiPredicate<StoredMessages, Runnable> load, Function<StoredMessages, T> body) {
+    return local().read(name, load, body);
   }
 
   @Override

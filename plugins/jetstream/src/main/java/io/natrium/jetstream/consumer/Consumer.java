@@ -9,6 +9,7 @@ import io.natrium.jetstream.config.PriorityPolicy;
 import io.natrium.jetstream.config.ReplayPolicy;
 import io.natrium.jetstream.consumer.Progress.Step;
 import io.natrium.jetstream.ingest.Requester;
+import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.Timestamp;
@@ -73,6 +74,8 @@ final class Consumer {
   private final Receivers receivers;
   private final Record record;
   private final ReadBackoff backoff = new ReadBackoff();
+  private final MessageLoader loader;
+  private Runnable onLoaded = () -> {};
   private ConsumerConfig config;
   private long pausedUntil;
 
@@ -93,6 +96,7 @@ final class Consumer {
     this.created = created;
     this.state = state;
     messages = context.messages();
+    loader = new MessageLoader(messages, this::loaded);
     record = context.record();
     pending = state.pending();
     this.name = name;
@@ -111,6 +115,15 @@ final class Consumer {
         pull ? null : new PushSubscribers(config, gate, state, context.flowPrefix() + place, now);
     receivers = pull ? requests : subscribers;
     configure(config, now);
+  }
+
+  /** Sets who gives the consumer a turn when a message that it waits for is loaded. */
+  void onLoaded(Runnable listener) {
+    onLoaded = listener;
+  }
+
+  void loaded() {
+    onLoaded.run();
   }
 
   String name() {
@@ -218,7 +231,7 @@ final class Consumer {
   }
 
   private Turn deliver(long now) {
-    if (messages.awaitsRepair() || backoff.holds(now)) {
+    if (messages.awaitsRepair() || backoff.holds(now) || loader.isWaiting()) {
       return Turn.HELD;
     }
     long again = redeliveries.first();
@@ -235,6 +248,9 @@ final class Consumer {
     long growth = COPIES * pending.growth();
     if ((growth > 0 || state.givenUp().size() > 0) && !hasHeap(growth)) {
       heapDue = now + HEAP_RETRY;
+      return Turn.HELD;
+    }
+    if (!loader.load(sequence)) {
       return Turn.HELD;
     }
     ReadResult read = backoff.after(messages.read(sequence, record), now);
@@ -265,6 +281,9 @@ final class Consumer {
     if (config.maxDeliver() > 0 && deliveries > config.maxDeliver()) {
       settlement.giveUp(sequence, now);
       return Turn.SKIPPED;
+    }
+    if (!loader.load(sequence)) {
+      return Turn.HELD;
     }
     ReadResult read = backoff.after(messages.read(sequence, record), now);
     if (read == ReadResult.FAILED) {
@@ -489,6 +508,7 @@ final class Consumer {
 
   /** It is gone. */
   void close(String status) {
+    onLoaded = () -> {};
     settlement.close();
     if (requests != null) {
       requests.end(status);
@@ -504,6 +524,9 @@ final class Consumer {
     }
     if (backoff.due() != NEVER) {
       return "the disk, a message cannot be read at the moment";
+    }
+    if (loader.isWaiting()) {
+      return "the disk, a message is being read";
     }
     if (heapDue != NEVER) {
       return "acknowledgements, the heap has no room for more unacknowledged messages";

@@ -1,10 +1,14 @@
 package io.natrium.jetstream.consumer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.ingest.ByteKey;
 import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.jetstream.stream.AccountStreams;
 import java.time.Instant;
 import java.util.List;
@@ -13,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
@@ -35,40 +40,65 @@ public final class ConsumerRequests implements AccountConsumers {
   }
 
   private <T> CompletionStage<T> read(String stream, BiFunction<StreamConsumers, Long, T> body) {
-    return at(
-        stream,
-        place -> {
-          if (!place.isRunning()) {
-            throw ErrorCode.CLUSTER_NOT_AVAILABLE.exception();
-          }
-          return body.apply(place.consumers(), place.shard().now());
-        });
+    return at(stream, running(body));
+  }
+
+  private static <T> Function<ConsumerDirectory.Place, T> running(
+      BiFunction<StreamConsumers, Long, T> body) {
+    return place -> {
+      if (!place.isRunning()) {
+        throw ErrorCode.CLUSTER_NOT_AVAILABLE.exception();
+      }
+      return body.apply(place.consumers(), place.shard().now());
+    };
   }
 
   private <T> CompletionStage<T> at(String stream, Function<ConsumerDirectory.Place, T> body) {
-    return streams.read(
-        stream,
-        messages -> {
-          ConsumerDirectory.Place place = places.get(messages);
-          if (place == null) {
-            throw ErrorCode.STREAM_NOT_FOUND.exception();
-          }
-          return body.apply(place);
-        });
+    return streams.read(stream, messages -> body.apply(place(messages)));
+  }
+
+  private ConsumerDirectory.Place place(StoredMessages messages) {
+    ConsumerDirectory.Place place = places.get(messages);
+    if (place == null) {
+      throw ErrorCode.STREAM_NOT_FOUND.exception();
+    }
+    return place;
   }
 
   /** Does something that is to be stored before its result is told. */
   private <T> CompletionStage<T> change(String stream, BiFunction<StreamConsumers, Long, T> body) {
-    BiFunction<StreamConsumers, Long, CompletionStage<T>> storing =
-        (on, now) -> {
-          long before = on.log().written();
-          T result = body.apply(on, now);
-          if (on.log().written() == before) {
-            return CompletableFuture.completedStage(result); // only in memory, or no change
-          }
-          return whenStored(on.log(), result);
-        };
-    return read(stream, storing).thenCompose(Function.identity());
+    return read(stream, storing(body)).thenCompose(Function.identity());
+  }
+
+  /** Does so once the messages are loaded that decide where a start time is. */
+  private <T> CompletionStage<T> changeAtTime(
+      String stream,
+      Function<StreamConsumers, Optional<Instant>> startTime,
+      BiFunction<StreamConsumers, Long, T> body) {
+    BiPredicate<StoredMessages, Runnable> load =
+        (messages, whenLoaded) ->
+            running((on, now) -> startTime.apply(on))
+                .apply(place(messages))
+                .filter(
+                    time ->
+                        messages.firstSince(Timestamp.nanos(time), whenLoaded)
+                            == StoredMessages.LOADING)
+                .isEmpty();
+    return streams
+        .read(stream, load, messages -> running(storing(body)).apply(place(messages)))
+        .thenCompose(Function.identity());
+  }
+
+  private static <T> BiFunction<StreamConsumers, Long, CompletionStage<T>> storing(
+      BiFunction<StreamConsumers, Long, T> body) {
+    return (on, now) -> {
+      long before = on.log().written();
+      T result = body.apply(on, now);
+      if (on.log().written() == before) {
+        return CompletableFuture.completedStage(result); // only in memory, or no change
+      }
+      return whenStored(on.log(), result);
+    };
   }
 
   private static <T> CompletionStage<T> whenStored(ConsumerLog log, T result) {
@@ -111,14 +141,16 @@ public final class ConsumerRequests implements AccountConsumers {
   @Override
   public CompletionStage<ConsumerInfo> create(
       String stream, ConsumerConfig config, Action action, int most, int maxInTier) {
-    return change(
-        stream,
+    BiFunction<StreamConsumers, Long, ConsumerInfo> create =
         (on, now) -> {
           if (action != Action.UPDATE) {
             new ConsumerTiers(on).requireRoom(config, maxInTier);
           }
           return on.create(config, action, most, now);
-        });
+        };
+    return config.optStartTime().isEmpty() || action == Action.UPDATE
+        ? change(stream, create)
+        : changeAtTime(stream, on -> config.optStartTime(), create);
   }
 
   @Override
@@ -246,6 +278,12 @@ public final class ConsumerRequests implements AccountConsumers {
 
   @Override
   public CompletionStage<Reset> reset(String stream, String name, long sequence) {
-    return change(stream, (on, now) -> on.reset(name, sequence, now));
+    byte[] key = name.getBytes(UTF_8);
+    return changeAtTime(
+        stream,
+        on ->
+            Optional.ofNullable(sequence == 0 ? null : on.find(new ByteKey(key, 0, key.length)))
+                .flatMap(known -> known.config().optStartTime()),
+        (on, now) -> on.reset(name, sequence, now));
   }
 }

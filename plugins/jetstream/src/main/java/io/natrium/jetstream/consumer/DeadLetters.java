@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.consumer.Progress.Step;
+import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonException;
@@ -39,6 +40,7 @@ final class DeadLetters {
   private final Consumer consumer;
   private final ConsumerContext context;
   private final ConsumerState state;
+  private final MessageLoader loader;
   private final SequenceQueue waiting = new SequenceQueue();
 
   /** Those without an answer, and until when one is waited for; the oldest first. */
@@ -53,6 +55,7 @@ final class DeadLetters {
     this.consumer = consumer;
     this.context = context;
     state = consumer.state();
+    loader = new MessageLoader(context.messages(), consumer::loaded);
     state.dead().keySet().forEach(this::enqueue);
   }
 
@@ -93,7 +96,9 @@ final class DeadLetters {
   /** When {@link #run} has something to do, in ns since 1970. */
   long due() {
     long due = sent.isEmpty() ? NEVER : sent.values().iterator().next();
-    return waiting.isEmpty() || sent.size() >= most() ? due : Math.min(due, resumesAt);
+    return waiting.isEmpty() || sent.size() >= most() || loader.isWaiting()
+        ? due
+        : Math.min(due, resumesAt);
   }
 
   private int most() {
@@ -115,8 +120,12 @@ final class DeadLetters {
     }
     while (!waiting.isEmpty() && now >= resumesAt && sent.size() < most()) {
       long sequence = waiting.first();
+      boolean isDead = state.dead().containsKey(sequence);
+      if (isDead && !stream.isEmpty() && !loader.load(sequence)) {
+        break;
+      }
       waiting.removeFirst();
-      if (state.dead().containsKey(sequence)) {
+      if (isDead) {
         send(sequence, now);
       }
     }

@@ -52,7 +52,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   ScheduledConsumer(StreamConsumers home, Consumer consumer) {
     this.home = home;
     this.consumer = consumer;
-    consumer.gate().onRoom(() -> home.schedule().wake(this));
+    Runnable wake = () -> home.schedule().wake(this);
+    consumer.gate().onRoom(wake);
+    consumer.onLoaded(wake);
     if (home.isReplicated() && isStored() && consumer.requests() != null) {
       consumer.requests().recorder().enable();
     }

@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.Versions;
+import io.natrium.jetstream.direct.WaitingGets.Lane;
+import io.natrium.jetstream.direct.WaitingGets.Rest;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.messages.Timestamp;
+import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonException;
@@ -16,13 +19,13 @@ import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import java.util.List;
-import java.util.concurrent.Executor;
+import java.util.stream.LongStream;
 
 /**
  * Answers requests for messages of a stream that go to the stream itself and not to the API. Owner:
  * the shard.
  */
-public final class DirectGets implements Receiver {
+public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   /** Where the subject of a message begins in a request, as a token. */
   private static final int SUBJECT_TOKEN = 5;
@@ -35,59 +38,101 @@ public final class DirectGets implements Receiver {
   /** Messages that are sent before others have their turn. */
   private static final int AT_ONCE = 500;
 
+  private static final String NOT_FOUND = "404 Message Not Found";
+
   /** Not 404 and not 503, which clients take for "no such message" and "no such stream". */
   private static final String UNREADABLE = "500 Message Cannot Be Read At The Moment";
 
   private final Stream stream;
   private final StreamMessages messages;
-  private final Executor shard;
+  private final WaitingGets waiting;
   private final byte[] name;
   private final DirectAnswer answer = new DirectAnswer();
   private final Record record = new Record();
 
-  /**
-   * Begins to answer.
-   *
-   * @param shard runs what is left of a long answer
-   */
-  public DirectGets(Stream stream, Executor shard) {
+  /** Begins to answer. */
+  public DirectGets(Stream stream, Shard shard) {
     this.stream = stream;
     this.messages = stream.messages();
-    this.shard = shard;
+    waiting = new WaitingGets(shard, this);
     name = stream.name().getBytes(UTF_8);
   }
 
   @Override
   public void receive(Message request, long now) {
-    if (request.replyLength() == 0) {
-      return;
-    }
-    if (!mayAnswer()) {
-      stream.replica().turnAway(request);
-      return;
-    }
-    if (sendPlain(plainSequence(request), request)) {
-      return;
-    }
-    byte[] reply = DirectAnswer.reply(request);
-    String problem;
-    try {
-      problem =
-          Versions.suffice(HeaderBlock.of(request))
-              ? answer(request, reply)
-              : "412 Required Api Level";
-    } catch (ApiException unreadable) {
-      problem = UNREADABLE;
-    }
-    if (problem != null && mayAnswer()) { // "not found" may come from damage to this replica
-      reply(answer.status(reply, problem));
+    if (request.replyLength() > 0) {
+      waiting.receive(request);
     }
   }
 
   @Override
+  public Rest answer(Message request, Lane lane) {
+    return answer(request, lane, false);
+  }
+
+  /**
+   * Begins to answer.
+   *
+   * @param isLoaded whether the last messages that it asks for have just been loaded
+   */
+  private Rest answer(Message request, Lane lane, boolean isLoaded) {
+    if (!mayAnswer()) {
+      stream.replica().turnAway(request);
+      return null;
+    }
+    long sequence = plainSequence(request);
+    try {
+      if (sequence == 0) {
+        return Versions.suffice(HeaderBlock.of(request))
+            ? parse(request, lane, isLoaded)
+            : status(request, "412 Required Api Level");
+      }
+      if (!messages.load(sequence, lane.wake)) {
+        return again(request);
+      }
+      if (!messages.readOrFail(sequence, record)) {
+        return status(request, NOT_FOUND);
+      }
+      reply(answer.message(request, name, record));
+      return null;
+    } catch (ApiException unreadable) {
+      return status(request, UNREADABLE);
+    }
+  }
+
+  /** Starts over with a request after a load. */
+  private Rest again(Message request) {
+    Message copy = request.copy();
+    return lane -> answer(copy, lane);
+  }
+
+  /** Answers with what is wrong, which leaves no rest. */
+  private Rest status(Message request, String problem) {
+    if (mayAnswer()) { // "not found" may come from damage to this replica
+      reply(answer.status(DirectAnswer.reply(request), problem));
+    }
+    return null;
+  }
+
+  @Override
   public boolean tryAnswer(Message request) {
-    long sequence = request.replyLength() > 0 && mayAnswer() ? plainSequence(request) : 0;
+    return waiting.isEmpty() && request.replyLength() > 0 && answerFromCache(request);
+  }
+
+  @Override
+  public boolean answerFromCache(Message request) {
+    long sequence = mayAnswer() ? plainSequence(request) : 0;
     return sequence != 0 && messages.isCached(sequence) && sendPlain(sequence, request);
+  }
+
+  @Override
+  public void prefetch(Message request) {
+    messages.load(plainSequence(request), () -> {}); // its turn finds it in the cache
+  }
+
+  @Override
+  public void reject(Message request) {
+    status(request, "429 Too Many Requests");
   }
 
   /**
@@ -109,7 +154,7 @@ public final class DirectGets implements Receiver {
   }
 
   private boolean sendPlain(long sequence, Message request) {
-    if (sequence == 0 || messages.read(sequence, record) != ReadResult.FOUND) {
+    if (messages.read(sequence, record) != ReadResult.FOUND) {
       return false;
     }
     reply(answer.message(request, name, record));
@@ -125,32 +170,33 @@ public final class DirectGets implements Receiver {
     return stream.isLatest() || stream.replica().takesGets() && stream.replica().sharesGets();
   }
 
-  /** Answers; gives what is wrong with the request, or null. */
-  private String answer(Message message, byte[] reply) {
+  private Rest parse(Message message, Lane lane, boolean isLoaded) {
     String subject = subject(message);
     boolean hasBody = message.payloadLength() > 0;
     if (subject == null && !hasBody) {
-      return "408 Empty Request";
+      return status(message, "408 Empty Request");
     }
     DirectRequest request = null;
     try {
       request = hasBody ? DirectRequest.read(message) : null;
     } catch (JsonException e) {
-      return "408 Malformed Request";
+      return status(message, "408 Malformed Request");
     }
     if (subject != null) {
       boolean asksMore =
           hasBody && (!request.isEmpty() || request.batch() != 0 || request.upToSequence() != 0);
       if (subject.isEmpty() || asksMore || hasBody && request.upToTime().isPresent()) {
-        return "408 Bad Request";
+        return status(message, "408 Bad Request");
       }
       request = DirectRequest.lastOf(subject, hasBody && request.noHeaders());
     } else if (request.isEmpty()) {
-      return "408 Empty Request";
+      return status(message, "408 Empty Request");
     } else if (request.isContradictory()) {
-      return "408 Bad Request";
+      return status(message, "408 Bad Request");
     }
-    return request.multiLast().isEmpty() ? get(request, reply) : getLasts(request, reply);
+    return request.multiLast().isEmpty()
+        ? get(message, request, lane)
+        : getLasts(message, request, lane, isLoaded);
   }
 
   /** The subject of the wanted message at the end of that of the request, null if it has none. */
@@ -172,13 +218,16 @@ public final class DirectGets implements Receiver {
     return at;
   }
 
-  private String get(DirectRequest request, byte[] reply) {
+  private Rest get(Message message, DirectRequest request, Lane lane) {
     if (!request.lastOf().isEmpty()) {
-      return send(messages.last(request.lastOf()), request, reply);
+      return send(messages.last(request.lastOf()), message, request, lane);
     }
     long from = request.sequence();
     if (request.since().isPresent()) {
-      from = messages.firstSince(Timestamp.nanos(request.since().get()));
+      from = messages.firstSince(Timestamp.nanos(request.since().get()), lane.wake);
+      if (from == StoredMessages.LOADING) {
+        return again(message);
+      }
       if (from == 0) {
         from = messages.lastSequence() + 1;
       }
@@ -186,20 +235,24 @@ public final class DirectGets implements Receiver {
     boolean isNext = !request.nextOf().isEmpty();
     StoredMessages.Filter filter = messages.choice(isNext ? List.of(request.nextOf()) : List.of());
     if (request.batch() == 0) {
-      return send(isNext ? messages.next(from, filter) : from, request, reply);
+      return send(isNext ? messages.next(from, filter) : from, message, request, lane);
     }
     long first = messages.next(from, filter);
     if (first == 0) {
-      return "404 Message Not Found";
+      return status(message, NOT_FOUND);
     }
-    new Batch(request, reply, filter, messages.count(from, filter)).send(first);
-    return null;
+    byte[] reply = DirectAnswer.reply(message);
+    return new Batch(request, reply, filter, first, messages.count(from, filter)).resume(lane);
   }
 
-  private String send(long sequence, DirectRequest request, byte[] reply) {
-    if (sequence == 0 || !messages.readOrFail(sequence, record)) {
-      return "404 Message Not Found";
+  private Rest send(long sequence, Message message, DirectRequest request, Lane lane) {
+    if (sequence != 0 && !messages.load(sequence, lane.wake)) {
+      return again(message);
     }
+    if (sequence == 0 || !messages.readOrFail(sequence, record)) {
+      return status(message, NOT_FOUND);
+    }
+    byte[] reply = DirectAnswer.reply(message);
     reply(
         request.noHeaders()
             ? answer.payload(reply, record)
@@ -207,51 +260,67 @@ public final class DirectGets implements Receiver {
     return null;
   }
 
+  /** Ends an answer of several messages early. After damage the next leader answers instead. */
+  private Rest abort(byte[] reply) {
+    if (!messages.awaitsRepair()) {
+      reply(answer.status(reply, UNREADABLE));
+    }
+    return null;
+  }
+
   /** An answer of several messages, which may take more than one turn. */
-  private final class Batch {
+  private final class Batch implements Rest {
 
     private final DirectRequest request;
     private final byte[] reply;
     private final StoredMessages.Filter filter;
-    private final long mostBytes;
+    private long next;
     private long pending;
     private long last;
     private long bytes;
     private int sent;
 
-    Batch(DirectRequest request, byte[] reply, StoredMessages.Filter filter, long pending) {
+    Batch(
+        DirectRequest request,
+        byte[] reply,
+        StoredMessages.Filter filter,
+        long first,
+        long pending) {
       this.request = request;
       this.reply = reply;
       this.filter = filter;
       this.pending = pending;
-      mostBytes = request.maxBytes() == 0 ? MOST_BYTES : request.maxBytes();
+      next = first;
     }
 
-    void send(long first) {
-      long next = first;
+    @Override
+    public Rest resume(Lane lane) {
+      if (!mayAnswer()) {
+        return abort(reply);
+      }
       for (int left = AT_ONCE; next != 0 && isWanted(); left--) {
         if (left == 0) {
-          long rest = next;
-          shard.execute(() -> send(rest));
-          return;
+          lane.wakeSoon();
+          return this;
+        }
+        if (!messages.load(next, lane.wake)) {
+          return this;
         }
         ReadResult read = messages.read(next, record);
         if (read == ReadResult.FOUND) {
           send(record);
-        } else if (messages.awaitsRepair()) {
-          return;
-        } else if (read == ReadResult.FAILED) {
-          reply(answer.status(reply, UNREADABLE));
-          return;
+        } else if (read == ReadResult.FAILED || messages.awaitsRepair()) {
+          return abort(reply);
         }
         next = messages.next(next + 1, filter);
       }
       String end = "204 EOB\r\nNats-Num-Pending: " + pending + "\r\nNats-Last-Sequence: " + last;
       reply(answer.status(reply, end));
+      return null;
     }
 
     private boolean isWanted() {
-      return sent < request.batch() && bytes < mostBytes;
+      return sent < request.batch() && bytes < maxBytes(request);
     }
 
     private void send(Record message) {
@@ -267,17 +336,24 @@ public final class DirectGets implements Receiver {
     }
   }
 
+  private static long maxBytes(DirectRequest request) {
+    return request.maxBytes() == 0 ? MOST_BYTES : request.maxBytes();
+  }
+
   private static long size(Message message) {
     return (long) message.subjectLength() + message.headerLength() + message.payloadLength();
   }
 
-  private String getLasts(DirectRequest request, byte[] reply) {
+  private Rest getLasts(Message message, DirectRequest request, Lane lane, boolean isLoaded) {
     long upTo = request.upToSequence();
     if (request.upToTime().isPresent()) {
-      long behind = messages.firstSince(Timestamp.nanos(request.upToTime().get()));
+      long behind = messages.firstSince(Timestamp.nanos(request.upToTime().get()), lane.wake);
+      if (behind == StoredMessages.LOADING) {
+        return again(message);
+      }
       upTo = behind == 0 ? messages.lastSequence() : behind - 1;
       if (upTo < messages.firstSequence()) {
-        return "404 No Results";
+        return status(message, "404 No Results");
       }
     }
     if (upTo == 0) {
@@ -285,43 +361,96 @@ public final class DirectGets implements Receiver {
     }
     long[] lasts = messages.lasts(request.multiLast(), upTo, MOST_SUBJECTS + 1);
     if (lasts.length > MOST_SUBJECTS) {
-      return "413 Too Many Results";
+      return status(message, "413 Too Many Results");
     }
     if (lasts.length == 0) {
-      return "404 No Results";
+      return status(message, "404 No Results");
     }
-    sendLasts(request, reply, lasts, upTo);
-    return null;
+    // The answer shows one moment, so it is chosen again once all of its messages are loaded.
+    long[] wanted =
+        LongStream.of(lasts)
+            .filter(sequence -> sequence >= request.sequence())
+            .limit(request.batch() > 0 ? request.batch() : Long.MAX_VALUE)
+            .toArray();
+    int loading = isLoaded ? wanted.length : load(wanted, 0, lane);
+    return loading < wanted.length
+        ? loadRest(message.copy(), wanted, loading + 1)
+        : new Lasts(request, DirectAnswer.reply(message), lasts, upTo).resume(lane);
   }
 
-  private void sendLasts(DirectRequest request, byte[] reply, long[] lasts, long upTo) {
-    long most = request.maxBytes() == 0 ? MOST_BYTES : request.maxBytes();
-    long pending = lasts.length;
-    long last = 0;
-    long bytes = 0;
-    int sent = 0;
-    for (long sequence : lasts) {
-      pending--;
-      if (sequence < request.sequence() || !messages.readOrFail(sequence, record)) {
-        if (messages.awaitsRepair()) {
-          return;
-        }
-        continue;
-      }
-      reply(answer.message(reply, name, record, pending, last));
-      last = sequence;
-      bytes += size(record.message());
-      if (bytes >= most || ++sent == request.batch()) {
-        break;
-      }
+  /** Returns the index of the message that it waits for, or the length if all are loaded. */
+  private int load(long[] sequences, int from, Lane lane) {
+    int at = from;
+    while (at < sequences.length && messages.load(sequences[at], lane.wake)) {
+      at++;
     }
-    String end =
-        "204 EOB\r\nNats-Num-Pending: "
-            + pending
-            + "\r\nNats-Last-Sequence: "
-            + last
-            + "\r\nNats-UpTo-Sequence: "
-            + upTo;
-    reply(answer.status(reply, end));
+    return at;
+  }
+
+  private Rest loadRest(Message request, long[] sequences, int from) {
+    return lane -> {
+      int loading = load(sequences, from, lane);
+      return loading < sequences.length
+          ? loadRest(request, sequences, loading + 1)
+          : answer(request, lane, true);
+    };
+  }
+
+  /** An answer with the last messages of subjects. It waits only if the cache cannot hold them. */
+  private final class Lasts implements Rest {
+
+    private final DirectRequest request;
+    private final byte[] reply;
+    private final long[] lasts;
+    private final long upTo;
+    private int passed;
+    private long last;
+    private long bytes;
+    private int sent;
+
+    Lasts(DirectRequest request, byte[] reply, long[] lasts, long upTo) {
+      this.request = request;
+      this.reply = reply;
+      this.lasts = lasts;
+      this.upTo = upTo;
+    }
+
+    @Override
+    public Rest resume(Lane lane) {
+      if (!mayAnswer()) {
+        return abort(reply);
+      }
+      while (passed < lasts.length) {
+        long sequence = lasts[passed];
+        if (sequence < request.sequence()) {
+          passed++;
+          continue;
+        }
+        if (!messages.load(sequence, lane.wake)) {
+          return this;
+        }
+        passed++;
+        ReadResult read = messages.read(sequence, record);
+        if (read == ReadResult.FOUND) {
+          reply(answer.message(reply, name, record, lasts.length - passed, last));
+          last = sequence;
+          bytes += size(record.message());
+          if (bytes >= maxBytes(request) || ++sent == request.batch()) {
+            break;
+          }
+        } else if (read != ReadResult.CORRUPT) {
+          return abort(reply); // a subject whose message was replaced must not look empty
+        }
+      }
+      String end =
+          "204 EOB\r\nNats-Num-Pending: "
+              + (lasts.length - passed)
+              + "\r\nNats-Last-Sequence: "
+              + last
+              + "\r\nNats-UpTo-Sequence: "
+              + upTo;
+      reply(answer.status(reply, end));
+      return null;
+    }
   }
 }

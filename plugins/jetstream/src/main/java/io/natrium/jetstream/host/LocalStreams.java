@@ -28,16 +28,23 @@ import io.natrium.spi.session.MessageSink;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /** The streams of one account on this server. Thread: any. */
 final class LocalStreams implements AccountStreams {
+
+  /** For so long stream info waits for the exact time of the first message. */
+  private static final long FIRST_TIME_MILLIS = 250;
 
   /** Gives the shard for a new stream, which is opened if need be. */
   @FunctionalInterface
@@ -53,6 +60,7 @@ final class LocalStreams implements AccountStreams {
   private static final int EMPTY_STREAM = 16 << 10;
 
   private final String account;
+  private final LoadingRequests loading = new LoadingRequests();
   private final StorageUsage bytes;
   private final Shards shards;
   private final Map<String, Place> places = new ConcurrentSkipListMap<>();
@@ -164,6 +172,18 @@ final class LocalStreams implements AccountStreams {
         : CompletableFuture.failedStage(ErrorCode.STREAM_OFFLINE_REASON.exception(offline));
   }
 
+  /** Does so again after each load; the body returns null while it waits for one. */
+  private <T> CompletionStage<T> withLoads(
+      String name, BiFunction<Place, Runnable, CompletionStage<T>> body) {
+    return with(
+        name,
+        place ->
+            loading.attempt(
+                place.stream(),
+                whenLoaded -> body.apply(place, whenLoaded),
+                loaded -> loaded.thenCompose(done -> withLoads(name, body))));
+  }
+
   private <T> CompletionStage<T> evenOffline(
       String name, Function<Place, CompletionStage<T>> body) {
     Place place = places.get(name);
@@ -222,17 +242,29 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public CompletionStage<StreamInfo> update(StreamConfig config) {
-    return with(config.name(), place -> update(place, config))
+    return with(config.name(), place -> update(place, config, new SourceRewind(place.stream())))
         .thenCompose(changed -> info(config.name()));
   }
 
-  private CompletionStage<Long> update(Place place, StreamConfig config) {
+  private CompletionStage<Long> update(Place place, StreamConfig config, SourceRewind rewind) {
     Stream stream = place.stream();
+    Supplier<Set<String>> added =
+        () -> place.shard().sources().addedWithStart(stream.config(), config);
+    CompletableFuture<Void> loaded = new CompletableFuture<>();
+    if (!rewind.load(added.get(), () -> loaded.complete(null))) {
+      return loaded.thenCompose(
+          done ->
+              with(
+                  config.name(),
+                  current -> {
+                    ErrorCode.STREAM_NOT_FOUND.when(current.stream() != stream);
+                    return update(current, config, rewind);
+                  }));
+    }
     bytes.heap().require(weight(config) - weight(stream.config()));
     Change update =
         (same, ticket, now) -> {
-          SourceRewind.rewind(
-              stream, place.shard().sources().addedWithStart(stream.config(), config));
+          rewind.rewind(added.get());
           stream.changes().update(config, ticket, now);
         };
     LimitPlan plan = new LimitPlan(stream, config);
@@ -281,11 +313,29 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public <T> CompletionStage<T> info(String name, BiFunction<StreamInfo, StoredMessages, T> body) {
-    return with(
-        name,
+    Function<Place, CompletionStage<T>> answer =
         place ->
             CompletableFuture.completedStage(
-                body.apply(place.shard().info(place.stream(), false), place.stream().messages())));
+                body.apply(place.shard().info(place.stream(), false), place.stream().messages()));
+    return with(
+        name,
+        place -> {
+          StreamMessages messages = place.stream().messages();
+          if (loading.isFull(place.stream())) {
+            return answer.apply(place);
+          }
+          // Listings and usage wait for every stream, so a slow read costs only precision.
+          return loading.attempt(
+              place.stream(),
+              whenLoaded ->
+                  messages.reader().loadTime(messages.firstSequence(), whenLoaded)
+                      ? answer.apply(place)
+                      : null,
+              loaded ->
+                  loaded
+                      .completeOnTimeout(null, FIRST_TIME_MILLIS, TimeUnit.MILLISECONDS)
+                      .thenCompose(done -> with(name, answer)));
+        });
   }
 
   @Override
@@ -374,15 +424,18 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public <T> CompletionStage<T> get(String name, Get get, Function<Record, T> reader) {
-    return with(
+    return withLoads(
         name,
-        place -> {
+        (place, whenLoaded) -> {
           if (!place.stream().isLatest()) {
             throw ErrorCode.CLUSTER_NOT_AVAILABLE.exception();
           }
           Record record = new Record();
           StreamMessages messages = place.stream().messages();
-          long sequence = find(messages, get);
+          long sequence = find(messages, get, whenLoaded);
+          if (sequence == StoredMessages.LOADING || !messages.load(sequence, whenLoaded)) {
+            return null;
+          }
           ReadResult read = sequence == 0 ? ReadResult.DELETED : messages.read(sequence, record);
           if (read == ReadResult.FAILED && place.stream().isLatest()) {
             throw ReadResult.failure(sequence);
@@ -398,12 +451,12 @@ final class LocalStreams implements AccountStreams {
         });
   }
 
-  private static long find(StreamMessages messages, Get get) {
+  private static long find(StreamMessages messages, Get get, Runnable whenLoaded) {
     if (!get.lastOf().isEmpty()) {
       return messages.last(get.lastOf());
     }
-    long from = get.since() > 0 ? messages.firstSince(get.since()) : get.sequence();
-    if (get.nextOf().isEmpty()) {
+    long from = get.since() > 0 ? messages.firstSince(get.since(), whenLoaded) : get.sequence();
+    if (get.nextOf().isEmpty() || from == StoredMessages.LOADING) {
       return from;
     }
     return get.since() > 0 && from == 0
@@ -415,6 +468,17 @@ final class LocalStreams implements AccountStreams {
   public <T> CompletionStage<T> read(String name, Function<StoredMessages, T> body) {
     return with(
         name, place -> CompletableFuture.completedStage(body.apply(place.stream().messages())));
+  }
+
+  @Override
+  public <T> CompletionStage<T> read(
+      String name, BiPredicate<StoredMessages, Runnable> load, Function<StoredMessages, T> body) {
+    return withLoads(
+        name,
+        (place, whenLoaded) ->
+            load.test(place.stream().messages(), whenLoaded)
+                ? CompletableFuture.completedStage(body.apply(place.stream().messages()))
+                : null);
   }
 
   @Override

@@ -250,7 +250,7 @@ final class AtomicBatches {
     if (outcome == Outcome.STORE) {
       long sequence = publishing.inFlight().next() + before.count();
       before.add(check.passed(), headers, sequence, publishing.size(check.passed()));
-    } else if (answer.isDuplicate()) {
+    } else if (outcome == Outcome.ANSWER && answer.isDuplicate()) {
       answer.rejected(ErrorCode.ATOMIC_PUBLISH_CONTAINS_DUPLICATE_MESSAGE.with());
     }
     return outcome;

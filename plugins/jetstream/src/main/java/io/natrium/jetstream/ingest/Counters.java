@@ -136,6 +136,11 @@ public final class Counters {
     return value;
   }
 
+  /** Whether it knows the total of a message without reading it. */
+  boolean knows(long sequence) {
+    return known.containsKey(sequence);
+  }
+
   private Total total(long sequence) {
     Total total = known.get(sequence);
     if (total != null) {
@@ -146,9 +151,12 @@ public final class Counters {
     }
     Message message = record.message();
     String sources = HeaderBlock.value(HeaderBlock.of(message), SOURCES);
-    return new Total(
-        new BigInteger(value(message)),
-        sources == null ? Map.of() : read(JsonObject.read(sources)));
+    total =
+        new Total(
+            new BigInteger(value(message)),
+            sources == null ? Map.of() : read(JsonObject.read(sources)));
+    remember(sequence, total); // an atomic batch is checked again after each load
+    return total;
   }
 
   private static Map<String, Map<String, String>> read(JsonObject json) {

@@ -21,6 +21,7 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.DuplicateWindow;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
+import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
@@ -37,8 +38,11 @@ public final class PublishCheck {
   private static final int MOST_SUBJECT = 0xffff;
   private static final int MOST_MARKER_HEADERS = 512;
 
-  /** Stands for no error: what is in flight has to be applied first. */
+  /** Stands for no error: what is in flight has to be applied first, or a message loaded. */
   private static final ApiError LATER = new ApiError(0, 0, "");
+
+  /** After so many loads a publish reads without one: its batch needs more than the cache holds. */
+  private static final int MAX_LOADS = 10_000;
 
   private static final ApiError WINDOW_FULL =
       new ApiError(
@@ -64,6 +68,8 @@ public final class PublishCheck {
   private final Counters counters;
   private final StreamHeap heap;
   private final Record record = new Record();
+  private final MessageLoader loader;
+  private int loads;
   private StreamConfig config;
   private Message passed;
   private boolean isTrusted;
@@ -81,6 +87,7 @@ public final class PublishCheck {
     this.usage = usage;
     subjects = messages.subjects();
     counters = new Counters(messages);
+    loader = new MessageLoader(messages, () -> loads++); // the shard then offers the publish again
     heap = new StreamHeap(usage.heap(), messages, inFlight, ids);
   }
 
@@ -100,6 +107,16 @@ public final class PublishCheck {
   /** Lets go of the last publish, whose array may be large. */
   void release() {
     passed = null;
+    loads = loader.isWaiting() ? loads : 0;
+  }
+
+  /** Whether a publish that has to {@linkplain Outcome#WAIT wait} does so for a read. */
+  public boolean isLoading() {
+    return loader.isWaiting();
+  }
+
+  private boolean load(long sequence) {
+    return loads >= MAX_LOADS || loader.load(sequence);
   }
 
   public Counters counters() {
@@ -131,7 +148,7 @@ public final class PublishCheck {
     if (!headers.isEmpty() || config.allowMsgCounter()) {
       error = check(message, headers, now, batch);
       if (error != null) {
-        return error == LATER ? Outcome.WAIT : reject(answer, error);
+        return reject(answer, error);
       }
       long former = duplicate(headers, now);
       if (former > 0 || batch.hasId(headers)) {
@@ -214,6 +231,9 @@ public final class PublishCheck {
   }
 
   private static Outcome reject(Answer answer, ApiError error) {
+    if (error == LATER) {
+      return Outcome.WAIT;
+    }
     answer.rejected(error);
     return Outcome.ANSWER;
   }
@@ -292,7 +312,7 @@ public final class PublishCheck {
     if (subject == SubjectIndex.NONE) {
       return null;
     }
-    if (subjects.flights(subject) > 0) {
+    if (subjects.flights(subject) > 0 || !load(subjects.last(subject))) {
       return LATER;
     }
     ReadResult read = messages.read(subjects.last(subject), record);
@@ -315,6 +335,9 @@ public final class PublishCheck {
       long last = batch.last(message);
       if (last == 0 && subject != SubjectIndex.NONE) {
         last = subjects.latest(subject);
+      }
+      if (last != 0 && !counters.knows(last) && !load(last)) {
+        return LATER;
       }
       long sequence = inFlight.next() + batch.count();
       ApiError error = counters.count(message, headers, last, sequence);

@@ -26,7 +26,7 @@ public final class Publishing {
     STORE,
     /** The answer is to be given. */
     ANSWER,
-    /** What is in flight has to be applied first; then the publish is decided again. */
+    /** The publish is decided again, once what is in flight is applied or a message is loaded. */
     WAIT
   }
 

@@ -17,6 +17,9 @@ public final class MessageReader {
 
   private static final Logger LOG = LoggerFactory.getLogger(MessageReader.class);
 
+  /** The ns to which the index rounds times down. */
+  private static final long INDEX_TICK = 1 << 20;
+
   private final RecordLog log;
   private final long stream;
   private final MessageIndex index;
@@ -27,10 +30,14 @@ public final class MessageReader {
   /** The message whose read has failed last, 0 once it has been read or is deleted. */
   private long failed;
 
+  private boolean isRetrying;
+
   /** The message whose exact time is known. */
   private long timed;
 
   private long time;
+  private boolean isTiming;
+  private final Runnable timeLoaded = () -> isTiming = false;
 
   MessageReader(RecordLog log, long stream, MessageIndex index, LostMessages losses) {
     this.log = log;
@@ -40,7 +47,7 @@ public final class MessageReader {
   }
 
   /** See {@link StoredMessages#load}. */
-  boolean load(long sequence, Runnable whenLoaded) {
+  public boolean load(long sequence, Runnable whenLoaded) {
     return !index.get(sequence, entry) || log.load(entry.position, whenLoaded);
   }
 
@@ -69,41 +76,79 @@ public final class MessageReader {
     }
   }
 
-  /** Repeats the last failed read, if there is one, and returns whether it fails again. */
+  /** Repeats the last failed read, if there is one; true until it has succeeded. */
   public boolean isFailing() {
-    if (failed != 0 && readOwnCopy(failed, record) != ReadResult.FAILED) {
-      failed = 0;
+    if (!isRetrying) {
+      retry();
     }
     return failed != 0;
   }
 
-  /** The time of a stored message; only to a millisecond if the message cannot be read. */
-  long time(long sequence) {
-    if (timed != sequence) {
-      if (read(sequence, record) != ReadResult.FOUND) {
-        return entry.time();
-      }
+  private void retry() {
+    isRetrying = failed != 0 && !load(failed, this::retry);
+    if (failed != 0 && !isRetrying && readOwnCopy(failed, record) != ReadResult.FAILED) {
+      failed = 0;
+    }
+  }
+
+  /** Prepares {@link #time}; see {@link StoredMessages#load}. */
+  public boolean loadTime(long sequence, Runnable whenLoaded) {
+    if (timed != sequence && !load(sequence, whenLoaded)) {
+      return false;
+    }
+    if (timed != sequence && read(sequence, record) == ReadResult.FOUND) {
       timed = sequence;
       time = record.time();
     }
-    return time;
+    return true;
   }
 
-  /** See {@link StoredMessages#firstSince}. */
-  long firstSince(long since) {
-    boolean isThere = index.since(since, entry);
-    // The index knows times to a millisecond.
-    while (isThere && entry.time() < since) {
-      long sequence = entry.sequence;
-      ReadResult result = read(sequence, record);
-      if (result == ReadResult.FAILED) {
-        throw ReadResult.failure(sequence);
-      }
-      if (result != ReadResult.FOUND || record.time() >= since) {
-        return sequence;
-      }
-      isThere = index.next(sequence + 1, entry);
+  /** The time of a stored message; only to a millisecond if it would have to wait for a disk. */
+  long time(long sequence) {
+    if (timed != sequence && !isTiming) {
+      isTiming = !loadTime(sequence, timeLoaded);
     }
-    return isThere ? entry.sequence : 0;
+    return timed == sequence || !index.get(sequence, entry) ? time : entry.time();
+  }
+
+  /**
+   * See {@link StoredMessages#firstSince}.
+   *
+   * @param last the last sequence of the stream
+   * @param whenLoaded null to wait for the disk
+   */
+  long firstSince(long since, long last, Runnable whenLoaded) {
+    if (!index.since(since, entry)) {
+      return 0;
+    }
+    if (entry.time() >= since) {
+      return entry.sequence;
+    }
+    // The index knows times to a millisecond, so the messages of that one have to be read.
+    long low = entry.sequence;
+    long found = index.since(since + INDEX_TICK - 1, entry) ? entry.sequence : 0;
+    for (long high = found == 0 ? last : found - 1; low <= high; ) {
+      long middle = low + high >>> 1;
+      long sequence = index.next(middle, entry) ? entry.sequence : Long.MAX_VALUE;
+      if (sequence > high) {
+        high = middle - 1;
+      } else if (whenLoaded != null && !load(sequence, whenLoaded)) {
+        return StoredMessages.LOADING;
+      } else if (isOlder(sequence, since)) {
+        low = sequence + 1;
+      } else {
+        found = sequence;
+        high = middle - 1;
+      }
+    }
+    return found;
+  }
+
+  private boolean isOlder(long sequence, long than) {
+    ReadResult result = read(sequence, record);
+    if (result == ReadResult.FAILED) {
+      throw ReadResult.failure(sequence);
+    }
+    return result == ReadResult.FOUND && record.time() < than;
   }
 }

@@ -12,6 +12,9 @@ import java.util.function.LongConsumer;
  */
 public interface StoredMessages {
 
+  /** In place of a sequence that is not known until a message is loaded. */
+  long LOADING = -1;
+
   /** Chooses messages by subject. Made once for a consumer, cheap to ask. */
   interface Filter {
 
@@ -77,6 +80,16 @@ public interface StoredMessages {
    * @throws ApiException if a message that decides it cannot be read at the moment
    */
   long firstSince(long time);
+
+  /**
+   * Like {@link #firstSince(long)}, but never waits for a disk.
+   *
+   * @param whenLoaded see {@link #load}
+   * @return {@link #LOADING} if the caller has to ask again
+   */
+  default long firstSince(long time, Runnable whenLoaded) {
+    return firstSince(time);
+  }
 
   /**
    * Sequences of the last message of each subject that is chosen, ascending, from a sequence on.

@@ -465,7 +465,12 @@ public final class StreamMessages implements StoredMessages {
 
   @Override
   public long firstSince(long time) {
-    return reader.firstSince(time);
+    return reader.firstSince(time, last, null);
+  }
+
+  @Override
+  public long firstSince(long time, Runnable whenLoaded) {
+    return reader.firstSince(time, last, whenLoaded);
   }
 
   @Override

@@ -16,7 +16,7 @@ import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.raft.Group;
 import io.natrium.shared.raft.GroupStatus;
-import io.natrium.shared.raft.Records;
+import io.natrium.shared.raft.PieceSource;
 import io.natrium.shared.raft.ReplicatedState;
 import io.natrium.shared.raft.UncleanElection;
 import io.natrium.spi.session.Message;
@@ -340,7 +340,7 @@ final class StreamReplica implements ReplicatedState, Replica {
   @Override
   public void acceptLoss() {
     stream.restored();
-    snapshot.dropCorrupt();
+    snapshot.dropCorrupt(true);
     StreamMessages messages = stream.messages();
     messages.restored(0, messages.lastSequence(), messages.lastTime(), 0);
     stream.ids().truncate(messages.lastSequence());
@@ -354,8 +354,8 @@ final class StreamReplica implements ReplicatedState, Replica {
   }
 
   @Override
-  public boolean supply(byte[] losses, Records parts) {
-    return snapshot.supply(losses, parts, pieceBytes);
+  public PieceSource supply(byte[] losses) {
+    return snapshot.supply(losses, pieceBytes);
   }
 
   @Override
@@ -364,8 +364,8 @@ final class StreamReplica implements ReplicatedState, Replica {
   }
 
   @Override
-  public boolean serve(byte[] wish, Records piece) {
-    return snapshot.serve(wish, piece, pieceBytes);
+  public PieceSource serve(byte[] wish) {
+    return snapshot.serve(wish, pieceBytes);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.replica;
 
 import io.natrium.jetstream.index.MessageIndex;
+import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.Ranges;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StreamMessages;
@@ -12,6 +13,7 @@ import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
+import io.natrium.shared.raft.PieceSource;
 import io.natrium.shared.raft.Records;
 
 /**
@@ -25,19 +27,13 @@ import io.natrium.shared.raft.Records;
  */
 final class StreamSnapshot {
 
-  /** How adding messages to a piece has ended. */
-  private enum Added {
-    ALL,
-    PIECE_FULL,
-    UNREADABLE
-  }
-
   private final Stream stream;
   private final StreamMessages messages;
   private final StreamTable table;
   private final ConsumerReplica consumers;
   private final RecordLog log;
   private final IdTransfer ids;
+  private final MessageLoader suspectLoader;
   private final Record record = new Record();
   private final MessageIndex.Entry entry = new MessageIndex.Entry();
 
@@ -59,11 +55,12 @@ final class StreamSnapshot {
     this.log = log;
     messages = stream.messages();
     ids = new IdTransfer(stream.ids());
+    suspectLoader = new MessageLoader(messages, () -> {}); // the next wish goes on
   }
 
   /** The sequences that this replica asks for. */
   byte[] wish() {
-    dropCorrupt();
+    dropCorrupt(false);
     Ranges wanted = missing.without(new Ranges());
     Packed wish = wanted.add(messages.lastSequence() + 1, Long.MAX_VALUE).write();
     ids.wish(wish);
@@ -79,22 +76,25 @@ final class StreamSnapshot {
     return lost.write().toArray();
   }
 
-  /**
-   * Adds the intact ones of the messages that another replica has lost.
-   *
-   * @return false if a read has failed
-   */
-  boolean supply(byte[] losses, Records parts, int full) {
-    return addMessages(losses, parts, full) != Added.UNREADABLE;
+  /** The intact ones of the messages that another replica has lost. */
+  PieceSource supply(byte[] losses, int full) {
+    return new WantedMessages(messages, losses, full);
   }
 
-  /** Removes the lost messages that the index still has, if one more read proves them corrupt. */
-  void dropCorrupt() {
+  /**
+   * Removes the lost messages that the index still has, if one more read proves them corrupt.
+   *
+   * @param mayBlock if false it stops at a message that is not loaded; the rest stay suspects
+   */
+  void dropCorrupt(boolean mayBlock) {
     Ranges suspects = lost();
     for (int range = 0; range < suspects.count(); range++) {
       long from = suspects.first(range);
       while (messages.next(from, entry) && entry.sequence <= suspects.last(range)) {
         long sequence = entry.sequence;
+        if (!mayBlock && !suspectLoader.load(sequence)) {
+          return;
+        }
         ReadResult read = messages.reader().readOwnCopy(sequence, record);
         if (read == ReadResult.CORRUPT) {
           messages.remove(sequence, false);
@@ -124,45 +124,28 @@ final class StreamSnapshot {
     }
   }
 
-  /**
-   * Adds the piece for a wish; it takes no more messages once it has {@code full} bytes.
-   *
-   * @return false if a read has failed, so that the piece is not to be sent
-   */
-  boolean serve(byte[] wish, Records piece, int full) {
+  /** The piece for a wish, with about {@code full} bytes of messages and of ids at most. */
+  PieceSource serve(byte[] wish, int full) {
+    WantedMessages wanted = new WantedMessages(messages, wish, full);
+    return (piece, whenLoaded) -> {
+      PieceSource.Outcome outcome = wanted.read(whenLoaded);
+      if (outcome == PieceSource.Outcome.FILLED) {
+        fill(piece, wanted, IdTransfer.Wish.read(wish), full);
+      }
+      return outcome;
+    };
+  }
+
+  private void fill(Records piece, WantedMessages wanted, IdTransfer.Wish wantedIds, int full) {
     piece.add(
         StreamState.of(stream.account(), stream.created(), stream.config()).write(record, 0, 0, 0));
-    IdTransfer.Wish wantedIds = IdTransfer.Wish.read(wish);
     boolean hasAllIds = wantedIds == null || ids.serve(wantedIds, piece, full);
-    Added added = addMessages(wish, piece, piece.size() + full);
-    if (added == Added.ALL && hasAllIds) {
+    wanted.addTo(piece);
+    if (wanted.isComplete() && hasAllIds) {
       piece.add(Ranges.of(messages).write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
       piece.add(stream.state(record, wantedIds == null ? ids.newest() : new byte[0]));
       consumers.write(piece::add);
     }
-    return added != Added.UNREADABLE;
-  }
-
-  /** Leaves out corrupt messages; reading one marks the replica as damaged. */
-  private Added addMessages(byte[] sequences, Records piece, int full) {
-    Ranges wanted = Ranges.read(sequences);
-    for (int range = 0; range < wanted.count(); range++) {
-      long from = wanted.first(range);
-      while (messages.next(from, entry) && entry.sequence <= wanted.last(range)) {
-        if (piece.size() >= full) {
-          return Added.PIECE_FULL;
-        }
-        ReadResult read = messages.reader().readOwnCopy(entry.sequence, record);
-        if (read == ReadResult.FAILED) {
-          return Added.UNREADABLE;
-        }
-        if (read == ReadResult.FOUND) {
-          piece.add(record);
-        }
-        from = entry.sequence + 1;
-      }
-    }
-    return Added.ALL;
   }
 
   /** Takes a record of a piece. */

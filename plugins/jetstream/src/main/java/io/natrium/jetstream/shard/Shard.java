@@ -5,7 +5,6 @@ import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.ingest.Parcel;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.messages.StreamInfo;
-import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamTable;
@@ -109,6 +108,7 @@ public final class Shard implements Executor {
   private final Runnable wake = this::wake;
   private final Tasks tasks = new Tasks();
   private final Followers followers = new Followers();
+  private final Parking parking;
   private final Answers answers = new Answers();
   private final LongSupplier clock;
   private final Message message = new Message();
@@ -149,6 +149,7 @@ public final class Shard implements Executor {
     this.takesGuests = takesGuests;
     maxInFlight = MOST_IN_FLIGHT / fileShards();
     inbox = new Inbox(takesGuests ? MEMORY_SHARDS : fileShards(), fileShards());
+    parking = new Parking(2 * maxInFlight);
     clock = setting.clock();
     turn = new Turn(new Rounds(), threads);
   }
@@ -220,6 +221,11 @@ public final class Shard implements Executor {
     return now;
   }
 
+  /** What waits for reads. */
+  public Parking parking() {
+    return parking;
+  }
+
   /** What copies other streams. */
   public ShardSources sources() {
     return sources;
@@ -268,41 +274,13 @@ public final class Shard implements Executor {
 
   /** Makes what takes the publishes to a stream. */
   public MessageSink entrance(Stream stream, int mostMessages, long mostBytes) {
-    return sink(new Intake(stream), mostMessages, mostBytes);
+    return sink(new Intake(this, stream, answers), mostMessages, mostBytes);
   }
 
   /** Makes a sink for a receiver that {@linkplain Receiver#tryAnswer may answer} at once. */
   public MessageSink readerSink(Receiver receiver) {
     Runnable reader = takesGuests || replicas != null ? wake : this::answerFromCache;
     return inbox.entrance(receiver, reader, Integer.MAX_VALUE, REQUEST_BYTES);
-  }
-
-  private final class Intake implements Receiver {
-
-    private final Stream stream;
-
-    Intake(Stream stream) {
-      this.stream = stream;
-    }
-
-    @Override
-    public void receive(Message publish, long time) {
-      Replica replica = stream.replica();
-      isHeld =
-          !(replica == null
-              ? stream.publish(publish, time, answers)
-              : replica.publish(publish, time));
-    }
-
-    @Override
-    public void refuse(Message publish) {
-      stream.refuse(publish);
-    }
-
-    @Override
-    public String stream() {
-      return stream.config().name();
-    }
   }
 
   /** A stream at this moment. On the thread of the shard. */
@@ -346,7 +324,13 @@ public final class Shard implements Executor {
    * shard; at once if there are none.
    */
   public void follow(Stream stream, Runnable request) {
-    followers.add(stream, inbox.waiting() > 0 ? taken + 1 : taken, request);
+    Runnable behindParked =
+        () -> {
+          if (!parking.follow(stream, () -> followers.add(stream, 0, request))) {
+            request.run();
+          }
+        };
+    followers.add(stream, inbox.waiting() > 0 ? taken + 1 : taken, behindParked);
     if (parcel == null) {
       followers.run(taken);
     }
@@ -456,7 +440,8 @@ public final class Shard implements Executor {
     if (replicas != null) {
       replicas.log().run();
     }
-    boolean isMore = receive();
+    boolean isMore = parking.run(now, log, maxInFlight) && waitsNot();
+    isMore |= receive();
     while (!alarms.isEmpty() && alarms.peek().time() <= now) {
       expire(alarms.poll());
     }

@@ -6,7 +6,9 @@ import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.ingest.Outbox;
+import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.messages.SourceInfo;
+import io.natrium.jetstream.shard.Parking;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.CopyingStream;
 import io.natrium.spi.json.JsonException;
@@ -289,18 +291,43 @@ final class OriginConsumer {
         shard
             .outbox(copying.account())
             .client()
-            .subscribe(
-                to,
-                null,
-                shard.sink(
-                    (message, time) -> {
-                      if (number == asked) {
-                        receive(message, time);
-                      }
-                    }));
+            .subscribe(to, null, shard.sink(new Deliveries(number)));
   }
 
-  private void receive(Message message, long now) {
+  /** The messages of one subscription. */
+  private final class Deliveries implements Receiver, Parking.Target {
+
+    private final long number;
+
+    Deliveries(long number) {
+      this.number = number;
+    }
+
+    @Override
+    public void receive(Message message, long now) {
+      if (!shard.parking().receive(this, this, message, now)) {
+        shard.hold();
+      }
+    }
+
+    @Override
+    public boolean offer(Message message, long now) {
+      return number != asked || take(message, now);
+    }
+
+    @Override
+    public boolean isLoading() {
+      return copying.isLoading();
+    }
+
+    @Override
+    public void refuse(Message message) {
+      // The next delivery or heartbeat shows the gap, and the origin is asked again.
+    }
+  }
+
+  /** False if the message has to come again. */
+  private boolean take(Message message, long now) {
     heard = now;
     switch (copier.take(message, now)) {
       case FINE -> {
@@ -309,13 +336,16 @@ final class OriginConsumer {
           wake.run(); // it may have to be answered
         }
       }
-      case WAIT -> shard.hold();
+      case WAIT -> {
+        return false;
+      }
       case MISSED -> {
         disconnect();
         askAt(now + SOON);
       }
       case REFUSED -> fail(copier.refusal(), now);
     }
+    return true;
   }
 
   /** Nothing of what was copied and not applied is stored. */

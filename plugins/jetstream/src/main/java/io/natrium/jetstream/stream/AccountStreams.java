@@ -9,6 +9,7 @@ import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -130,6 +131,14 @@ public interface AccountStreams extends ConfiguredStreams {
    * @param body must not block
    */
   <T> CompletionStage<T> read(String name, Function<StoredMessages, T> body);
+
+  /**
+   * Like {@link #read(String, Function)}, once the messages that the body needs are loaded.
+   *
+   * @param load works as {@link StoredMessages#load} does
+   */
+  <T> CompletionStage<T> read(
+      String name, BiPredicate<StoredMessages, Runnable> load, Function<StoredMessages, T> body);
 
   /**
    * Like {@link #read}, but does not wait until what was published before is in effect, and also

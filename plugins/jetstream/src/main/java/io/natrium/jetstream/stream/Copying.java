@@ -148,6 +148,11 @@ public final class Copying implements CopyingStream {
   }
 
   @Override
+  public boolean isLoading() {
+    return publishing.check().isLoading();
+  }
+
+  @Override
   public ApiError refusal() {
     return answer.error();
   }

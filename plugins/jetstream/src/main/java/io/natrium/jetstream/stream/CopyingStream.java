@@ -59,6 +59,9 @@ public interface CopyingStream {
    */
   Copied source(Message message, long now);
 
+  /** Whether a publish or a copy that has to wait does so for a read. */
+  boolean isLoading();
+
   /** Why the last copy was refused, null if it was not. */
   ApiError refusal();
 }

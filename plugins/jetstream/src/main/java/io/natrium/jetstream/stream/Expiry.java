@@ -11,6 +11,7 @@ import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
+import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.Removal;
 import io.natrium.jetstream.messages.StreamMessages;
@@ -24,6 +25,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
 /**
@@ -54,6 +56,8 @@ public final class Expiry {
   private final Removal removal = new Removal();
   private final Record record = new Record();
   private final Entry entry = new Entry();
+  private final MessageLoader loader;
+  private LongConsumer onDue = time -> {};
 
   /** Messages that stay whatever the age of the stream's messages is. */
   private Set<Long> lasting = new HashSet<>();
@@ -99,6 +103,16 @@ public final class Expiry {
     this.messages = messages;
     this.publishing = publishing;
     this.ids = ids;
+    loader = new MessageLoader(messages, this::wake);
+  }
+
+  void onDue(LongConsumer newListener) {
+    onDue = newListener;
+  }
+
+  /** Has the shard look at once, although nothing was applied. */
+  void wake() {
+    onDue.accept(0);
   }
 
   /** When the shard looks for expired messages; {@link Stream#NEVER} if it does not. */
@@ -125,8 +139,8 @@ public final class Expiry {
   /** Adds records of what became too old; gives the time at which to look again. */
   long expire(long now) {
     looked = now;
-    if (ending.length > 0) {
-      return NEVER; // again when those that are ending are gone
+    if (ending.length > 0 || loader.isWaiting()) {
+      return NEVER; // again when those that are ending are gone, or the load has ended
     }
     ids.forgetBefore(window > 0 ? now - window : NEVER);
     LongStream.Builder expired = LongStream.builder();
@@ -140,6 +154,9 @@ public final class Expiry {
       }
       log.add(removal.finish(record, number, TICKET, now));
     }
+    if (loader.isWaiting()) {
+      return NEVER;
+    }
     return isMore ? now + 1 : due();
   }
 
@@ -152,13 +169,13 @@ public final class Expiry {
   /** Those that say when. */
   private boolean expireByTime(long now, LongStream.Builder expired) {
     int left = EXPIRED_AT_ONCE;
-    while (dueByTtl() <= now && left > 0) {
+    while (dueByTtl() <= now && left > 0 && !loader.isWaiting()) {
       long sequence = expiries.poll();
       if (messages.find(sequence, entry)) {
         if (leave(sequence, entry.subject, now)) {
           expired.add(sequence);
         } else {
-          expiries.add(sequence, now + RETRY_DELAY);
+          expiries.add(sequence, retryTime(now));
         }
       }
       left--;
@@ -173,7 +190,7 @@ public final class Expiry {
       long sequence = entry.sequence;
       if (!config.allowMsgTtl() || !lasting.contains(sequence)) {
         if (!leave(sequence, entry.subject, now)) {
-          retryAt = now + RETRY_DELAY;
+          retryAt = retryTime(now);
           break;
         }
         expired.add(sequence);
@@ -182,6 +199,10 @@ public final class Expiry {
       aged = sequence + 1;
     }
     return left == 0;
+  }
+
+  private long retryTime(long now) {
+    return loader.isWaiting() ? now : now + RETRY_DELAY;
   }
 
   /** The index knows times to a millisecond. */
@@ -200,6 +221,9 @@ public final class Expiry {
         || leaving.merge(subject, 1, Integer::sum) < subjects.count(subject)
         || subjects.flights(subject) > 0) {
       return true;
+    }
+    if (!loader.load(sequence)) {
+      return false;
     }
     String name = new String(subjects.subject(subject), UTF_8);
     ReadResult read = messages.read(sequence, record);
@@ -255,8 +279,19 @@ public final class Expiry {
     }
   }
 
-  /** Takes the time of a message with an id. */
-  void noteId(long time) {
+  /**
+   * Takes the id of a message that is applied; it may be empty.
+   *
+   * @param isNew false if this server has decided the message, so that the window has the id
+   */
+  void noteId(byte[] id, int offset, int length, long sequence, long time, boolean isNew) {
+    if (length == 0 || window == 0) {
+      return;
+    }
+    if (isNew) {
+      ids.forgetBefore(time - window); // a long replay must not gather more than the window
+      ids.add(id, offset, length, sequence, time);
+    }
     if (time + 2 * window < alarmed) {
       wanted = Math.min(wanted, time + 2 * window);
     }

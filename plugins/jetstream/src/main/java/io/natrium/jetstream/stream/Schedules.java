@@ -13,6 +13,7 @@ import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.jetstream.ingest.ScheduleCheck;
+import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
@@ -58,6 +59,7 @@ final class Schedules {
   private final StreamMessages messages;
   private final Publishing publishing;
   private final Expiry expiry;
+  private final MessageLoader loader;
   private final Record record = new Record();
   private final Record found = new Record();
   private final Entry entry = new Entry();
@@ -87,6 +89,7 @@ final class Schedules {
     this.messages = messages;
     this.publishing = publishing;
     this.expiry = expiry;
+    loader = new MessageLoader(messages, expiry::wake);
   }
 
   /**
@@ -158,7 +161,7 @@ final class Schedules {
 
   /** Adds records of what is due; gives the time at which to look again. */
   long fire(long now) {
-    while (queue.due() <= now) {
+    while (queue.due() <= now && !loader.isWaiting()) {
       long time = queue.due();
       long sequence = queue.poll();
       Long wanted = due.get(sequence);
@@ -167,23 +170,36 @@ final class Schedules {
       }
       Standing standing = messages.find(sequence, entry) ? standing(sequence) : Standing.ENDED;
       if (standing == Standing.UNKNOWN) {
-        set(sequence, now + RETRY_DELAY);
+        retry(sequence, time, now + RETRY_DELAY);
         continue;
       }
-      ReadResult read =
-          standing == Standing.ACTIVE ? messages.read(sequence, found) : ReadResult.DELETED;
+      ReadResult read = standing == Standing.ACTIVE ? read(sequence) : ReadResult.DELETED;
       if (read == ReadResult.DELETED || read == ReadResult.CORRUPT) {
         due.remove(sequence);
         repeated.remove(sequence);
         checked.remove(sequence);
       } else if (read == ReadResult.FAILED || messages.subjects().flights(entry.subject) > 0) {
         // A message in flight replaces the schedule, and must not be removed with it.
-        set(sequence, now + SECOND);
+        retry(sequence, time, now + SECOND);
       } else {
         fire(sequence, time, now);
       }
     }
-    return queue.due();
+    return loader.isWaiting() ? Stream.NEVER : queue.due();
+  }
+
+  /** Reads into {@link #found}. A message that has to be loaded first counts as a failed read. */
+  private ReadResult read(long sequence) {
+    return loader.load(sequence) ? messages.read(sequence, found) : ReadResult.FAILED;
+  }
+
+  /** Tries a schedule again: when the load that it waits for has ended, or else later. */
+  private void retry(long sequence, long time, long later) {
+    if (loader.isWaiting()) {
+      queue.add(sequence, time);
+    } else {
+      set(sequence, later);
+    }
   }
 
   /**
@@ -200,7 +216,7 @@ final class Schedules {
     StoredMessages.Filter filter = messages.choice(List.of(subject));
     for (int left = READS_AT_ONCE; left > 0 && at < last; left--) {
       long next = messages.next(at + 1, filter);
-      ReadResult read = messages.read(next, found);
+      ReadResult read = read(next);
       if (read == ReadResult.FAILED) {
         break;
       }
@@ -226,7 +242,7 @@ final class Schedules {
     long next = schedule.get().repeats() ? schedule.get().next(time, now) : 0;
     Message copy = copy(scheduled, sequence, next);
     if (copy == null) {
-      set(sequence, now + SECOND);
+      retry(sequence, time, now + SECOND);
       return;
     }
     Outcome outcome = publishing.accept(copy, headers.read(copy), now, record, new Answer());
@@ -249,9 +265,9 @@ final class Schedules {
     byte[] rollup = headers.text(PublishHeader.SCHEDULE_ROLLUP).getBytes(UTF_8);
     byte[] scheduler = scheduled.subject().getBytes(UTF_8);
     long last = source.isEmpty() ? 0 : messages.last(source);
-    ReadResult read = last > 0 ? messages.read(last, found) : ReadResult.FOUND;
+    ReadResult read = last > 0 ? read(last) : ReadResult.FOUND;
     if (read == ReadResult.CORRUPT) {
-      read = messages.read(sequence, found); // as if the source had no message
+      read = read(sequence); // as if the source had no message
     }
     if (read != ReadResult.FOUND) {
       return null;

@@ -47,7 +47,7 @@ public final class Stream implements PublishTarget {
   private final String domain;
   private final long created;
   private final RecordLog log;
-  private final StorageUsage usage;
+  private final StreamUsage usage;
   private Outbox outbox;
   private final StreamMessages messages;
   private final Publishing publishing;
@@ -85,11 +85,6 @@ public final class Stream implements PublishTarget {
   /** Told when there is a record to write of messages that consumers have settled. */
   private Consumer<Stream> onSettled = stream -> {};
 
-  /** Bytes that are counted as in use. */
-  private long counted;
-
-  private int tier;
-
   /** Makes a stream from its state, behind which its messages are restored. */
   public Stream(
       long number,
@@ -103,7 +98,7 @@ public final class Stream implements PublishTarget {
     this.account = state.account();
     this.created = state.created();
     this.log = log;
-    this.usage = usage;
+    this.usage = new StreamUsage(usage);
     config = state.config();
     storedConfig = state.stored();
     offline = storedConfig.reason();
@@ -257,11 +252,6 @@ public final class Stream implements PublishTarget {
     return inFlight.isBusy() || !removals.settling().isEmpty();
   }
 
-  /** The sequence of the message that was published with an id, 0 if it is not known. */
-  public long duplicate(byte[] id) {
-    return ids.find(id, 0, id.length);
-  }
-
   void onSettled(Consumer<Stream> newListener) {
     onSettled = newListener;
   }
@@ -269,6 +259,7 @@ public final class Stream implements PublishTarget {
   /** Sets who is told when the stream has to {@linkplain #expire look} earlier than it said. */
   void onDue(LongConsumer newListener) {
     ingest.onDue(newListener);
+    expiry.onDue(newListener);
   }
 
   void listener(StreamListener listener) {
@@ -380,9 +371,7 @@ public final class Stream implements PublishTarget {
 
   /** Brings the usage of its account up to date. */
   public void count() {
-    tier = counted == 0 ? StorageUsage.tierOf(config) : tier;
-    usage.add(config.storage(), tier, messages.bytes() - counted);
-    counted = messages.bytes();
+    usage.count(config, messages.bytes());
     PublishCheck check = publishing.check();
     if (isDeleted) {
       check.heap().release();
@@ -451,7 +440,7 @@ public final class Stream implements PublishTarget {
     int from = headers.offset(PublishHeader.MSG_ID);
     int length = headers.length(PublishHeader.MSG_ID);
     lastId = length == 0 ? new byte[0] : Arrays.copyOfRange(headers.bytes(), from, from + length);
-    noteId(lastId, 0, length, stored.sequence(), stored.time());
+    expiry.noteId(lastId, 0, length, stored.sequence(), stored.time(), isReplaying());
     if (headers.has(PublishHeader.STREAM_SOURCE)) {
       PublishHeader source = PublishHeader.STREAM_SOURCE;
       sources.note(headers.bytes(), headers.offset(source), headers.length(source));
@@ -476,24 +465,15 @@ public final class Stream implements PublishTarget {
     }
   }
 
-  private void noteId(byte[] bytes, int offset, int length, long sequence, long time) {
-    if (length > 0 && !config.duplicateWindow().isZero()) {
-      if (isReplaying()) {
-        expiry.forgetIds(time); // a long replay must not gather more than the window
-        ids.add(bytes, offset, length, sequence, time);
-      }
-      expiry.noteId(time);
-    }
-  }
-
   private long remove(Record stored) {
     if (stored.sequence() == Expiry.TICKET) {
       expiry.applied();
     }
     long gone = removals.apply(stored);
     Message id = stored.message(); // see Removal.finishSkipped
-    noteId(
-        id.buffer(), id.headerOffset(), id.headerLength(), messages.lastSequence(), stored.time());
+    long last = messages.lastSequence();
+    expiry.noteId(
+        id.buffer(), id.headerOffset(), id.headerLength(), last, stored.time(), isReplaying());
     return gone;
   }
 
@@ -525,8 +505,7 @@ public final class Stream implements PublishTarget {
     boolean isTighter = changed.maxMsgsPerSubject() != config.maxMsgsPerSubject();
     changes.applied(changed);
     acknowledgement = Answer.start(changed.name(), domain);
-    usage.add(config.storage(), tier, -counted);
-    counted = 0;
+    usage.count(config, 0);
     config = changed;
     messages.subjects().maxPerSubject(changed.maxMsgsPerSubject());
     publishing.configure(changed);

@@ -62,6 +62,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
     random = new Random(seed * 0x9E3779B97F4A7C15L);
     this.retention = retention;
     stream.settled = this::onSettled;
+    stream.isCold = () -> seed % 2 == 0 && random.nextInt(4) == 0;
     start(new RecoveredConsumers());
   }
 
@@ -153,7 +154,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
   }
 
   private void settle() {
-    while (schedule.run(now)) {
+    while (schedule.run(now) || stream.endLoad()) {
       continue;
     }
     for (ScheduledConsumer each : consumers.all()) {

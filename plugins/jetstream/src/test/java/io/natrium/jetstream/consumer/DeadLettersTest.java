@@ -72,6 +72,22 @@ class DeadLettersTest {
   }
 
   @Test
+  void publishesOnceTheMessageIsLoaded() {
+    begin();
+    it.consumer.upcoming().group().onStored(it.stream.store("s.a", "1", it.now));
+    it.fetch(1);
+    it.pass(1000);
+    it.fetch(1);
+    it.stream.isCold = () -> true;
+    it.pass(5000);
+    assertEquals(List.of(), letters());
+    it.stream.isCold = () -> false;
+    it.stream.endLoad();
+    it.pass(1);
+    assertEquals("1", letters().get(0).payload());
+  }
+
+  @Test
   void publishesWhatAClientTerminates() {
     begin();
     it.publish("s.a", "1", "2");

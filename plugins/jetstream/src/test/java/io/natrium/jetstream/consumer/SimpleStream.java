@@ -9,9 +9,11 @@ import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /** The messages of a stream in a sorted map: slow, and obviously right. */
@@ -28,6 +30,11 @@ final class SimpleStream implements StoredMessages {
   long stepsPerMiss;
 
   private long steps;
+
+  /** Says which messages have to be loaded first. */
+  BooleanSupplier isCold = () -> false;
+
+  private final ArrayDeque<Runnable> loads = new ArrayDeque<>();
 
   /** What retention does. */
   LongConsumer settled = messages::remove;
@@ -148,6 +155,20 @@ final class SimpleStream implements StoredMessages {
         .mapToLong(x -> x)
         .sorted()
         .toArray();
+  }
+
+  @Override
+  public boolean load(long sequence, Runnable whenLoaded) {
+    return !(isCold.getAsBoolean() && loads.add(whenLoaded));
+  }
+
+  /** Ends the oldest load; false if there is none. */
+  boolean endLoad() {
+    Runnable whenLoaded = loads.poll();
+    if (whenLoaded != null) {
+      whenLoaded.run();
+    }
+    return whenLoaded != null;
   }
 
   @Override

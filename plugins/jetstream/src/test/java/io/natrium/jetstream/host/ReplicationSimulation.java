@@ -50,6 +50,7 @@ final class ReplicationSimulation {
   private final SimulatedClients clients;
 
   private boolean failsReads;
+  private boolean hasSlowReads;
 
   /** When the last fault ends. */
   private long calm;
@@ -87,6 +88,20 @@ final class ReplicationSimulation {
     return this;
   }
 
+  /** Lets every read that is not cached take a while, and empties the caches now and then. */
+  ReplicationSimulation withSlowReads() {
+    hasSlowReads = true;
+    return this;
+  }
+
+  private void slowReads() {
+    for (String name : SimulatedCluster.NAMES) {
+      SimulatedJournal journal = cluster.server(name).journal;
+      journal.loadTime = world.any(List.of(MILLISECOND, 5 * MILLISECOND, 40 * MILLISECOND));
+      journal.evict();
+    }
+  }
+
   private void failReads() {
     boolean isEverywhere = random.nextBoolean();
     for (SimulatedServer each : cluster.members()) {
@@ -111,6 +126,9 @@ final class ReplicationSimulation {
       for (int bursts = random.nextInt(8); bursts > 0; bursts--) {
         world.pass(random.nextLong(SECOND));
         traffic();
+      }
+      if (hasSlowReads) {
+        slowReads();
       }
       SimulatedServer any = world.any(cluster.members());
       inject(
@@ -259,6 +277,7 @@ final class ReplicationSimulation {
     for (SimulatedServer each : cluster.members()) {
       assertEquals(messages, each.messages(), "replica " + each.name());
       clients.assertIdsKnownTo(each);
+      assertEquals(0, each.journal.blockingReads, "blocking reads at " + each.name());
       assertEquals(
           messages.size(), each.journal.live(), "messages in the journal of " + each.name());
     }

@@ -60,6 +60,9 @@ class ReplicationSimulationTest {
     SimulatedWorld world = new SimulatedWorld(seed);
     try {
       ReplicationSimulation simulation = new ReplicationSimulation(world, seed % 2 == 0);
+      if (seed % 3 == 1) {
+        simulation.withSlowReads();
+      }
       return (failsReads ? simulation.withFailingReads() : simulation).run();
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("seed " + seed + "\n" + world.history(), e);

@@ -150,7 +150,9 @@ final class SimulatedClients implements SimulatedWorld.Node {
     sequences.forEach(
         (id, sequence) ->
             assertEquals(
-                sequence, stream.duplicate(id.getBytes(UTF_8)), id + " at " + server.name()));
+                sequence,
+                stream.ids().window().find(id.getBytes(UTF_8), 0, id.length()),
+                id + " at " + server.name()));
   }
 
   /** Reads the last value of a key, which must not be older than the last acknowledged one. */

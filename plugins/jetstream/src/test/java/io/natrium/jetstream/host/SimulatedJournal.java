@@ -27,6 +27,7 @@ final class SimulatedJournal implements RecordLog {
     final Record head;
     final Message content;
     boolean isDamaged;
+    boolean isCached;
 
     Stored(Record record) {
       head = new Record().set(record.type(), record.stream(), record.sequence(), record.time());
@@ -52,6 +53,15 @@ final class SimulatedJournal implements RecordLog {
   boolean isUnreadable;
   int reads;
 
+  /** Reads of messages that were not loaded, which would block a real shard. */
+  int blockingReads;
+
+  /** The longest time that a load takes; 0 if all messages are cached. */
+  long loadTime;
+
+  /** Whether loads end only with {@link #endLoads}. */
+  boolean holdsLoads;
+
   /** The sequences of the messages that were overwritten. */
   final List<Long> erased = new ArrayList<>();
 
@@ -59,6 +69,8 @@ final class SimulatedJournal implements RecordLog {
   private final Record record = new Record();
   private final List<Stored> tail = new ArrayList<>();
   private final Map<Long, Stored> live = new LinkedHashMap<>();
+  private final List<Runnable> heldLoads = new ArrayList<>();
+  private boolean isRecovering;
   private List<Stored> checkpoint = List.of();
   private List<Stored> open = new ArrayList<>();
   private List<Stored> flight = List.of();
@@ -143,9 +155,11 @@ final class SimulatedJournal implements RecordLog {
   @Override
   public void recover(Applier receiver) {
     applier = receiver;
+    isRecovering = true;
     replay(checkpoint, applier::restore);
     applier.restored(true);
     replay(tail, applier::apply);
+    isRecovering = false;
   }
 
   private void replay(List<Stored> records, BiConsumer<Record, Long> to) {
@@ -226,10 +240,53 @@ final class SimulatedJournal implements RecordLog {
     tail.clear();
   }
 
+  /** Empties the cache. */
+  void evict() {
+    live.values().forEach(each -> each.isCached = false);
+  }
+
+  /** Ends the loads that are held; returns how many there were. */
+  int endLoads() {
+    List<Runnable> ending = List.copyOf(heldLoads);
+    heldLoads.clear();
+    ending.forEach(Runnable::run);
+    return ending.size();
+  }
+
+  @Override
+  public boolean isCached(long position) {
+    return loadTime == 0 && !holdsLoads || live.get(position).isCached;
+  }
+
+  @Override
+  public boolean load(long position, Runnable whenLoaded) {
+    assertTrue(live.containsKey(position), "a released message is loaded");
+    Stored message = live.get(position);
+    if (loadTime > 0 && world.random.nextInt(20) == 0) {
+      message.isCached = false;
+    }
+    if (isCached(position)) {
+      return true;
+    }
+    Consumer<Runnable> process = owner;
+    Runnable end =
+        () -> {
+          message.isCached = true;
+          process.accept(whenLoaded);
+        };
+    if (holdsLoads) {
+      heldLoads.add(end);
+    } else {
+      world.after(world.random.nextLong(loadTime), end);
+    }
+    return false;
+  }
+
   @Override
   public void read(long position, Record into) throws IOException {
     assertTrue(live.containsKey(position), "a released message is read");
     reads++;
+    blockingReads += isRecovering || isCached(position) ? 0 : 1;
     if (isUnreadable) {
       throw new IOException("Input/output error");
     }

@@ -196,11 +196,13 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     Map<Long, String> all = new TreeMap<>();
     StreamMessages messages = stream().orElseThrow().messages();
     Record record = new Record();
+    int blockingReads = journal.blockingReads;
     for (long sequence = 1; sequence <= messages.lastSequence(); sequence++) {
       if (messages.read(sequence, record) == ReadResult.FOUND) {
         all.put(sequence, new String(record.message().payload(), UTF_8));
       }
     }
+    journal.blockingReads = blockingReads; // these were the test's own
     return all;
   }
 

@@ -302,7 +302,7 @@ class StreamRecoveryTest {
       }
       for (int id = 0; id < 200; id++) {
         byte[] bytes = Integer.toString(id).getBytes(UTF_8);
-        all.append(stream.duplicate(bytes)).append(' ');
+        all.append(stream.ids().window().find(bytes, 0, bytes.length)).append(' ');
       }
       all.append('\n');
     }

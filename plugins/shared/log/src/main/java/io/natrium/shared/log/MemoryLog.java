@@ -194,6 +194,11 @@ public final class MemoryLog implements RecordLog {
   }
 
   @Override
+  public boolean isCached(long position) {
+    return true;
+  }
+
+  @Override
   public void release(long position) {
     Block block = block(position);
     int at = (int) position;

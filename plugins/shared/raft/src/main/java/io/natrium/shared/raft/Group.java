@@ -40,6 +40,7 @@ public final class Group {
   private final Election election;
   private final GroupHandle handle;
   private final Succession succession = new Succession(this);
+  private final Fetches fetches = new Fetches();
   private final ArrayDeque<Gated> gate = new ArrayDeque<>();
   private ReplicatedState state;
 
@@ -82,6 +83,10 @@ public final class Group {
   /** The group for other threads. Thread: any. */
   public ConsensusGroup handle() {
     return handle;
+  }
+
+  Fetches fetches() {
+    return fetches;
   }
 
   /** The number of its records in the journal. */
@@ -465,6 +470,7 @@ public final class Group {
   void close() {
     end();
     isClosed = true;
+    fetches.cancel();
     host.exchange().remove(this);
     log.recent().reset(log.applied());
     handle.refresh();

@@ -217,12 +217,17 @@ final class Leadership {
     // A new leader may need this very follower to commit anything, so it takes its word.
     log.commit(Math.min(fetch.committed(), log.last().index()));
     if (log.applied().index() >= fetch.committed()) {
-      Records records = new Records();
-      if (group.state().serve(fetch.wish(), records) && !log.isPartial()) {
-        Entry content = new Entry(log.applied(), log.members(), records.take());
-        feeds.get(follower).throttle().served(content.body.length);
-        group.send(follower, new Piece(term(), fetch.id(), log.last(), content));
-      }
+      PieceSource source = group.state().serve(fetch.wish());
+      group.fetches().serve(follower, fetch, source, body -> sendPiece(follower, fetch, body));
+    }
+  }
+
+  private void sendPiece(String follower, Fetch fetch, byte[] body) {
+    Feed feed = feeds.get(follower);
+    if (feed != null && !log.isPartial()) {
+      feed.throttle().served(body.length);
+      Entry content = new Entry(log.applied(), log.members(), body);
+      group.send(follower, new Piece(term(), fetch.id(), log.last(), content));
     }
   }
 
@@ -392,6 +397,7 @@ final class Leadership {
   /** Stops serving. A member that still leads serves again once its whole log is applied. */
   void end() {
     boolean wasServing = isServing();
+    group.fetches().cancel();
     phase = Phase.ELECTED;
     first = log.last();
     if (wasServing) {

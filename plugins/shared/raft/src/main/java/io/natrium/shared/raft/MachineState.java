@@ -77,9 +77,11 @@ final class MachineState implements ReplicatedState {
   }
 
   @Override
-  public boolean serve(byte[] wish, Records piece) {
-    piece.add(record(SNAPSHOT, machine.snapshot()));
-    return true;
+  public PieceSource serve(byte[] wish) {
+    return (piece, whenLoaded) -> {
+      piece.add(record(SNAPSHOT, machine.snapshot()));
+      return PieceSource.Outcome.FILLED;
+    };
   }
 
   @Override

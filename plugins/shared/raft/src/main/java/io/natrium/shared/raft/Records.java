@@ -19,6 +19,10 @@ public final class Records {
   static final byte[] NONE = {};
 
   private static final int HEAD = 29;
+
+  /** Room for the small records that follow the messages of a piece. */
+  private static final int SLACK = 4096;
+
   private static final RecordType[] TYPES = RecordType.values();
 
   private static final VarHandle INT =
@@ -55,6 +59,15 @@ public final class Records {
     copy(message, message.subjectOffset(), subject);
     copy(message, message.headerOffset(), headers);
     copy(message, message.payloadOffset(), payload);
+  }
+
+  /** Copies the records of another body. */
+  public void addAll(Records other) {
+    if (bytes.length - size < other.size) {
+      bytes = Arrays.copyOf(bytes, size + other.size + SLACK);
+    }
+    System.arraycopy(other.bytes, 0, bytes, size, other.size);
+    size += other.size;
   }
 
   private void copy(Message from, int offset, int length) {

@@ -88,12 +88,11 @@ public interface ReplicatedState {
   }
 
   /**
-   * Adds those of another member's {@link #losses} that this one has intact, for {@link #install}.
-   *
-   * @return false if a read has failed, so that this member cannot tell what it has
+   * Begins a piece with those of another member's {@link #losses} that this one has intact, for
+   * {@link #install}.
    */
-  default boolean supply(byte[] losses, Records parts) {
-    return true;
+  default PieceSource supply(byte[] losses) {
+    return (parts, whenLoaded) -> PieceSource.Outcome.FILLED;
   }
 
   /** Adds what the state is, and what it is known to lack, to the report of an election. */
@@ -107,12 +106,8 @@ public interface ReplicatedState {
   /** Says which parts of a snapshot this member needs next. */
   byte[] wish();
 
-  /**
-   * Adds the next piece of a snapshot of the applied state, for a member with a wish.
-   *
-   * @return false if a read has failed, so that the piece is not to be sent
-   */
-  boolean serve(byte[] wish, Records piece);
+  /** Begins the next piece of a snapshot of the applied state, for a member with a wish. */
+  PieceSource serve(byte[] wish);
 
   /** Takes a record of a piece, which is in the journal. */
   void install(Record record, long position);

@@ -4,6 +4,7 @@ import io.natrium.shared.raft.PeerMessage.Fetch;
 import io.natrium.shared.raft.PeerMessage.Piece;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.function.Consumer;
 
 /**
  * Collects from the other voters what damage has taken from this member, when none is intact and
@@ -26,14 +27,12 @@ final class Salvage {
 
   /** Answers a fetch of a salvage. After a failed read it stays silent, and is asked again. */
   static void supply(Group group, String sender, Fetch fetch) {
-    Records parts = new Records();
-    if (!group.state().supply(fetch.wish(), parts)) {
-      return;
-    }
-    group.send(
-        sender,
-        new Piece(
-            TERM, fetch.id(), LogPosition.NONE, new Entry(LogPosition.NONE, null, parts.take())));
+    Consumer<byte[]> send =
+        parts -> {
+          Entry content = new Entry(LogPosition.NONE, null, parts);
+          group.send(sender, new Piece(TERM, fetch.id(), LogPosition.NONE, content));
+        };
+    group.fetches().serve(sender, fetch, group.state().supply(fetch.wish()), send);
   }
 
   /** Asks for more; returns true if there is nothing more to get. */

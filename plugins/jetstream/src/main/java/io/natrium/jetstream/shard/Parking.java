@@ -1,0 +1,149 @@
+package io.natrium.jetstream.shard;
+
+import io.natrium.shared.log.RecordLog;
+import io.natrium.spi.session.Message;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Messages that wait for a read, or behind one that does. They wait here and not in the inbox, so
+ * that other streams go on. It also bounds the heap of whatever else waits for a read. Owner: the
+ * shard.
+ */
+public final class Parking {
+
+  /** Takes messages in order. */
+  public interface Target {
+
+    /** Takes a message; false if it has to come again. */
+    boolean offer(Message message, long now);
+
+    /** Whether it waits for a read. If not, it waits until what is in flight is applied. */
+    boolean isLoading();
+
+    /** Learns of a message that was dropped because too many wait. */
+    void refuse(Message message);
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(Parking.class);
+
+  /** Bytes of heap that a copy of a message takes beside its parts. */
+  private static final int OVERHEAD = 128;
+
+  /** A message, or a request that must not overtake the messages before it. */
+  private record Parked(Target target, Message message, Runnable request) {}
+
+  private static final class Line {
+    final ArrayDeque<Parked> parked = new ArrayDeque<>();
+    long bytes;
+  }
+
+  private final long maxBytes;
+  private final Map<Object, Line> lines = new LinkedHashMap<>();
+  private long bytes;
+
+  Parking(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** Bytes of heap that a copy of a message takes. */
+  public static long size(Message message) {
+    return (long) OVERHEAD
+        + message.subjectLength()
+        + message.replyLength()
+        + message.headerLength()
+        + message.payloadLength();
+  }
+
+  /**
+   * Whether more bytes may wait. One holder gets half of the room that the others leave.
+   *
+   * @param own bytes that the holder has {@linkplain #count counted}
+   */
+  public boolean hasRoom(long own, long more) {
+    return bytes == 0 || own + more <= maxBytes - bytes - more;
+  }
+
+  /** Counts bytes that begin to wait, or end to if the number is negative. */
+  public void count(long more) {
+    bytes += more;
+  }
+
+  /**
+   * Offers a message to its target, behind those that are parked under the same key.
+   *
+   * @return false if the message has to come again once what is in flight is applied
+   */
+  public boolean receive(Object key, Target target, Message message, long now) {
+    Line line = lines.isEmpty() ? null : lines.get(key);
+    if (line == null) {
+      boolean isTaken = target.offer(message, now);
+      if (isTaken || !target.isLoading()) {
+        return isTaken;
+      }
+    }
+    long size = size(message);
+    if (hasRoom(line == null ? 0 : line.bytes, size)) {
+      line = lines.computeIfAbsent(key, any -> new Line());
+      line.parked.add(new Parked(target, message.copy(), null));
+      line.bytes += size;
+      bytes += size;
+    } else {
+      target.refuse(message);
+    }
+    return true;
+  }
+
+  /** Runs a request behind the messages that are parked under a key; false if there are none. */
+  boolean follow(Object key, Runnable request) {
+    Line line = lines.get(key);
+    return line != null && line.parked.add(new Parked(null, null, request));
+  }
+
+  /**
+   * Offers the parked messages again.
+   *
+   * @param maxInFlight bytes in the log over which no more are offered
+   * @return whether some have to wait until what is in flight is applied
+   */
+  boolean run(long now, RecordLog log, long maxInFlight) {
+    if (lines.isEmpty()) {
+      return false;
+    }
+    boolean isHeld = false;
+    for (Object key : List.copyOf(lines.keySet())) {
+      Line line = lines.get(key);
+      while (!line.parked.isEmpty() && log.waiting() < maxInFlight && pass(line, now)) {
+        line.parked.remove();
+      }
+      Parked next = line.parked.peek();
+      if (next == null) {
+        lines.remove(key);
+      } else {
+        isHeld |= next.target() == null || !next.target().isLoading();
+      }
+    }
+    return isHeld;
+  }
+
+  private boolean pass(Line line, long now) {
+    Parked next = line.parked.element();
+    try {
+      if (next.request() != null) {
+        next.request().run();
+      } else if (next.target().isLoading() || !next.target().offer(next.message(), now)) {
+        return false;
+      }
+    } catch (RuntimeException e) {
+      LOG.error("A message to JetStream failed", e);
+    }
+    long size = next.message() == null ? 0 : size(next.message());
+    line.bytes -= size;
+    bytes -= size;
+    return true;
+  }
+}

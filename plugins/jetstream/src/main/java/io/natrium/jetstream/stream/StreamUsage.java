@@ -1,0 +1,28 @@
+package io.natrium.jetstream.stream;
+
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.ingest.StorageUsage;
+
+/** The bytes that one stream counts in the usage of its account. Owner: the shard. */
+final class StreamUsage {
+
+  private final StorageUsage account;
+  private long counted;
+  private int tier;
+
+  StreamUsage(StorageUsage account) {
+    this.account = account;
+  }
+
+  HeapBudget heap() {
+    return account.heap();
+  }
+
+  /** Brings the account up to date. The tier changes only while nothing is counted. */
+  void count(StreamConfig config, long bytes) {
+    tier = counted == 0 ? StorageUsage.tierOf(config) : tier;
+    account.add(config.storage(), tier, bytes - counted);
+    counted = bytes;
+  }
+}
