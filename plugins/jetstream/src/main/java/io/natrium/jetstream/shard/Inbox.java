@@ -4,6 +4,7 @@ import io.natrium.jetstream.ingest.Parcel;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -82,8 +83,11 @@ final class Inbox {
   private Parcel last;
   private Parcel spare;
 
-  /** More spare parcels of the largest size, so that the next burst makes no garbage. */
-  private final Deque<Parcel> surplus = new ArrayDeque<>();
+  /**
+   * More large parcels. They live long enough to be promoted, so as garbage they would grow the
+   * heap. The references are weak, so that a full collection frees those of an idle shard.
+   */
+  private final Deque<WeakReference<Parcel>> surplus = new ArrayDeque<>();
 
   private long taken;
   private long refused;
@@ -150,11 +154,15 @@ final class Inbox {
   }
 
   private Parcel grow(int length) {
-    Parcel parcel = spare == null ? surplus.poll() : spare;
+    Parcel parcel = spare;
     spare = null;
+    while ((parcel == null || parcel.size() < length) && !surplus.isEmpty()) {
+      parcel = surplus.pop().get();
+    }
     if (parcel == null || parcel.size() < length) {
       int size = last == null ? SMALLEST : Math.min(LARGEST, last.size() * 4);
-      parcel = new Parcel(Math.max(size, length));
+      // Rounded up, so that the next message fits too if its subject is a little longer.
+      parcel = new Parcel(Math.max(size, length + SMALLEST - 1 & -SMALLEST));
     }
     if (last == null) {
       first = parcel;
@@ -200,8 +208,8 @@ final class Inbox {
     synchronized (this) {
       if (parcel.size() <= LARGEST && (spare == null || spare.size() < parcel.size())) {
         spare = parcel;
-      } else if (parcel.size() == LARGEST && surplus.size() < patience / 2 / LARGEST) {
-        surplus.push(parcel);
+      } else if (parcel.size() >= LARGEST && surplus.size() < room / parcel.size()) {
+        surplus.push(new WeakReference<>(parcel));
       }
     }
     return next;

@@ -11,7 +11,8 @@ import java.util.Objects;
  * Records on heap, gone with the process. They lie in blocks, so the collector sees few objects; a
  * block that is mostly dead gives its messages to another one.
  *
- * <p>Owner: the thread that has the log. Records are applied within {@link #commit}.
+ * <p>Owner: the thread that has the log. Records are applied within {@link #commit}, which also
+ * ends the life of a record that was read.
  */
 public final class MemoryLog implements RecordLog {
 
@@ -52,6 +53,7 @@ public final class MemoryLog implements RecordLog {
   private final List<Block> blocks = new ArrayList<>();
   private final ArrayDeque<Integer> unused = new ArrayDeque<>();
   private final ArrayDeque<Block> sparse = new ArrayDeque<>();
+  private final FreeBlocks free = new FreeBlocks();
   private Applier applier;
   private Block open;
   private Block survivors;
@@ -162,6 +164,7 @@ public final class MemoryLog implements RecordLog {
       }
       isWanted = false;
       emptySparse();
+      free.recycle();
     } finally {
       isApplying = false;
     }
@@ -245,8 +248,8 @@ public final class MemoryLog implements RecordLog {
 
   private Block allocate(int length) {
     Integer number = unused.poll();
-    Block block = new Block(number == null ? blocks.size() : number, new byte[length]);
-    allocated += length;
+    Block block = new Block(number == null ? blocks.size() : number, free.take(length));
+    allocated += block.bytes.length;
     if (number == null) {
       blocks.add(block);
     } else {
@@ -260,6 +263,7 @@ public final class MemoryLog implements RecordLog {
       blocks.set(block.number, null);
       unused.add(block.number);
       allocated -= block.bytes.length;
+      free.retire(block.bytes);
     } else if (block.live < block.end / 4 * (allocated > TIGHT ? 3 : 2) && !block.isSparse) {
       block.isSparse = true;
       sparse.add(block);

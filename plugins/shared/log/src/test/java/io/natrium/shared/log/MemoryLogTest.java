@@ -3,7 +3,12 @@ package io.natrium.shared.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MemoryLogTest {
 
@@ -27,6 +32,26 @@ class MemoryLogTest {
     Record record = new Record();
     log.read(applied.messages.get("1/2"), record);
     assertEquals("MESSAGE 1/2 b second", Applied.text(record));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1_000, 100_000})
+  void reusesItsBlocksButNotWhileARecordIsBorrowed(int size) {
+    Set<byte[]> arrays = Collections.newSetFromMap(new IdentityHashMap<>());
+    Record record = new Record();
+    for (int i = 1; i < 10_000_000 / size; i++) {
+      String payload = String.valueOf((char) ('a' + i % 26)).repeat(size);
+      log.add(Applied.message(1, i, "k", payload));
+      if (i > 1) {
+        assertEquals('a' + (i - 1) % 26, record.message().payload()[0]);
+      }
+      log.commit();
+      log.read(applied.messages.get("1/" + i), record);
+      assertEquals("MESSAGE 1/" + i + " k " + payload, Applied.text(record));
+      arrays.add(record.message().buffer());
+      log.release(applied.messages.remove("1/" + i));
+    }
+    assertTrue(arrays.size() <= 3, () -> arrays.size() + " arrays");
   }
 
   @Test
