@@ -1,5 +1,8 @@
 package io.natrium.launcher.memory;
 
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -13,7 +16,10 @@ import org.slf4j.LoggerFactory;
 public final class HeapKeeper {
 
   private static final Logger LOG = LoggerFactory.getLogger(HeapKeeper.class);
-  private static final long INTERVAL_SECONDS = 10;
+  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** How soon a sentinel is replaced while the JVM collects, in case that it was promoted. */
+  private static final long RENEWAL_MILLIS = 100;
 
   private final HeapRule rule = new HeapRule();
   private final LongSupplier activity;
@@ -42,11 +48,27 @@ public final class HeapKeeper {
     return runtime.totalMemory() - runtime.freeMemory();
   }
 
-  private void keepLooking() {
+  /**
+   * Wakes after each collection, which clears a weak reference, and else once in an interval. A
+   * timer alone would wake an idle server, or let a busy one promote gigabytes between two looks.
+   */
+  void keepLooking() {
+    ReferenceQueue<Object> cleared = new ReferenceQueue<>();
+    long due = System.nanoTime() + INTERVAL_NANOS;
+    boolean hasCollected = false;
     try {
       while (true) {
-        TimeUnit.SECONDS.sleep(INTERVAL_SECONDS);
-        look();
+        Reference<Object> sentinel = new WeakReference<>(new Object(), cleared);
+        long left = Math.max(1, TimeUnit.NANOSECONDS.toMillis(due - System.nanoTime()) + 1);
+        hasCollected = cleared.remove(hasCollected ? Math.min(left, RENEWAL_MILLIS) : left) != null;
+        Reference.reachabilityFence(sentinel);
+        if (hasCollected) {
+          lookAfterCollection();
+        }
+        if (System.nanoTime() - due >= 0) {
+          due = System.nanoTime() + INTERVAL_NANOS;
+          look();
+        }
       }
     } catch (InterruptedException end) {
       Thread.currentThread().interrupt();
@@ -56,15 +78,26 @@ public final class HeapKeeper {
   void look() {
     long before = used.getAsLong();
     if (rule.isDue(activity.getAsLong(), before)) {
-      long begin = System.nanoTime();
-      collection.run();
-      long after = used.getAsLong();
-      rule.collected(after);
-      LOG.debug(
-          "Collected the heap: {} of {} MiB left, {} ms",
-          after >> 20,
-          before >> 20,
-          TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin));
+      collect(before);
     }
+  }
+
+  void lookAfterCollection() {
+    long before = used.getAsLong();
+    if (rule.hasOutgrown(before)) {
+      collect(before);
+    }
+  }
+
+  private void collect(long before) {
+    long begin = System.nanoTime();
+    collection.run();
+    long after = used.getAsLong();
+    rule.collected(after);
+    LOG.debug(
+        "Collected the heap: {} of {} MiB left, {} ms",
+        after >> 20,
+        before >> 20,
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin));
   }
 }

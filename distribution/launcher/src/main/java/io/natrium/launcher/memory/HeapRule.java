@@ -2,8 +2,8 @@ package io.natrium.launcher.memory;
 
 /**
  * Says when the heap is to be collected. A quiet server is, once, when there is something to gain;
- * a busy one is left alone until what may be garbage is so much that waiting longer would only make
- * the pause longer. Owned by one thread, which asks at equal intervals.
+ * a busy one when its heap has doubled, so that the work of collecting is in proportion to the
+ * garbage. Owned by one thread.
  */
 final class HeapRule {
 
@@ -16,15 +16,15 @@ final class HeapRule {
   /** Bytes of growth for which a quiet server is worth collecting. */
   static final long WORTH = 16L << 20;
 
-  /** Bytes of growth at which a busy server is collected too. */
-  static final long MUCH = 128L << 20;
+  /** Bytes by which the heap of a busy server may grow, however little is alive. */
+  static final long MUCH = 32L << 20;
 
   private long activity;
   private long least = Long.MAX_VALUE;
   private int quiet;
 
   /**
-   * Looks once.
+   * Looks once, at equal intervals.
    *
    * @return whether to collect now; what is in use then is given to {@link #collected}
    */
@@ -32,9 +32,17 @@ final class HeapRule {
     quiet = Math.abs(nowActivity - activity) < QUIET ? quiet + 1 : 0;
     activity = nowActivity;
     least = Math.min(least, used);
-    long grown = used - least;
-    // A live set of a size takes as long to mark as as much garbage takes to skip, or longer.
-    return quiet >= PATIENCE ? grown >= WORTH : grown >= Math.max(MUCH, least * 2);
+    return quiet >= PATIENCE && used - least >= WORTH;
+  }
+
+  /**
+   * Looks after a young collection, when little but the old generation is in use.
+   *
+   * @return whether to collect now; what is in use then is given to {@link #collected}
+   */
+  boolean hasOutgrown(long used) {
+    least = Math.min(least, used);
+    return used - least >= Math.max(MUCH, least);
   }
 
   /** Notes what was left after a collection. */

@@ -1,8 +1,13 @@
 package io.natrium.launcher.memory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class HeapKeeperTest {
 
@@ -58,31 +63,61 @@ class HeapKeeperTest {
     assertEquals(1, collections);
   }
 
+  private void promoteUpTo(long mebibytes) {
+    used = mebibytes;
+    keeper.lookAfterCollection();
+  }
+
   @Test
   void shouldCollectABusyServerBeforeThePauseGrowsLong() {
-    keeper.look();
-    used = 137;
-    lookWhileBusy(5);
+    promoteUpTo(10);
+    promoteUpTo(41);
     assertEquals(0, collections);
-    used = 138;
-    lookWhileBusy(1);
+    promoteUpTo(42);
     assertEquals(1, collections);
-    used = 130;
-    lookWhileBusy(5);
+    promoteUpTo(41);
     assertEquals(1, collections);
   }
 
   @Test
   void shouldMeasureGarbageByWhatIsAlive() {
+    promoteUpTo(10);
     live = 400;
-    used = 400;
-    lookWhileBusy(1);
-    used = 1199;
-    lookWhileBusy(5);
-    assertEquals(0, collections);
-    used = 1200;
-    lookWhileBusy(1);
+    promoteUpTo(400);
     assertEquals(1, collections);
+    promoteUpTo(799);
+    assertEquals(1, collections);
+    promoteUpTo(800);
+    assertEquals(2, collections);
+  }
+
+  @Test
+  void shouldNotTakeAFullYoungGenerationForGrowth() {
+    promoteUpTo(10);
+    used = 300;
+    lookWhileBusy(5);
+    promoteUpTo(12);
+    assertEquals(0, collections);
+  }
+
+  @Test
+  @Timeout(8) // less than the interval
+  void shouldWakeWhenTheJvmCollects() throws InterruptedException {
+    AtomicLong growing = new AtomicLong();
+    CountDownLatch collected = new CountDownLatch(1);
+    HeapKeeper waking =
+        new HeapKeeper(() -> 0, () -> growing.addAndGet(HeapRule.MUCH), collected::countDown);
+    Thread thread = new Thread(waking::keepLooking);
+    thread.start();
+    try {
+      do {
+        System.gc();
+      } while (!collected.await(20, TimeUnit.MILLISECONDS));
+    } finally {
+      thread.interrupt();
+      thread.join();
+    }
+    assertTrue(growing.get() >= 2 * HeapRule.MUCH, "it has looked twice");
   }
 
   @Test

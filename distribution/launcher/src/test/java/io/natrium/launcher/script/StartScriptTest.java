@@ -150,16 +150,18 @@ class StartScriptTest {
   }
 
   @Test
-  void letsTheHeapShrinkWhereTheJdkLetsItGrow() throws Exception {
+  void letsTheHeapShrinkOnEveryJdk() throws Exception {
     useJdk("17.0.1");
     Result old = run();
-    assertFalse(old.has("-XX:-ShrinkHeapInSteps"), old.toString());
-    assertFalse(old.has("-Dnatrium.heap.keeper=true"), old.toString());
+    assertTrue(old.has("-XX:MinHeapDeltaBytes=32m"), old.toString());
+    assertTrue(old.has("-XX:-ShrinkHeapInSteps"), old.toString());
+    assertTrue(old.has("-Dnatrium.heap.keeper=true"), old.toString());
 
     useJdk("25.0.3");
     Result usual = run();
     assertTrue(usual.has("-XX:-ShrinkHeapInSteps"), usual.toString());
     assertTrue(usual.has("-Dnatrium.heap.keeper=true"), usual.toString());
+    assertTrue(usual.has("-XX:MinHeapFreeRatio=10"), usual.toString());
     assertTrue(usual.has("-XX:NewSize=16m"), usual.toString());
     assertTrue(usual.has("-XX:TrimNativeHeapInterval=10000"), usual.toString());
 
