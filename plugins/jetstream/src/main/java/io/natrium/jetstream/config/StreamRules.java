@@ -152,12 +152,14 @@ public record StreamRules(
             : ErrorCode.STORAGE_RESOURCES_EXCEEDED;
     // A stream without a limit needs room for something.
     long bytes = Math.max(1, account.reservation(config));
-    long ofOthers =
-        others.stream()
-            .filter(other -> other.storage() == storage && shareTier(config, other))
-            .mapToLong(account::reservation)
-            .sum();
-    exceeded.when(tier.max(storage) >= 0 && bytes > tier.max(storage) - ofOthers);
+    if (tier.max(storage) >= 0) {
+      long ofOthers =
+          others.stream()
+              .filter(other -> other.storage() == storage && shareTier(config, other))
+              .mapToLong(account::reservation)
+              .sum();
+      exceeded.when(bytes > tier.max(storage) - ofOthers);
+    }
     long more = config.maxBytes() - before;
     exceeded.when(
         more > 0
@@ -182,9 +184,25 @@ public record StreamRules(
     for (StreamConfig other : others) {
       for (String taken : other.subjects()) {
         for (String subject : config.subjects()) {
-          ErrorCode.STREAM_SUBJECT_OVERLAP.when(Subjects.overlap(subject, taken));
+          ErrorCode.STREAM_SUBJECT_OVERLAP.when(
+              !beginDifferently(subject, taken) && Subjects.overlap(subject, taken));
         }
       }
     }
+  }
+
+  /** Whether two subjects differ before their first wildcard, as most do. Does not allocate. */
+  private static boolean beginDifferently(String one, String other) {
+    for (int at = 0; at < Math.min(one.length(), other.length()); at++) {
+      char own = one.charAt(at);
+      char theirs = other.charAt(at);
+      if (own == '*' || own == '>' || theirs == '*' || theirs == '>') {
+        return false;
+      }
+      if (own != theirs) {
+        return true;
+      }
+    }
+    return false;
   }
 }
