@@ -57,7 +57,7 @@ final class LocalStreams implements AccountStreams {
       Shard shard, Stream stream, StreamConfig config, MessageSink publishes, MessageSink gets) {}
 
   /** Bytes of heap that an empty stream takes. */
-  private static final int EMPTY_STREAM = 16 << 10;
+  private static final int EMPTY_STREAM = 12 << 10;
 
   private final String account;
   private final LoadingRequests loading = new LoadingRequests();
