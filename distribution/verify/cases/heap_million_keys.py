@@ -1,4 +1,4 @@
-"""With the heap of a 512 MiB container, a million keys can be listed, and a full bucket holds up no other stream."""
+"""With the heap of a 512 MiB container, millions of keys can be listed, and a full bucket holds up no other stream."""
 
 from cluster_lib import problem
 from heap_lib import Flooder, single, survives
@@ -27,9 +27,9 @@ for number in range(300):
     js.consumer("KV", f"w{number}", filter_subject=f"kv.tenant.{number}.>", deliver_policy="new")
 survives(cluster, "listings")
 
-keys = write(1_000_000, 3_000_000)
+keys = write(1_000_000, 4_000_000)
 note("keys at most", keys)
-check("a new key is refused with 10023", problem(js.ask("kv.one.more.key.of.some.length", "x")).startswith("10023") and keys < 3_000_000)
+check("a new key is refused with 10023", problem(js.ask("kv.one.more.key.of.some.length", "x")).startswith("10023") and 2_000_000 < keys < 4_000_000)
 check("a key is overwritten", not problem(js.ask("kv.tenant.1.key.1", "y")))
 check("a key is deleted", not problem(js.ask("kv.tenant.2.key.2", "", {"KV-Operation": "DEL"})))
 check("the full bucket is listed", js.api("STREAM.INFO.KV", {"subjects_filter": ">"}).get("total") == keys)

@@ -18,7 +18,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   private static final int TURN = 256;
 
   /** What a delivery costs, in the steps of a search. */
-  private static final int DELIVERY_STEPS = 400;
+  private static final int DELIVERY_STEPS = 1000;
 
   /** Bytes of heap that a consumer takes beside its configuration. */
   private static final int OVERHEAD = 1500;

@@ -44,9 +44,9 @@ record Start(long first, long resume) {
 
   /** Rejects a consumer for whose list of last messages the heap has no room. */
   void requireHeap(StoredMessages messages, StoredMessages.Filter filter, HeapBudget heap) {
-    // The range of sequences is a bound that costs no scan.
-    if (resume > 0
-        && !heap.admitsConsumer(0, Long.BYTES * Math.min(resume - first + 1, Integer.MAX_VALUE))) {
+    // A bound that costs no scan.
+    long max = Math.min(resume - first + 1, messages.subjectCount());
+    if (resume > 0 && !heap.admitsWatcher(Long.BYTES * max)) {
       long bytes = (long) Long.BYTES * messages.lastPerSubject(first, filter).length;
       ErrorCode.INSUFFICIENT_RESOURCES.when(!heap.admitsWatcher(bytes));
     }

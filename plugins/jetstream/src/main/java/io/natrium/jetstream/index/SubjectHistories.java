@@ -85,10 +85,13 @@ final class SubjectHistories {
     gaps[slot] = changed;
   }
 
-  void forgetGaps(int slot) {
-    if (gaps(slot).length > 1) {
+  /** Frees the gaps of a subject; false if it had none. */
+  boolean forgetGaps(int slot) {
+    boolean hasGaps = gaps(slot).length > 1;
+    if (hasGaps) {
       gaps(slot, NO_GAPS);
     }
+    return hasGaps;
   }
 
   /** A message was appended, so many sequences behind the subject's last one. */

@@ -44,6 +44,7 @@ public final class SubjectIndex {
   private int blocksWithHistories;
   private boolean tracksHistory;
   private int size;
+  private int lastSent;
 
   /**
    * The subject that was found last. A publish asks several times, and a compare costs less than a
@@ -157,6 +158,12 @@ public final class SubjectIndex {
   /** A message of the subject is in flight. */
   public void sent(int number, long sequence) {
     inFlight.add(number, sequence);
+    lastSent = number;
+  }
+
+  /** The subject of the last message in flight, {@link #NONE} if nothing is in flight. */
+  public int lastInFlight() {
+    return flights(lastSent) == 0 ? NONE : lastSent;
   }
 
   /** A message of the subject is not in flight any more. */
@@ -174,7 +181,9 @@ public final class SubjectIndex {
     SubjectBlock block = blocks.of(number);
     int slot = slot(number);
     long formerLast = block.lasts.get(slot);
+    boolean isResized = last > Integer.MAX_VALUE;
     if (formerLast != 0 || count > 1) {
+      isResized |= block.histories == null || tracksHistory;
       int total = block.count(slot) + count;
       long earliest = formerLast == 0 ? first : Math.min(first, block.first(slot));
       SubjectHistories histories = histories(block);
@@ -182,11 +191,13 @@ public final class SubjectIndex {
       if (tracksHistory && count == 1 && last > formerLast) {
         histories.addGap(slot, last - formerLast);
       } else {
-        histories.forgetGaps(slot);
+        isResized |= histories.forgetGaps(slot);
       }
     }
     block.lasts.set(slot, Math.max(formerLast, last));
-    blocks.recount(block);
+    if (isResized) {
+      blocks.recount(block);
+    }
   }
 
   private SubjectHistories histories(SubjectBlock block) {
@@ -344,6 +355,11 @@ public final class SubjectIndex {
   /** The number of the subject with the text of a pattern, {@link #NONE} if there is none. */
   public int find(SubjectPattern literal) {
     return find(literal.text(), 0, literal.text().length);
+  }
+
+  /** True if the index is large and can tell that a pattern matches all subjects. */
+  public boolean matchesAll(SubjectPattern pattern) {
+    return size > TokenSegment.SIZE && !pattern.isLiteral() && tokens.matchesAll(pattern);
   }
 
   /** About how many subjects {@link #forEach} visits. */

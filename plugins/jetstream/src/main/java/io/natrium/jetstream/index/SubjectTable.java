@@ -27,6 +27,9 @@ final class SubjectTable {
     /** The hash in the high half and one more than the number in the low half; 0 if free. */
     private long[] slots = {};
 
+    /** The length of {@link #slots}. Reading it from the array would be one more cache miss. */
+    private int length;
+
     private int count;
 
     Partition(int depth) {
@@ -34,11 +37,11 @@ final class SubjectTable {
     }
 
     int home(int hash) {
-      return (int) (Integer.toUnsignedLong(hash << depth) * slots.length >>> Integer.SIZE);
+      return (int) (Integer.toUnsignedLong(hash << depth) * length >>> Integer.SIZE);
     }
 
     int after(int at) {
-      return at + 1 == slots.length ? 0 : at + 1;
+      return at + 1 == length ? 0 : at + 1;
     }
 
     void put(long entry) {
@@ -50,7 +53,7 @@ final class SubjectTable {
     }
 
     boolean isFull() {
-      return count >= (depth < SPARSE_DEPTH ? slots.length / 8 * 5 : slots.length / 8 * 7);
+      return count >= (depth < SPARSE_DEPTH ? length / 8 * 5 : length / 8 * 7);
     }
 
     int wantedSlots() {
@@ -103,7 +106,8 @@ final class SubjectTable {
 
   private void resize(Partition part) {
     long[] former = part.slots;
-    part.slots = new long[part.wantedSlots()];
+    part.length = part.wantedSlots();
+    part.slots = new long[part.length];
     bytes += (long) Long.BYTES * (part.slots.length - former.length);
     for (long entry : former) {
       if (entry != 0) {

@@ -209,9 +209,14 @@ final class SubjectTexts {
     int entry = offsets[slot] << shift;
     int shared = bytes[entry] & 0xff;
     int rest = rest(entry);
+    if (shared + rest != length) {
+      return false;
+    }
+    // Subjects mostly differ at the end, and this is cheaper than a call that compares a range.
     int at = entry + headerSize(rest);
-    return shared + rest == length
-        && Arrays.equals(bytes, at, at + rest, other, offset + shared, offset + length)
+    return (rest == 0 || bytes[at + rest - 1] == other[offset + length - 1])
+        && (rest <= 1
+            || Arrays.equals(bytes, at, at + rest, other, offset + shared, offset + length))
         && Arrays.equals(bytes, 0, shared, other, offset, offset + shared);
   }
 

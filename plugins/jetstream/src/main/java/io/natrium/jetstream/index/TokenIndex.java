@@ -162,6 +162,33 @@ final class TokenIndex {
     return cost;
   }
 
+  /** Whether it can tell quickly that all subjects match. */
+  boolean matchesAll(SubjectPattern pattern) {
+    Search search = new Search(pattern, seed);
+    long unindexed = 0;
+    for (Range range : ranges) {
+      unindexed += range.unindexed();
+      if (range.segment != null && range.segment.prepare(search) != Match.ALL) {
+        return false;
+      }
+    }
+    if (unindexed > 2 * TokenSegment.SIZE) {
+      return false;
+    }
+    for (int at = 0; at < ranges.length; at++) {
+      for (int word = 0; word < WORDS && ranges[at].unindexed() > 0; word++) {
+        long bits = ranges[at].fresh(word) & blocks.used(at * WORDS + word);
+        for (; bits != 0; bits &= bits - 1) {
+          int number = (at * WORDS + word) * Long.SIZE + Long.numberOfTrailingZeros(bits);
+          if (!blocks.matches(number, pattern)) {
+            return false;
+          }
+        }
+      }
+    }
+    return true;
+  }
+
   /** Passes the number of each subject that matches, once. The index must not change meanwhile. */
   void forEach(SubjectPattern pattern, IntConsumer each) {
     Search search = new Search(pattern, seed);

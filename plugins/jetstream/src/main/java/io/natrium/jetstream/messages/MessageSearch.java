@@ -137,6 +137,11 @@ final class MessageSearch {
     }
   }
 
+  /** Counts all messages from a sequence on. */
+  long count(long from) {
+    return index.count(from);
+  }
+
   /** Counts chosen messages from one sequence to another. */
   long count(long from, long to, Choice choice) {
     steps += LOOKUP + Math.min(to - from, Integer.MAX_VALUE);

@@ -496,7 +496,7 @@ public final class StreamMessages implements StoredMessages {
 
   /** Likewise for a subject, but of the messages in flight if there are any. */
   public long latest(String subject) {
-    return new SubjectFilter(search, List.of(subject), false).latest();
+    return new SubjectFilter(search, List.of(subject), false).latest(last);
   }
 
   /** The last message of a literal subject, 0 for none. */

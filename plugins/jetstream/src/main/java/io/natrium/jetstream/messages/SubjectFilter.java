@@ -207,6 +207,9 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
       search.spend((last - from) * patterns.length * COMPARE);
       return search.count(from, last, this);
     }
+    if (subjects.matchesAll(patterns[0])) {
+      return from == 0 ? streamCount : search.count(from);
+    }
     MessageSearch.Tally tally = search.new Tally(from);
     forEach(tally::add);
     return tally.sum(streamCount);
@@ -264,8 +267,15 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
     return max[0];
   }
 
-  /** The last chosen message, of those in flight if there are any; 0 if there is none. */
-  long latest() {
+  /** Likewise, but of the messages in flight if there are any. */
+  long latest(long last) {
+    int newest = subjects.lastInFlight();
+    if (newest == SubjectIndex.NONE) {
+      return last(last);
+    }
+    if (!isLiteral && chooses(newest)) {
+      return subjects.latest(newest);
+    }
     long[] max = {0};
     forEach(subject -> max[0] = Math.max(max[0], subjects.latest(subject)));
     return max[0];

@@ -204,4 +204,35 @@ class SubjectFilterTest {
     assertEquals(3001, messages.firstSequence());
     assertEquals(0, messages.searchSteps());
   }
+
+  @Test
+  void shouldCountWithoutASearchWhileAFilterMatchesAllSubjects() {
+    for (int i = 0; i < 40_000; i++) {
+      add("k." + i);
+    }
+    while (messages.subjects().isIndexingDue()) {
+      messages.subjects().indexTokens();
+    }
+    Filter filter = messages.filter(List.of("k.>"));
+
+    assertEquals(40_000, messages.count(1, filter));
+    assertEquals(30_000, messages.count(10_001, filter));
+    assertEquals(0, messages.searchSteps());
+    messages.remove(7, false);
+    add("other");
+    assertEquals(39_999, messages.count(1, filter));
+  }
+
+  @Test
+  void shouldSeeMessagesInFlightForAGuardedPublish() {
+    int first = add("u.1.name");
+    int second = add("u.2.name");
+    assertEquals(List.of(1L, 2L), List.of(messages.latest("u.1.*"), messages.latest("u.>")));
+
+    messages.subjects().sent(second, 3);
+    messages.subjects().sent(first, 4);
+
+    assertEquals(List.of(3L, 4L), List.of(messages.latest("u.2.*"), messages.latest("*.*.name")));
+    assertEquals(0, messages.latest("u.3.*"));
+  }
 }
