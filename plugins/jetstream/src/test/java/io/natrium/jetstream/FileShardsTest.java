@@ -7,7 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.shared.log.FaultyJournals;
+import io.natrium.shared.log.FileJournals;
 import io.natrium.shared.log.StoreCommand;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.MonitorRequest;
+import io.natrium.spi.monitor.Monitoring;
+import io.natrium.spi.plugin.Declaration;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.spi.store.Journal;
+import io.natrium.spi.store.JournalProvider;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -197,5 +207,52 @@ class FileShardsTest {
     Files.delete(blocked);
     server.start("");
     assertServed("A");
+  }
+
+  /** Journals that fail in shard 1 only. */
+  private static final class OneBadDisk implements ServerPlugin, JournalProvider {
+    private final FaultyJournals faulty = new FaultyJournals(new FileJournals());
+    private Monitoring monitoring;
+
+    @Override
+    public void declare(Declaration declaration) {
+      declaration.provides(JournalProvider.class);
+    }
+
+    @Override
+    public void start(PluginContext context) {
+      monitoring = context.monitoring();
+      context.publish(JournalProvider.class, this);
+    }
+
+    @Override
+    public String kind() {
+      return faulty.kind();
+    }
+
+    @Override
+    public Journal open(Path directory, long segmentSize) throws IOException {
+      boolean isBad = directory.getParent().endsWith("shard-1");
+      return (isBad ? faulty : new FileJournals()).open(directory, segmentSize);
+    }
+  }
+
+  @Test
+  void shouldReportAFailedShardAndGoOnWithTheOthers() {
+    OneBadDisk disk = new OneBadDisk();
+    server.with("faulty", disk).start("journal: faulty, file_shards: 2");
+    create("A", "B");
+    disk.faulty.fail(FaultyJournals.Fault.FORCE);
+
+    assertTrue(server.ask("B", "uncertain").has("error"));
+    JsonOut health = new JsonOut();
+    disk.monitoring.byName("HEALTHZ").orElseThrow().answer(MonitorRequest.EMPTY, health);
+    assertTrue(health.text().contains("Input/output error"), health.text());
+    assertEquals(2, server.ask("A", "more").number("seq"));
+    create("C", "D");
+
+    disk.faulty.heal();
+    server.start("journal: faulty, file_shards: 2");
+    assertServed("A", "B", "C", "D");
   }
 }
