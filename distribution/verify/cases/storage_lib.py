@@ -32,7 +32,8 @@ def fill(js, replicas):
 
 
 def segments(cluster, name):
-    return glob.glob(os.path.join(cluster.places[name]["dir"], "store/jetstream/natrium/[jc]o*/0*"))
+    store = os.path.join(cluster.places[name]["dir"], "store/jetstream/natrium")
+    return [path for folder in ("journal", "compacted", "chunks") for path in glob.glob(f"{store}/**/{folder}/0*", recursive=True)]
 
 
 def tracer(cluster, name, outcome):

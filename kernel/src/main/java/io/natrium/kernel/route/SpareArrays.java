@@ -5,7 +5,9 @@ public final class SpareArrays {
 
   private static final int MOST = 4;
   private static final int SMALLEST = 1 << 12;
-  private static final int LARGEST = 1 << 20;
+
+  /** Fits a frame with the default max_payload. */
+  private static final int LARGEST = (1 << 20) + (1 << 16);
 
   /** The bound of one loop; a small heap has no memory to spare. */
   private static final long MOST_BYTES = Math.max(1 << 18, Runtime.getRuntime().maxMemory() >> 7);

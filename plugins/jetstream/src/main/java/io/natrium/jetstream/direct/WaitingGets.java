@@ -43,8 +43,8 @@ final class WaitingGets {
   /** Bytes of heap for a lane and an unfinished answer, roughly. */
   private static final int LANE_BYTES = 4 << 10;
 
-  /** So many gets of a lane are loaded at the same time. */
-  private static final int MAX_PREFETCHED = 32;
+  /** So many more gets of a lane are loaded at once; all streams share a few reader threads. */
+  private static final int MAX_PREFETCHED = 3;
 
   /** Waiting gets that are answered before others have their turn. */
   private static final int AT_ONCE = 256;
