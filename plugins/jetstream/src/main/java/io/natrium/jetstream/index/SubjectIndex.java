@@ -74,7 +74,7 @@ public final class SubjectIndex {
 
   /** Bytes by which a new subject of a length makes the index grow, at most. */
   public static long growth(int length) {
-    return OVERHEAD + length + length / 4;
+    return (long) OVERHEAD + length + length / 4;
   }
 
   /** Bytes by which so many messages on known subjects make the index grow, at most. */
