@@ -34,6 +34,9 @@ public final class Parking {
   /** Bytes of heap that a copy of a message takes beside its parts. */
   private static final int OVERHEAD = 128;
 
+  /** Bytes of heap that an API request takes, roughly. */
+  private static final int REQUEST_BYTES = 2 << 10;
+
   /** A message, or a request that must not overtake the messages before it. */
   private record Parked(Target target, Message message, Runnable request) {}
 
@@ -98,10 +101,20 @@ public final class Parking {
     return true;
   }
 
-  /** Runs a request behind the messages that are parked under a key; false if there are none. */
+  /**
+   * Runs a request behind the messages that are parked under a key.
+   *
+   * @return false if there are none, or there is no room to wait
+   */
   boolean follow(Object key, Runnable request) {
     Line line = lines.get(key);
-    return line != null && line.parked.add(new Parked(null, null, request));
+    if (line == null || !hasRoom(line.bytes, REQUEST_BYTES)) {
+      return false;
+    }
+    line.parked.add(new Parked(null, null, request));
+    line.bytes += REQUEST_BYTES;
+    bytes += REQUEST_BYTES;
+    return true;
   }
 
   /**
@@ -141,7 +154,7 @@ public final class Parking {
     } catch (RuntimeException e) {
       LOG.error("A message to JetStream failed", e);
     }
-    long size = next.message() == null ? 0 : size(next.message());
+    long size = next.message() == null ? REQUEST_BYTES : size(next.message());
     line.bytes -= size;
     bytes -= size;
     return true;

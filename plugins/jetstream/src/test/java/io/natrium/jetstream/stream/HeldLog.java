@@ -1,5 +1,7 @@
 package io.natrium.jetstream.stream;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.natrium.shared.log.MemoryLog;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -14,6 +16,34 @@ public final class HeldLog implements RecordLog {
   private final MemoryLog log = new MemoryLog();
   private final List<Record> held = new ArrayList<>();
   private Applier applier;
+
+  /** Whether it caches only the message that was loaded last, and fails other reads. */
+  boolean isCold;
+
+  private long cached = -1;
+  private Runnable load;
+
+  /** Ends the load that has begun; false if there is none. */
+  boolean endLoad() {
+    Runnable ending = load;
+    load = null;
+    if (ending != null) {
+      ending.run();
+    }
+    return ending != null;
+  }
+
+  @Override
+  public boolean load(long position, Runnable whenLoaded) {
+    if (isCold && position != cached) {
+      load =
+          () -> {
+            cached = position;
+            whenLoaded.run();
+          };
+    }
+    return !isCold || position == cached;
+  }
 
   /** Has everything stored that was added. */
   public void store() {
@@ -63,6 +93,7 @@ public final class HeldLog implements RecordLog {
 
   @Override
   public void read(long position, Record into) {
+    assertTrue(!isCold || position == cached, "a read would block");
     log.read(position, into);
   }
 
