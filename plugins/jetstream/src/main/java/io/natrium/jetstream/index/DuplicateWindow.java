@@ -166,6 +166,11 @@ public final class DuplicateWindow {
     lastApplied = 0;
   }
 
+  /** Prepares an empty window for about so many ids. */
+  public void reserve(long count) {
+    table.reserve(count);
+  }
+
   /** Writes the seeds and a range of ids. Stores and older releases have this format. */
   public void write(Packed to, long from, long end) {
     seeds.write(to);

@@ -167,6 +167,13 @@ final class IdTable {
     }
   }
 
+  /** Makes the buckets for so many entries at once, which saves their splits. Only while empty. */
+  void reserve(long count) {
+    while (start == end && bucketCount < Math.min(count, MAX_COUNT)) {
+      addBucket();
+    }
+  }
+
   private void addPage(long sequence, long tick) {
     if ((end >>> PAGE_BITS) - (start >>> PAGE_BITS) == pages.length) {
       Page[] larger = new Page[2 * pages.length];

@@ -297,6 +297,8 @@ public final class StoredIds {
       window.clear(Seeds.read(from));
       areSeedsStored = true;
     }
+    long bytes = stored.values().stream().mapToLong(run -> run.bytes).sum();
+    window.reserve(bytes / DuplicateWindow.WRITTEN_BYTES);
     stored.values().removeIf(run -> !load(run));
     written = storedEnd();
     window.append(from);

@@ -38,6 +38,7 @@ class DuplicateWindowTest {
     Packed from = new Packed(written.bytes(), 0, written.position());
     DuplicateWindow copy = new DuplicateWindow();
     copy.clear(DuplicateWindow.Seeds.read(from));
+    copy.reserve(5_000);
     copy.append(from);
     return copy;
   }
