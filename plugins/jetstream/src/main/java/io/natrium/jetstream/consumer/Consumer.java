@@ -236,7 +236,7 @@ final class Consumer {
     }
     long again = redeliveries.first();
     if (again != 0) {
-      return redeliver(again, now);
+      return upcoming.count() ? redeliver(again, now) : Turn.SEARCHING;
     }
     if (isFull()) {
       return Turn.FULL;
@@ -244,6 +244,9 @@ final class Consumer {
     long sequence = upcoming.first();
     if (sequence <= 0) {
       return sequence == Upcoming.SEARCHING ? Turn.SEARCHING : Turn.NO_MESSAGE;
+    }
+    if (!upcoming.count()) {
+      return Turn.SEARCHING;
     }
     long growth = COPIES * pending.growth();
     if ((growth > 0 || state.givenUp().size() > 0) && !hasHeap(growth)) {
@@ -361,7 +364,7 @@ final class Consumer {
           reply,
           requester,
           body,
-          upcoming.size() + redeliveries.size(),
+          upcoming.sizeOrMany() + redeliveries.size(),
           requests.size() == 0 || hasHeap(reply.length),
           now);
     }
@@ -542,7 +545,7 @@ final class Consumer {
       String letters = settlement.waitsFor();
       return letters.isEmpty() ? "acknowledgements, max_ack_pending is reached" : letters;
     }
-    if (upcoming.size() > 0) {
+    if (upcoming.sizeOrMany() > 0) {
       return pacing.waitsFor();
     }
     return pending.size() > 0 ? "acknowledgements, ack_wait or backoff" : "new messages";

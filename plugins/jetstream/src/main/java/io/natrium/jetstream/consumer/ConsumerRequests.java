@@ -19,12 +19,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The consumers of an account as the API uses them. What changes them is answered once it is
  * stored. Thread: any.
  */
 public final class ConsumerRequests implements AccountConsumers {
+
+  /** After so many rounds a request counts to the end, because purges keep making it start over. */
+  private static final int MAX_COUNTING_ROUNDS = 4096;
 
   private final AccountStreams streams;
   private final Map<StoredMessages, ConsumerDirectory.Place> places;
@@ -55,6 +59,30 @@ public final class ConsumerRequests implements AccountConsumers {
 
   private <T> CompletionStage<T> at(String stream, Function<ConsumerDirectory.Place, T> body) {
     return streams.read(stream, messages -> body.apply(place(messages)));
+  }
+
+  /** Does something once pending messages are counted, which may take several rounds. */
+  private <T> CompletionStage<T> counted(
+      String stream,
+      Predicate<StreamConsumers> count,
+      Function<ConsumerDirectory.Place, T> body,
+      int round) {
+    return at(
+            stream,
+            place ->
+                round < MAX_COUNTING_ROUNDS && place.isRunning() && !count.test(place.consumers())
+                    ? Optional.<T>empty()
+                    : Optional.of(body.apply(place)))
+        .thenCompose(
+            result ->
+                result.isPresent()
+                    ? CompletableFuture.completedStage(result.get())
+                    : counted(stream, count, body, round + 1));
+  }
+
+  private CompletionStage<ConsumerInfo> countedInfo(String stream, String name, boolean isNew) {
+    return counted(
+        stream, on -> on.countPending(name), running((on, now) -> on.info(name, isNew, now)), 0);
   }
 
   private ConsumerDirectory.Place place(StoredMessages messages) {
@@ -148,9 +176,15 @@ public final class ConsumerRequests implements AccountConsumers {
           }
           return on.create(config, action, most, now);
         };
-    return config.optStartTime().isEmpty() || action == Action.UPDATE
-        ? change(stream, create)
-        : changeAtTime(stream, on -> config.optStartTime(), create);
+    CompletionStage<ConsumerInfo> created =
+        config.optStartTime().isEmpty() || action == Action.UPDATE
+            ? change(stream, create)
+            : changeAtTime(stream, on -> config.optStartTime(), create);
+    return created.thenCompose(
+        info ->
+            info.pending() == Upcoming.MANY
+                ? countedInfo(stream, info.name(), info.isNew())
+                : CompletableFuture.completedStage(info));
   }
 
   @Override
@@ -223,7 +257,7 @@ public final class ConsumerRequests implements AccountConsumers {
             throw ErrorCode.CONSUMER_OFFLINE_REASON.exception(place.offline().reason(name));
           });
     }
-    return read(stream, (on, now) -> on.info(name, now));
+    return countedInfo(stream, name, false);
   }
 
   @Override
@@ -235,12 +269,14 @@ public final class ConsumerRequests implements AccountConsumers {
 
   @Override
   public CompletionStage<List<ConsumerInfo>> list(String stream) {
-    return at(
+    return counted(
         stream,
+        on -> on.countPending(0, Integer.MAX_VALUE),
         place -> {
           long now = place.shard().now();
           return place.isRunning() ? place.consumers().list(now) : place.replica().list(now);
-        });
+        },
+        0);
   }
 
   @Override
@@ -248,8 +284,9 @@ public final class ConsumerRequests implements AccountConsumers {
     if (isOffline(stream)) {
       return atOffline(stream, place -> place.offline().list(offset, limit));
     }
-    return at(
+    return counted(
         stream,
+        on -> on.countPending(offset, limit),
         place -> {
           long now = place.shard().now();
           if (place.isRunning()) {
@@ -258,7 +295,8 @@ public final class ConsumerRequests implements AccountConsumers {
           }
           List<ConsumerInfo> all = place.replica().list(now);
           return new Listing(all.size(), all.stream().skip(offset).limit(limit).toList(), Map.of());
-        });
+        },
+        0);
   }
 
   @Override

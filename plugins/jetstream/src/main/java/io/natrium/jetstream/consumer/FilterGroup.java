@@ -1,5 +1,6 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.messages.MessageCount;
 import io.natrium.jetstream.messages.StoredMessages;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ final class FilterGroup {
   private final StoredMessages.Filter filter;
   private final List<ScheduledConsumer> members = new ArrayList<>();
   private final List<Upcoming> counted = new ArrayList<>();
+  private final List<MessageCount> unfinished = new ArrayList<>();
   private final List<ScheduledConsumer> hungry = new ArrayList<>();
   private final List<ScheduledConsumer> full = new ArrayList<>();
   private long stored;
@@ -101,6 +103,11 @@ final class FilterGroup {
     return false;
   }
 
+  /** The counts of members that go on in later rounds. */
+  List<MessageCount> unfinished() {
+    return unfinished;
+  }
+
   /** Consumers that had to wait for acknowledgements. */
   List<ScheduledConsumer> full() {
     return full;
@@ -153,6 +160,9 @@ final class FilterGroup {
   void onRemoved(long sequence) {
     if (!full.isEmpty()) {
       full.removeIf(each -> !each.isFullWithout(sequence));
+    }
+    for (int i = 0; i < unfinished.size(); i++) {
+      unfinished.get(i).removed(sequence);
     }
     if (sequence < nothingBelow) {
       return;

@@ -212,6 +212,15 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   /** Tells all about it. */
   ConsumerInfo info(boolean isNew, long now) {
+    return info(isNew, consumer.upcoming().size(), now);
+  }
+
+  /** Likewise, but with {@link Upcoming#MANY} pending messages if counting them takes long. */
+  ConsumerInfo quickInfo(boolean isNew, long now) {
+    return info(isNew, consumer.upcoming().sizeOrMany(), now);
+  }
+
+  private ConsumerInfo info(boolean isNew, long left, long now) {
     ConsumerState state = consumer.state();
     PullRequests requests = consumer.requests();
     consumer.dropGone(now);
@@ -222,7 +231,6 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
       requests.dropGone();
     }
     home.onChanged(this, now);
-    long left = consumer.upcoming().size();
     count();
     long paused = consumer.pausedUntil() - now;
     long redelivered = (long) state.pending().redelivered() + state.givenUp().size();

@@ -187,6 +187,7 @@ final class StreamConsumers implements StreamListener {
    * Creates or changes a consumer. It is in effect at once, and stored with the next records.
    *
    * @param most how many consumers the stream may have, 0 for any number
+   * @return see {@link ScheduledConsumer#quickInfo}
    * @throws ApiException if it is rejected
    */
   ConsumerInfo create(ConsumerConfig wanted, Action action, int most, long now) {
@@ -203,7 +204,7 @@ final class StreamConsumers implements StreamListener {
       if (wanted.sourcing()) {
         reset(name, 0, now); // what the copy has not acknowledged it may not have
       }
-      return known.info(false, now);
+      return known.quickInfo(false, now);
     }
     if (action == Action.UPDATE) {
       throw ErrorCode.CONSUMER_DOES_NOT_EXIST.exception();
@@ -231,7 +232,7 @@ final class StreamConsumers implements StreamListener {
     if (created.consumer().pausedUntil() > now) {
       context.events().paused(created.consumer(), true);
     }
-    return created.info(true, now);
+    return created.quickInfo(true, now);
   }
 
   /** The start that a request for a copy names is behind messages that it has not acknowledged. */
@@ -430,7 +431,29 @@ final class StreamConsumers implements StreamListener {
 
   /** A consumer at this moment. */
   ConsumerInfo info(String name, long now) {
-    return existing(name).info(false, now);
+    return info(name, false, now);
+  }
+
+  ConsumerInfo info(String name, boolean isNew, long now) {
+    return existing(name).info(isNew, now);
+  }
+
+  /** Counts a consumer's pending messages for one round; true once its info is quick. */
+  boolean countPending(String name) {
+    return existing(name).consumer().upcoming().count(ConsumerSchedule.ROUND_STEPS);
+  }
+
+  /** Likewise for a page of the list. */
+  boolean countPending(int offset, int limit) {
+    long end = messages.searchSteps() + ConsumerSchedule.ROUND_STEPS;
+    return consumers.values().stream()
+        .filter(this::isShown)
+        .skip(offset)
+        .limit(limit)
+        .allMatch(
+            each ->
+                messages.searchSteps() < end
+                    && each.consumer().upcoming().count(end - messages.searchSteps()));
   }
 
   /** All consumers at this moment, but the direct ones. */

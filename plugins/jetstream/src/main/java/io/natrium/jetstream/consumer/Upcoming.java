@@ -1,7 +1,9 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.messages.MessageCount;
 import io.natrium.jetstream.messages.StoredMessages;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that a consumer has not delivered yet: which is the next one, and how many there
@@ -11,6 +13,9 @@ final class Upcoming {
 
   /** From {@link #first}: the search goes on in the next turn. */
   static final long SEARCHING = -1;
+
+  /** From {@link #sizeOrMany}: more than any request asks for. */
+  static final long MANY = Long.MAX_VALUE / 2;
 
   /** Steps that the searches of one turn may take. */
   private static final long TURN_STEPS = ConsumerSchedule.ROUND_STEPS / 4;
@@ -27,6 +32,10 @@ final class Upcoming {
   /** The count of the group at which nothing is left. */
   private long end;
 
+  /** A count that is not finished, and what to subtract its value from for {@link #end}. */
+  private @Nullable MessageCount counting;
+
+  private long countingEnd;
   private int place = -1;
   private int unasked;
 
@@ -52,8 +61,14 @@ final class Upcoming {
 
   /** Forgets what was found and counted, because the state was set anew. */
   void forget() {
-    group.stopCounting(this);
+    stopCounting();
     lasts = null;
+  }
+
+  private void stopCounting() {
+    group.stopCounting(this);
+    group.unfinished().remove(counting);
+    counting = null;
   }
 
   /** The place in the group's list of those who are told of removals, -1 for none. */
@@ -95,7 +110,7 @@ final class Upcoming {
     if (state.next() > messages.lastSequence()) {
       return 0;
     }
-    long left = turnStart < 0 ? Long.MAX_VALUE : turnStart + TURN_STEPS - messages.searchSteps();
+    long left = stepsLeft();
     long found = left <= 0 ? -state.next() : group.seek(messages, state.next(), left);
     if (found < 0) {
       state.passTo(-found);
@@ -106,6 +121,10 @@ final class Upcoming {
       end = group.stored();
     }
     return found;
+  }
+
+  private long stepsLeft() {
+    return turnStart < 0 ? Long.MAX_VALUE : turnStart + TURN_STEPS - messages.searchSteps();
   }
 
   private void findLasts() {
@@ -135,7 +154,7 @@ final class Upcoming {
   void onLost(long sequence) {
     at++;
     state.passTo(sequence + 1);
-    group.stopCounting(this);
+    stopCounting();
   }
 
   /**
@@ -151,25 +170,50 @@ final class Upcoming {
     return ++unasked;
   }
 
-  /** How many messages there are. */
+  /** How many messages there are. It may take long unless {@link #count} has returned true. */
   long size() {
     unasked = 0;
-    if (place < 0) {
-      if (state.next() > messages.lastSequence() + 1) {
-        return 0; // the group counts messages before the start of this consumer too
-      }
-      end = group.stored() - count();
-      group.count(this);
-    }
-    return Math.max(0, group.stored() - end);
+    count(Long.MAX_VALUE);
+    return place < 0 ? 0 : Math.max(0, group.stored() - end);
   }
 
-  private long count() {
+  /** Likewise if one turn's steps suffice, else {@link #MANY}. */
+  long sizeOrMany() {
+    return count(TURN_STEPS) ? size() : MANY;
+  }
+
+  /** Counts with the steps that are left of the turn; true once the size is known. */
+  boolean count() {
+    return place >= 0 || count(stepsLeft());
+  }
+
+  /** Counts for about so many steps; true once the size is known. */
+  boolean count(long maxSteps) {
+    // The group counts messages before the start of this consumer too.
+    if (place >= 0 || state.next() > messages.lastSequence() + 1) {
+      return true;
+    }
+    MessageCount count = counting == null ? beginCount(maxSteps) : counting;
+    if (!count.advance(maxSteps)) {
+      if (counting == null) {
+        counting = count;
+        group.unfinished().add(count);
+      }
+      return false;
+    }
+    stopCounting();
+    end = countingEnd - count.value();
+    group.count(this);
+    return true;
+  }
+
+  private MessageCount beginCount(long maxSteps) {
+    countingEnd = group.stored();
     if (state.resume() == 0) {
-      return messages.count(state.next(), group.filter());
+      return messages.beginCount(state.next(), group.filter(), Math.max(maxSteps, TURN_STEPS));
     }
     findLasts();
-    return lasts.length - at + messages.count(state.resume() + 1, group.filter());
+    return MessageCount.of(lasts.length - at + messages.count(state.resume() + 1, group.filter()));
   }
 
   /** Whether a message that matches the filter will be delivered or waits for a settlement. */

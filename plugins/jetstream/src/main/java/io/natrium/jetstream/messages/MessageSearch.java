@@ -189,13 +189,16 @@ final class MessageSearch {
       }
     }
 
-    /** The sum, in a stream that has so many messages. */
-    long sum(long streamCount) {
+    /** The sum, in a stream that has so many messages; -1 if it takes more than so many steps. */
+    long sum(long streamCount, long maxSteps) {
       if (splitCount == 0) {
         return counted;
       }
       if (total == streamCount) {
         return index.count(from);
+      }
+      if (Math.min(from - splitFirst, splitLast - from) > maxSteps) {
+        return -1;
       }
       return from - splitFirst < splitLast - from
           ? counted + splitCount - count(splitFirst, from - 1, split)

@@ -75,6 +75,14 @@ public interface StoredMessages {
   long count(long from, Filter filter);
 
   /**
+   * Begins to count likewise. The count is finished unless that takes more than so many steps. A
+   * purge makes it wrong.
+   */
+  default MessageCount beginCount(long from, Filter filter, long maxSteps) {
+    return MessageCount.of(count(from, filter));
+  }
+
+  /**
    * Sequence of the first message that is not older than a time in ns since 1970; 0 if none is.
    *
    * @throws ApiException if a message that decides it cannot be read at the moment

@@ -464,6 +464,14 @@ public final class StreamMessages implements StoredMessages {
   }
 
   @Override
+  public MessageCount beginCount(long from, Filter filter, long maxSteps) {
+    SubjectFilter chosen = (SubjectFilter) filter;
+    return chosen.isAll() || from <= first || !withheld.isEmpty()
+        ? MessageCount.of(count(from, filter))
+        : chosen.beginCount(from, last, count, maxSteps);
+  }
+
+  @Override
   public long firstSince(long time) {
     return reader.firstSince(time, last, null);
   }

@@ -200,6 +200,26 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
 
   /** Counts chosen messages from a sequence on, in a stream with a last sequence and a count. */
   long count(long from, long last, long streamCount) {
+    return count(from, last, streamCount, Long.MAX_VALUE);
+  }
+
+  /** Begins to count likewise. */
+  MessageCount beginCount(long from, long last, long streamCount, long maxSteps) {
+    long count = count(from, last, streamCount, maxSteps);
+    if (count >= 0) {
+      return MessageCount.of(count);
+    }
+    SubjectSet chosen = new SubjectSet(subjects.end());
+    forEach(
+        subject -> {
+          if (subjects.last(subject) > 0) {
+            chosen.add(subject);
+          }
+        });
+    return new ScanningCount(search, chosen, from);
+  }
+
+  private long count(long from, long last, long streamCount, long maxSteps) {
     if (from > last) {
       return 0;
     }
@@ -212,7 +232,7 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
     }
     MessageSearch.Tally tally = search.new Tally(from);
     forEach(tally::add);
-    return tally.sum(streamCount);
+    return tally.sum(streamCount, maxSteps);
   }
 
   /** The last messages of all chosen subjects, from one sequence on, ascending. */

@@ -17,6 +17,10 @@ final class Withheld {
     sequences.add(sequence);
   }
 
+  boolean isEmpty() {
+    return sequences.isEmpty();
+  }
+
   boolean contains(long sequence) {
     return !sequences.isEmpty() && sequences.contains(sequence);
   }

@@ -3,6 +3,7 @@ package io.natrium.jetstream.consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.index.SubjectListing;
+import io.natrium.jetstream.messages.MessageCount;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
@@ -111,6 +112,30 @@ final class SimpleStream implements StoredMessages {
       steps += stepsPerMiss;
     }
     return 0;
+  }
+
+  /** With a cost for misses, a count is finished only at the third attempt. */
+  @Override
+  public MessageCount beginCount(long from, Filter filter, long maxSteps) {
+    return new MessageCount() {
+      private long value = count(from, filter);
+      private int attempts = stepsPerMiss == 0 ? 1 : 3;
+
+      @Override
+      public boolean advance(long more) {
+        return --attempts <= 0 || more == Long.MAX_VALUE;
+      }
+
+      @Override
+      public void removed(long sequence) {
+        value -= sequence >= from ? 1 : 0;
+      }
+
+      @Override
+      public long value() {
+        return value;
+      }
+    };
   }
 
   @Override

@@ -114,6 +114,23 @@ class SubjectFilterTest {
         what);
   }
 
+  /** Counts in small steps while messages go. */
+  private void compareCount(List<String> patterns) {
+    TreeMap<Long, String> expected = matching(patterns);
+    long from = anySequence();
+    MessageCount count = messages.beginCount(from, messages.filter(patterns), 8);
+    while (!count.advance(100)) {
+      Long gone = expected.ceilingKey(anySequence());
+      if (gone != null) {
+        expected.remove(gone);
+        model.remove(gone);
+        messages.remove(gone, false);
+        count.removed(gone);
+      }
+    }
+    assertEquals(expected.tailMap(from).size(), count.value(), patterns + " from " + from);
+  }
+
   private void store(String subject, int history, Map<String, List<Long>> bySubject) {
     int number = add(subject);
     model.put(messages.lastSequence(), subject);
@@ -163,6 +180,7 @@ class SubjectFilterTest {
       if (round % 100 == 0) {
         List<String> patterns = patterns(width);
         compare(patterns, messages.choice(patterns));
+        compareCount(patterns);
         if (lasting.size() < 4) {
           lasting.put(patterns, messages.filter(patterns));
         }

@@ -1,0 +1,69 @@
+package io.natrium.jetstream.messages;
+
+import io.natrium.jetstream.index.SubjectIndex;
+import io.natrium.jetstream.index.SubjectSet;
+
+/**
+ * Counts the messages of some subjects by scanning the shorter side of a sequence: it adds those
+ * behind it, or subtracts those before it from the subjects' total. Owner: the shard.
+ */
+final class ScanningCount implements MessageCount {
+
+  private final MessageSearch search;
+  private final SubjectSet subjects;
+  private final long from;
+  private final boolean subtracts;
+
+  /** The sequences that are still to be scanned. */
+  private long next;
+
+  private long last;
+  private long value;
+
+  /** Takes subjects that have messages, some before the sequence and some not. */
+  ScanningCount(MessageSearch search, SubjectSet subjects, long from) {
+    this.search = search;
+    this.subjects = subjects;
+    this.from = from;
+    SubjectIndex index = search.subjects();
+    next = Long.MAX_VALUE;
+    subjects.forEach(
+        subject -> {
+          next = Math.min(next, index.first(subject));
+          last = Math.max(last, index.last(subject));
+          value += index.count(subject);
+        });
+    subtracts = from - next < last - from;
+    if (subtracts) {
+      last = from - 1;
+    } else {
+      next = from;
+      value = 0;
+    }
+  }
+
+  @Override
+  public boolean advance(long maxSteps) {
+    if (next <= last && maxSteps > 0) {
+      long to = next + Math.min(last - next, maxSteps);
+      long found = search.count(next, to, subjects);
+      value += subtracts ? -found : found;
+      long behind = to == last ? 0 : search.next(to + 1); // a gap of any length takes one step
+      next = behind == 0 ? last + 1 : behind;
+    }
+    return next > last;
+  }
+
+  @Override
+  public void removed(long sequence) {
+    boolean isAhead = next <= sequence && sequence <= last; // the scan will miss it
+    if (subtracts ? isAhead || sequence >= from : !isAhead && sequence >= from) {
+      value--;
+    }
+  }
+
+  @Override
+  public long value() {
+    return value;
+  }
+}
