@@ -1,11 +1,14 @@
 package io.natrium.jetstream.index;
 
-import java.util.Arrays;
+import io.natrium.shared.log.SealedChunk;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Where the messages of a stream are, by sequence. Takes a few bytes a message, however many were
- * removed between them. Owner: the shard.
+ * removed between them, and nothing for those that {@link IndexPages} has paged out. Owner: the
+ * shard.
  */
 public final class MessageIndex {
 
@@ -43,35 +46,47 @@ public final class MessageIndex {
     }
   }
 
-  private static final int TIME_SHIFT = 20;
+  static final int TIME_SHIFT = 20;
 
-  /** Two blocks with no more messages than this become one. */
-  private static final int SPARSE = Block.MOST * 3 / 4;
+  /** A paged block is read ahead from so many blocks before it. */
+  private static final int READ_AHEAD = 32;
 
-  private Block[] blocks = new Block[2];
-  private long[] firsts = new long[2];
+  private final BlockList blocks = new BlockList();
 
-  /** The first block. The one at {@code end} is open. */
-  private int start;
+  /** Null for an index that is never paged. */
+  private IndexPages pages;
 
-  private int end;
-  private OpenBlock open = new OpenBlock();
   private OpenBlock late;
-
-  /** Bytes of the blocks before the open one. */
-  private long packedBytes;
-
   private long last;
-  private Block moved;
-  private int movedAt;
+
+  BlockList blocks() {
+    return blocks;
+  }
+
+  void pages(IndexPages newPages) {
+    pages = newPages;
+  }
+
+  /** The highest sequence that was added. */
+  long last() {
+    return last;
+  }
+
+  /** Whether nothing that was restored waits for {@link #order}. */
+  boolean isOrdered() {
+    return late == null;
+  }
 
   /** Adds a message behind all others. */
   public void add(long sequence, long position, int subject, int size, long time) {
-    if (open.isFull()) {
-      seal();
-    }
-    open.add(sequence, position, subject, size, time >>> TIME_SHIFT);
+    blocks.open().add(sequence, position, subject, size, time >>> TIME_SHIFT);
     last = sequence;
+  }
+
+  /** Adds the messages of a chunk behind all others. */
+  void add(PagedBlock paged) {
+    blocks.add(paged);
+    last = paged.last();
   }
 
   /**
@@ -95,14 +110,15 @@ public final class MessageIndex {
       return;
     }
     OpenBlock moved = late;
+    for (int at = 0; at < moved.count(); at++) {
+      locate(moved.sequence(at)); // so that none falls into a paged block
+    }
     late = null;
     int[] order = new RunSort(moved.column(Block.SEQUENCE), moved.count()).order();
-    Block[] former = Arrays.copyOfRange(blocks, start, end + 1);
-    former[end - start] = open;
-    clear();
     int next = 0;
-    for (Block block : former) {
-      for (int at = 0; at < block.count(); at++) {
+    for (Block block : blocks.clear()) {
+      int count = block instanceof PagedBlock ? 1 : block.count();
+      for (int at = 0; at < count; at++) {
         if (block.isLive(at)) {
           while (next < order.length && moved.sequence(order[next]) < block.sequence(at)) {
             addFrom(moved, order[next++]);
@@ -117,77 +133,103 @@ public final class MessageIndex {
   }
 
   private void addFrom(Block from, int at) {
-    if (open.isFull()) {
-      seal();
+    if (from instanceof PagedBlock paged) {
+      add(paged);
+    } else {
+      blocks.open().addFrom(from, at);
+      last = from.sequence(at);
     }
-    open.addFrom(from, at);
-    last = from.sequence(at);
   }
 
-  private void seal() {
-    if (open.live() > 0) {
-      append(new PackedBlock(open));
+  /**
+   * Makes sure that a block is in memory.
+   *
+   * @param sequence the place in it that is of interest
+   * @return the number that the block with this place has then
+   */
+  private int resident(int number, long sequence) {
+    if (!blocks.hasPaged()) {
+      return number;
     }
-    open.reset();
+    int found = number;
+    if (blocks.get(number) instanceof PagedBlock paged) {
+      pages.require(paged);
+      found = blocks.find(Math.max(paged.first(), Math.min(sequence, paged.last())));
+    }
+    readAhead(found + 1);
+    readAhead(found + READ_AHEAD);
+    return found;
   }
 
-  private void append(Block block) {
-    if (end == blocks.length) {
-      int count = end - start;
-      Block[] to = count * 2 > end ? new Block[end * 2] : blocks;
-      long[] firstsTo = count * 2 > end ? new long[end * 2] : firsts;
-      System.arraycopy(blocks, start, to, 0, count);
-      System.arraycopy(firsts, start, firstsTo, 0, count);
-      if (to == blocks) {
-        Arrays.fill(blocks, count, end, null);
-      }
-      blocks = to;
-      firsts = firstsTo;
-      start = 0;
-      end = count;
+  private void readAhead(int number) {
+    if (number < blocks.end() && blocks.get(number) instanceof PagedBlock it && !it.isRequested) {
+      pages.readAhead(it);
     }
-    firsts[end] = block.sequence(0);
-    blocks[end++] = block;
-    packedBytes += block.bytes();
   }
 
-  private Block block(int at) {
-    return at == end ? open : blocks[at];
+  /** Whether a block is paged out and ends before a sequence. */
+  private boolean isPagedBefore(int number, long sequence) {
+    return blocks.get(number) instanceof PagedBlock paged && paged.last() < sequence;
   }
 
-  /** The block that has a sequence, or the next one; {@code end} for the open one. */
-  private int find(long sequence) {
-    if (start == end || open.count() > 0 && sequence >= open.sequence(0)) {
-      return end;
+  /** The number of the block in memory that has a sequence if any has; -1 if none can have it. */
+  private int locate(long sequence) {
+    int number = blocks.find(sequence);
+    return blocks.isBehind(number, sequence) || isPagedBefore(number, sequence)
+        ? -1
+        : resident(number, sequence);
+  }
+
+  /** The place of a message in the block that {@link #locate} has found, -1 if it is not there. */
+  private int place(int number, long sequence) {
+    if (number < 0) {
+      return -1;
     }
-    int low = start;
-    int high = end;
-    while (low < high) { // the first one that begins behind the sequence
-      int middle = low + high >>> 1;
-      if (firsts[middle] <= sequence) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return Math.max(start, low - 1);
+    Block block = blocks.get(number);
+    int at = block.at(sequence);
+    return at < block.count() && block.isLive(at) && block.sequence(at) == sequence ? at : -1;
   }
 
   /** Looks a message up; false if it is not there. */
   public boolean get(long sequence, Entry into) {
-    Block block = block(find(sequence));
-    int at = block.count() == 0 ? 0 : block.at(sequence);
-    if (at == block.count() || !block.isLive(at) || block.sequence(at) != sequence) {
-      return false;
+    int number = locate(sequence);
+    int at = place(number, sequence);
+    if (at >= 0) {
+      into.set(blocks.get(number), at);
     }
-    into.set(block, at);
-    return true;
+    return at >= 0;
+  }
+
+  /** The first message from a sequence on, 0 if there is none. Seldom needs the disk. */
+  public long next(long from) {
+    for (int number = blocks.find(from); number <= blocks.end(); number++) {
+      if (blocks.get(number) instanceof PagedBlock paged) {
+        if (from > paged.last()) {
+          continue;
+        } else if (from <= paged.first() || !paged.hasGaps()) {
+          return Math.max(from, paged.first());
+        }
+        number = resident(number, from);
+      }
+      Block block = blocks.get(number);
+      int count = block.count();
+      for (int at = count == 0 ? 0 : block.at(from); at < count; at++) {
+        if (block.isLive(at)) {
+          return block.sequence(at);
+        }
+      }
+    }
+    return 0;
   }
 
   /** Looks for the first message from a sequence on; false if there is none. */
   public boolean next(long from, Entry into) {
-    for (int number = find(from); number <= end; number++) {
-      Block block = block(number);
+    for (int number = blocks.find(from); number <= blocks.end(); number++) {
+      if (isPagedBefore(number, from)) {
+        continue;
+      }
+      number = resident(number, from);
+      Block block = blocks.get(number);
       int count = block.count();
       for (int at = count == 0 ? 0 : block.at(from); at < count; at++) {
         if (block.isLive(at)) {
@@ -199,11 +241,8 @@ public final class MessageIndex {
     return false;
   }
 
-  /** Whether a block and all behind it begin after a sequence. */
-  private boolean isBehind(int number, long sequence) {
-    return number < end
-        ? firsts[number] > sequence
-        : open.count() == 0 || open.sequence(0) > sequence;
+  private boolean isWithin(int number, long to) {
+    return number <= blocks.end() && !blocks.isBehind(number, to);
   }
 
   /** The place behind the last message of a block up to a sequence. */
@@ -213,11 +252,12 @@ public final class MessageIndex {
 
   /** Looks for the first message with a subject from one sequence to another. */
   public boolean next(long from, long to, int subject, Entry into) {
-    for (int number = find(from); number <= end && !isBehind(number, to); number++) {
-      Block block = block(number);
-      if (!block.mayHave(subject)) {
+    for (int number = blocks.find(from); isWithin(number, to); number++) {
+      if (!blocks.get(number).mayHave(subject) || isPagedBefore(number, from)) {
         continue;
       }
+      number = resident(number, from);
+      Block block = blocks.get(number);
       for (int at = block.at(from), limit = limit(block, to); at < limit; at++) {
         if (block.value(Block.SUBJECT, at) == subject && block.isLive(at)) {
           into.set(block, at);
@@ -230,11 +270,12 @@ public final class MessageIndex {
 
   /** Looks for the first chosen message from one sequence to another. */
   public boolean next(long from, long to, Choice choice, Entry into) {
-    for (int number = find(from); number <= end && !isBehind(number, to); number++) {
-      Block block = block(number);
-      if (!choice.mayBeAmong(block)) {
+    for (int number = blocks.find(from); isWithin(number, to); number++) {
+      if (!choice.mayBeAmong(blocks.get(number)) || isPagedBefore(number, from)) {
         continue;
       }
+      number = resident(number, from);
+      Block block = blocks.get(number);
       for (int at = block.at(from), limit = limit(block, to); at < limit; at++) {
         if (block.isLive(at) && choice.chooses((int) block.value(Block.SUBJECT, at))) {
           into.set(block, at);
@@ -248,11 +289,12 @@ public final class MessageIndex {
   /** Counts chosen messages from one sequence to another. */
   public long count(long from, long to, Choice choice) {
     long found = 0;
-    for (int number = find(from); number <= end && !isBehind(number, to); number++) {
-      Block block = block(number);
-      if (!choice.mayBeAmong(block)) {
+    for (int number = blocks.find(from); isWithin(number, to); number++) {
+      if (!choice.mayBeAmong(blocks.get(number)) || isPagedBefore(number, from)) {
         continue;
       }
+      number = resident(number, from);
+      Block block = blocks.get(number);
       for (int at = block.at(from), limit = limit(block, to); at < limit; at++) {
         if (block.isLive(at) && choice.chooses((int) block.value(Block.SUBJECT, at))) {
           found++;
@@ -265,8 +307,15 @@ public final class MessageIndex {
   /** Counts messages from a sequence on. */
   public long count(long from) {
     long found = 0;
-    for (int number = find(from); number <= end; number++) {
-      Block block = block(number);
+    for (int number = blocks.find(from); number <= blocks.end(); number++) {
+      if (blocks.get(number) instanceof PagedBlock paged) {
+        if (from <= paged.first() || from > paged.last() || !paged.hasGaps()) {
+          found += from <= paged.first() ? paged.count() : Math.max(0, paged.last() - from + 1);
+          continue;
+        }
+        number = resident(number, from);
+      }
+      Block block = blocks.get(number);
       int count = block.count();
       int at = count == 0 ? 0 : block.at(from);
       if (at == 0) {
@@ -282,17 +331,19 @@ public final class MessageIndex {
 
   /** Looks for the last message with a subject before a sequence. None is before {@code floor}. */
   public boolean previous(long before, long floor, int subject, Entry into) {
-    for (int number = find(before), lowest = find(floor); number >= lowest; number--) {
-      Block block = block(number);
-      if (!block.mayHave(subject)) {
-        continue;
-      }
-      for (int at = block.count() == 0 ? 0 : block.at(before); at-- > 0; ) {
-        if (block.value(Block.SUBJECT, at) == subject && block.isLive(at)) {
-          into.set(block, at);
-          return true;
+    boolean isAboveFloor = true;
+    for (int number = blocks.find(before); number >= blocks.start() && isAboveFloor; number--) {
+      if (blocks.get(number).mayHave(subject) && !blocks.isBehind(number, before - 1)) {
+        number = resident(number, before);
+        Block block = blocks.get(number);
+        for (int at = block.at(before); at-- > 0; ) {
+          if (block.value(Block.SUBJECT, at) == subject && block.isLive(at)) {
+            into.set(block, at);
+            return true;
+          }
         }
       }
+      isAboveFloor = blocks.isBehind(number, floor);
     }
     return false;
   }
@@ -300,18 +351,19 @@ public final class MessageIndex {
   /** Looks for the first message that is not older than a time in ns since 1970. */
   public boolean since(long time, Entry into) {
     long wanted = time >>> TIME_SHIFT;
-    int low = start;
-    int high = end;
+    int low = blocks.start();
+    int high = blocks.end();
     while (low < high) { // the last block that begins before
       int middle = low + high + 1 >>> 1;
-      if (block(middle).count() > 0 && block(middle).value(Block.TIME, 0) < wanted) {
+      if (blocks.get(middle).count() > 0 && blocks.get(middle).value(Block.TIME, 0) < wanted) {
         low = middle;
       } else {
         high = middle - 1;
       }
     }
-    for (int number = low; number <= end; number++) {
-      Block block = block(number);
+    for (int number = low; number <= blocks.end(); number++) {
+      number = resident(number, 0);
+      Block block = blocks.get(number);
       for (int at = 0; at < block.count(); at++) {
         if (block.value(Block.TIME, at) >= wanted && block.isLive(at)) {
           into.set(block, at);
@@ -324,117 +376,65 @@ public final class MessageIndex {
 
   /** Removes a message, and says what it was; false if it is not there. */
   public boolean remove(long sequence, Entry into) {
-    int number = find(sequence);
-    Block block = block(number);
-    int at = block.count() == 0 ? 0 : block.at(sequence);
-    if (at == block.count() || !block.isLive(at) || block.sequence(at) != sequence) {
-      return false;
+    int number = locate(sequence);
+    int at = place(number, sequence);
+    if (at >= 0) {
+      into.set(blocks.get(number), at);
+      blocks.remove(number, at);
     }
-    into.set(block, at);
-    block.remove(at);
-    if (number == end) {
-      if (open.live() == 0) {
-        open.reset();
+    return at >= 0;
+  }
+
+  /** Passes the sequences of the messages at chosen positions, ascending. */
+  public void sequencesAt(LongPredicate positions, LongConsumer each) {
+    for (int number = blocks.start(); number <= blocks.end(); number++) {
+      if (blocks.get(number) instanceof PagedBlock paged) {
+        SealedChunk chunk = paged.chunk;
+        if (IntStream.range(0, chunk.descriptor().count())
+            .noneMatch(ordinal -> positions.test(chunk.position(ordinal, 0)))) {
+          continue;
+        }
+        number = resident(number, 0);
       }
-    } else if (block.live() == 0) {
-      drop(number);
-    } else if (block.live() <= SPARSE / 2) {
-      tidy(number);
-    }
-    return true;
-  }
-
-  private void drop(int number) {
-    packedBytes -= blocks[number].bytes();
-    if (number == start) {
-      blocks[start++] = null;
-      return;
-    }
-    System.arraycopy(blocks, number + 1, blocks, number, end - number - 1);
-    System.arraycopy(firsts, number + 1, firsts, number, end - number - 1);
-    blocks[--end] = null;
-  }
-
-  /** Writes a block anew that is mostly gone, together with a neighbour where that has room. */
-  private void tidy(int number) {
-    int with = number;
-    if (number + 1 < end && isSparse(number, number + 1)) {
-      with = number + 1;
-    } else if (number > start && isSparse(number - 1, number)) {
-      with = number--;
-    } else if (blocks[number].live() > blocks[number].count() / 4) {
-      return;
-    }
-    OpenBlock all = new OpenBlock();
-    all.addAll(blocks[number]);
-    if (with != number) {
-      all.addAll(blocks[with]);
-      drop(with);
-    }
-    repack(number, all);
-    firsts[number] = blocks[number].sequence(0);
-  }
-
-  private void repack(int number, OpenBlock messages) {
-    Block packed = new PackedBlock(messages);
-    packedBytes += packed.bytes() - blocks[number].bytes();
-    blocks[number] = packed;
-  }
-
-  private boolean isSparse(int one, int other) {
-    return blocks[one].live() + blocks[other].live() <= SPARSE;
-  }
-
-  /** Passes the position of every message. */
-  public void positions(LongConsumer each) {
-    for (int number = start; number <= end; number++) {
-      Block block = block(number);
+      Block block = blocks.get(number);
       for (int at = 0; at < block.count(); at++) {
-        if (block.isLive(at)) {
-          each.accept(block.value(Block.POSITION, at));
+        if (block.isLive(at) && positions.test(block.value(Block.POSITION, at))) {
+          each.accept(block.sequence(at));
         }
       }
     }
   }
 
-  /** Forgets all messages. */
-  public void clear() {
-    blocks = new Block[2];
-    firsts = new long[2];
-    start = 0;
-    end = 0;
-    packedBytes = 0;
-    open = new OpenBlock();
+  /**
+   * Forgets all messages.
+   *
+   * @param release takes the position of each, except for paged chunks, which are released whole
+   */
+  public void clear(LongConsumer release) {
+    for (Block block : blocks.clear()) {
+      if (block instanceof PagedBlock paged) {
+        paged.chunk.releaseAll();
+        continue;
+      }
+      for (int at = 0; at < block.count(); at++) {
+        if (block.isLive(at)) {
+          release.accept(block.value(Block.POSITION, at));
+        }
+      }
+    }
   }
 
   /** Gives a message another position, if it is there. */
   public void move(long sequence, long position) {
-    int number = find(sequence);
-    Block block = block(number);
-    int at = block.count() == 0 ? 0 : block.at(sequence);
-    if (at == block.count() || !block.isLive(at) || block.sequence(at) != sequence) {
-      return;
+    int number = locate(sequence);
+    int at = place(number, sequence);
+    if (at >= 0) {
+      blocks.move(number, at, position);
     }
-    if (block != moved) {
-      packMoved();
-      moved = block;
-      movedAt = number;
-    }
-    block.move(at, position);
-  }
-
-  /** Packs the block again whose messages have moved. */
-  private void packMoved() {
-    if (moved != null && movedAt >= start && movedAt < end && blocks[movedAt] == moved) {
-      OpenBlock all = new OpenBlock();
-      all.addAll(moved);
-      repack(movedAt, all);
-    }
-    moved = null;
   }
 
   /** What the index takes on heap, roughly. */
   public long bytes() {
-    return blocks.length * 12L + open.bytes() + packedBytes;
+    return blocks.bytes();
   }
 }

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.messages;
 
+import io.natrium.jetstream.index.IndexPages;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.shared.log.CorruptRecordException;
@@ -23,6 +24,7 @@ public final class MessageReader {
   private final RecordLog log;
   private final long stream;
   private final MessageIndex index;
+  private final IndexPages pages;
   private final LostMessages losses;
   private final Entry entry = new Entry();
   private final Record record = new Record();
@@ -32,6 +34,9 @@ public final class MessageReader {
 
   private boolean isRetrying;
 
+  /** The message whose entry could not be loaded, so that its next read fails without waiting. */
+  private long unindexed;
+
   /** The message whose exact time is known. */
   private long timed;
 
@@ -39,16 +44,31 @@ public final class MessageReader {
   private boolean isTiming;
   private final Runnable timeLoaded = () -> isTiming = false;
 
-  MessageReader(RecordLog log, long stream, MessageIndex index, LostMessages losses) {
+  MessageReader(
+      RecordLog log, long stream, MessageIndex index, IndexPages pages, LostMessages losses) {
     this.log = log;
     this.stream = stream;
     this.index = index;
+    this.pages = pages;
     this.losses = losses;
   }
 
   /** See {@link StoredMessages#load}. */
   public boolean load(long sequence, Runnable whenLoaded) {
-    return !index.get(sequence, entry) || log.load(entry.position, whenLoaded);
+    if (!pages.load(sequence, whenLoaded)) {
+      return false;
+    }
+    unindexed = pageIn(sequence) ? 0 : sequence;
+    return unindexed != 0 || !index.get(sequence, entry) || log.load(entry.position, whenLoaded);
+  }
+
+  private boolean pageIn(long sequence) {
+    try {
+      pages.pageIn(sequence);
+      return true;
+    } catch (IOException e) {
+      return false; // the journal logs the cause, and reports it to the health check
+    }
   }
 
   /** See {@link StoredMessages#read}. */
@@ -59,6 +79,11 @@ public final class MessageReader {
 
   /** Reads likewise, but reports a damaged copy as corrupt even if a replica may repair it. */
   public ReadResult readOwnCopy(long sequence, Record into) {
+    if (unindexed != 0 && unindexed == sequence || !pageIn(sequence)) {
+      unindexed = 0;
+      failed = sequence;
+      return ReadResult.FAILED;
+    }
     if (!index.get(sequence, entry)) {
       return ReadResult.DELETED;
     }
@@ -107,6 +132,9 @@ public final class MessageReader {
   long time(long sequence) {
     if (timed != sequence && !isTiming) {
       isTiming = !loadTime(sequence, timeLoaded);
+    }
+    if (timed != sequence && pages.isPagedOut(sequence)) {
+      return pages.firstTime(sequence);
     }
     return timed == sequence || !index.get(sequence, entry) ? time : entry.time();
   }

@@ -78,7 +78,7 @@ final class MessageSearch {
 
   /** The first message from a sequence on, 0 if there is none. */
   long next(long from) {
-    return index.next(from, entry) ? entry.sequence : 0;
+    return index.next(from);
   }
 
   /** The first chosen message from one sequence to another, 0 if there is none. */

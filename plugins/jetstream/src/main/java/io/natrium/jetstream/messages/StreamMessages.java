@@ -3,6 +3,7 @@ package io.natrium.jetstream.messages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.index.IndexPages;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.jetstream.index.SubjectIndex;
@@ -10,6 +11,8 @@ import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.jetstream.index.SubjectPattern;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.SealedChunk;
+import io.natrium.shared.log.chunk.ChunkSubjects;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import java.util.List;
@@ -34,6 +37,7 @@ public final class StreamMessages implements StoredMessages {
   private final boolean isFile;
   private final SubjectIndex subjects = new SubjectIndex();
   private final MessageIndex index = new MessageIndex();
+  private final IndexPages pages = new IndexPages(index, subjects);
   private final MessageSearch search = new MessageSearch(subjects, index);
   private final Entry entry = new Entry();
   private final Entry removed = new Entry();
@@ -68,7 +72,7 @@ public final class StreamMessages implements StoredMessages {
     this.isFile = storage == Storage.FILE;
     forListener = new Describer(stream, subjects);
     forCallers = new Describer(stream, subjects);
-    reader = new MessageReader(log, stream, index, losses);
+    reader = new MessageReader(log, stream, index, pages, losses);
   }
 
   public void listener(StreamListener newListener) {
@@ -123,6 +127,10 @@ public final class StreamMessages implements StoredMessages {
     return sizes + 2L * FRAMED * number > log.largestBatch(stream);
   }
 
+  public IndexPages pages() {
+    return pages;
+  }
+
   public MessageReader reader() {
     return reader;
   }
@@ -134,14 +142,14 @@ public final class StreamMessages implements StoredMessages {
 
   /** Notes the messages at damaged positions as lost; false if there are none. */
   public boolean damaged(LongPredicate positions) {
-    boolean isHit = false;
-    for (long from = first; index.next(from, entry); from = entry.sequence + 1) {
-      if (positions.test(entry.position)) {
-        losses.add(entry.sequence, entry.sequence);
-        isHit = true;
-      }
-    }
-    return isHit;
+    boolean[] isHit = {false};
+    index.sequencesAt(
+        positions,
+        sequence -> {
+          losses.add(sequence, sequence);
+          isHit[0] = true;
+        });
+    return isHit[0];
   }
 
   /** Time of the last message that was stored, in ns since 1970; 0 if there was none. */
@@ -152,7 +160,7 @@ public final class StreamMessages implements StoredMessages {
   /** What a message counts for the limits; the same as in nats-server. */
   public long size(Message message) {
     long parts = (long) message.subjectLength() + message.headerLength() + message.payloadLength();
-    return isFile ? parts + (message.headerLength() > 0 ? 34 : 30) : parts + 16;
+    return isFile ? IndexPages.size(parts, 1, message.headerLength() > 0 ? 1 : 0) : parts + 16;
   }
 
   /**
@@ -200,6 +208,13 @@ public final class StreamMessages implements StoredMessages {
     index.restore(record.sequence(), position, subject, (int) size, record.time());
     count++;
     bytes += size;
+  }
+
+  /** Takes the messages of a chunk likewise, if {@link #pages} takes it. */
+  public void restore(SealedChunk chunk, ChunkSubjects found) {
+    pages.restore(chunk, found);
+    count += chunk.live();
+    bytes += IndexPages.size(found.bytes(), chunk.live(), found.withHeaders());
   }
 
   /**
@@ -286,7 +301,8 @@ public final class StreamMessages implements StoredMessages {
   }
 
   private void advance() {
-    first = count > 0 && index.next(first, entry) ? entry.sequence : last + 1;
+    long next = count > 0 ? index.next(first) : 0;
+    first = next > 0 ? next : last + 1;
   }
 
   /** Removes the first message. */
@@ -348,8 +364,7 @@ public final class StreamMessages implements StoredMessages {
     long former = count;
     isPurging = true;
     if (before > last) {
-      index.positions(log::release);
-      index.clear();
+      index.clear(log::release);
       subjects.clear();
       withheld.clear();
       count = 0;
@@ -450,7 +465,9 @@ public final class StreamMessages implements StoredMessages {
 
   @Override
   public boolean contains(long sequence) {
-    return index.get(sequence, entry);
+    return pages.isPagedOut(sequence)
+        ? index.next(sequence) == sequence
+        : index.get(sequence, entry);
   }
 
   @Override
@@ -515,7 +532,9 @@ public final class StreamMessages implements StoredMessages {
 
   /** Whether a message is there, and can be read without the disk. */
   public boolean isCached(long sequence) {
-    return index.get(sequence, entry) && log.isCached(entry.position);
+    return !pages.isPagedOut(sequence)
+        && index.get(sequence, entry)
+        && log.isCached(entry.position);
   }
 
   /** The last message up to a sequence of each chosen subject, ascending; {@code max} at most. */

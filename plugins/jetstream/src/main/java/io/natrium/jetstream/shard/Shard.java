@@ -82,7 +82,7 @@ public final class Shard implements Executor {
 
   /** Bytes in flight in all file shards, or in a memory shard, over which publishes wait. */
   private static final long MOST_IN_FLIGHT =
-      Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 32);
+      Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 32);
 
   /** Bytes that a publisher's thread deals with at most. */
   private static final long GUEST_BYTES = 1 << 20;
@@ -149,7 +149,7 @@ public final class Shard implements Executor {
     this.takesGuests = takesGuests;
     maxInFlight = MOST_IN_FLIGHT / fileShards();
     inbox = new Inbox(takesGuests ? MEMORY_SHARDS : fileShards(), fileShards());
-    parking = new Parking(2 * maxInFlight);
+    parking = new Parking(Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16) / fileShards());
     clock = setting.clock();
     turn = new Turn(new Rounds(), threads);
   }

@@ -6,13 +6,17 @@ import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.index.IndexCache;
+import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.shared.log.ApplyError;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
+import io.natrium.shared.log.SealedChunk;
 import io.natrium.shared.log.ShadowStream;
+import io.natrium.shared.log.chunk.ChunkSubjects;
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
@@ -66,6 +70,7 @@ public final class StreamTable implements RecordLog.Applier {
   private final Answers answers;
   private final Listener listener;
   private final Record record = new Record();
+  private final IndexCache indexCache = IndexCache.forHeap();
   private final Map<Long, CompletableFuture<Long>> tickets = new HashMap<>();
   private final List<Done> done = new ArrayList<>();
 
@@ -203,6 +208,7 @@ public final class StreamTable implements RecordLog.Applier {
     end = Math.max(end, at + 1);
     Stream stream = listener.make(number, state);
     streams[at] = stream;
+    stream.messages().pages().use(indexCache, () -> isPaged(stream));
     stream.onSettled(settled::add);
     stream.onDue(time -> listener.alarm(stream, time));
     stream.listener(consumers.add(hosted(stream)));
@@ -211,6 +217,12 @@ public final class StreamTable implements RecordLog.Applier {
       stream.recovered();
       listener.changed(stream);
     }
+  }
+
+  /** A bucket removes anywhere with each put, and has few messages for each subject anyway. */
+  private static boolean isPaged(Stream stream) {
+    long history = stream.config().maxMsgsPerSubject();
+    return history <= 0 || history > SubjectIndex.MAX_SEQUENCES;
   }
 
   private static HostedStream hosted(Stream stream) {
@@ -443,6 +455,25 @@ public final class StreamTable implements RecordLog.Applier {
     if (of != null) {
       of.messages().losses().add(sequence, sequence);
     }
+  }
+
+  @Override
+  public void sealed(SealedChunk chunk) {
+    Stream stream = find(chunk.descriptor().stream());
+    if (stream != null) {
+      stream.messages().pages().sealed(chunk);
+    }
+  }
+
+  @Override
+  public boolean pagesOut(SealedChunk chunk) {
+    Stream stream = find(chunk.descriptor().stream());
+    return stream != null && stream.messages().pages().takes(chunk);
+  }
+
+  @Override
+  public void restore(SealedChunk chunk, ChunkSubjects subjects) {
+    get(chunk.descriptor().stream()).messages().restore(chunk, subjects);
   }
 
   @Override

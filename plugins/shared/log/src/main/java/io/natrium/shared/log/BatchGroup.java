@@ -10,8 +10,8 @@ import java.util.function.LongConsumer;
  */
 final class BatchGroup {
 
-  /** Bytes after which another batch begins; its array may be twice as long. */
-  private static final int LARGE = (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 128);
+  /** Max bytes of a batch with several records. Arrays of this size are used again and again. */
+  private static final int LARGE = 512 << 10;
 
   private final BatchPool pool;
   private final int key;

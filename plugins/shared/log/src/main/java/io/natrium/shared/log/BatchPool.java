@@ -5,23 +5,23 @@ import java.util.ArrayDeque;
 /** Batches to use again. Owner: the thread of the log. */
 final class BatchPool {
 
-  /** One is added to, one forced, one applied; each may have a second one for plain records. */
-  private static final int MOST = 6;
+  /** Bytes of spare batches: as much as a server has in flight. */
+  private static final long MAX_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16);
 
-  /** A larger one is not kept, so that all of them take a tenth of the heap at most. */
-  private static final int LARGEST = (int) Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 64);
+  private final ArrayDeque<Batch> spare = new ArrayDeque<>();
 
-  private final ArrayDeque<Batch> spare = new ArrayDeque<>(MOST);
-
+  private long bytes;
   private boolean isUsed;
 
   Batch take() {
     isUsed = true;
+    bytes -= spare.isEmpty() ? 0 : spare.peek().bytes().length;
     return spare.isEmpty() ? new Batch() : spare.pop();
   }
 
   void give(Batch batch) {
-    if (batch.bytes().length <= LARGEST && spare.size() < MOST) {
+    if (bytes + batch.bytes().length <= MAX_BYTES) {
+      bytes += batch.bytes().length;
       batch.clear();
       spare.push(batch);
     }
@@ -34,6 +34,7 @@ final class BatchPool {
       return false;
     }
     spare.clear();
+    bytes = 0;
     return true;
   }
 }

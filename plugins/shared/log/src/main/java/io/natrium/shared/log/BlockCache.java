@@ -53,14 +53,18 @@ final class BlockCache {
 
   /** Adds an entry, even one that is larger than the cache. Its array is used again after it. */
   void add(Entry entry, byte[] array) {
-    while (size + array.length > capacity && head.newer != head) {
-      remove(head.newer);
-    }
+    makeRoom(array.length);
     entry.array = array;
     addBeside(entry, array.length);
   }
 
-  /** Adds an entry that belongs to the one before it, and so evicts nothing. */
+  void makeRoom(long bytes) {
+    while (size + bytes > capacity && head.newer != head) {
+      remove(head.newer);
+    }
+  }
+
+  /** Adds an entry without an array, and evicts nothing. */
   void addBeside(Entry entry, long bytes) {
     entry.cost = OVERHEAD + bytes;
     size += entry.cost;

@@ -106,6 +106,9 @@ final class Checkpoints {
     if (isAsked) {
       return isPossible();
     }
+    if (isPossible() && garbage() >= 2 * segmentSize + SHARE * size) {
+      return true;
+    }
     long since = writer.written() - end;
     if (!isPossible() || since < Math.min(SHARE * size, 2 * Math.max(segmentSize, size))) {
       return false;
@@ -114,8 +117,7 @@ final class Checkpoints {
     return current != null && current.size >= segmentSize
         || since >= 2 * segmentSize
         || writer.last() - endBatch >= MAX_RECENT_BATCHES
-        || current == null && recent() >= MOST_RECENT
-        || garbage() >= 2 * segmentSize;
+        || current == null && recent() >= MOST_RECENT;
   }
 
   /**

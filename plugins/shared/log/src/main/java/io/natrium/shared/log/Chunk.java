@@ -2,6 +2,7 @@ package io.natrium.shared.log;
 
 import io.natrium.shared.log.chunk.Bytes;
 import io.natrium.shared.log.chunk.ChunkDescriptor;
+import io.natrium.shared.log.chunk.ChunkIndex;
 import io.natrium.shared.log.chunk.Deletions;
 import io.natrium.shared.log.encryption.DataKey;
 import java.util.BitSet;
@@ -28,6 +29,15 @@ final class Chunk {
 
   /** What the cache has of it. */
   ChunkReads.@Nullable Cached cached;
+
+  /** Whether it could take no more messages, so that a merge would only cut it again. */
+  boolean isFull;
+
+  /** Whether only the chunk has the index of its messages. */
+  boolean isPagedOut;
+
+  /** Its index while its messages move, if it was paged out. */
+  @Nullable ChunkIndex movingIndex;
 
   /** Ordinals of released messages; null while there are none, and once all are. */
   private @Nullable BitSet released;

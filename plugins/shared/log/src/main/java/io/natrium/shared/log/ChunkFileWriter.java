@@ -43,6 +43,10 @@ final class ChunkFileWriter {
     ChunkDescriptor descriptor;
     long offset;
     long weight;
+
+    /** Whether it had to end although its stream went on. */
+    boolean wasCut;
+
     private long sequence;
     private long from;
   }
@@ -86,7 +90,7 @@ final class ChunkFileWriter {
     this.keepsHeaders = keepsHeaders;
     largeStream = segmentSize / 16;
     maxFileSize = segmentSize + segmentSize / 2;
-    maxWaiting = Math.min(maxFileSize, Runtime.getRuntime().maxMemory() / 16);
+    maxWaiting = Math.min(maxFileSize, Runtime.getRuntime().maxMemory() / 32);
   }
 
   /** Begins a sealing. */
@@ -242,6 +246,9 @@ final class ChunkFileWriter {
 
     int add(Record record, Encoding encoding, long from) throws IOException {
       if (writer == null || !writer.takes(record.sequence(), encoding.key())) {
+        if (writer != null) {
+          chunk.wasCut = true;
+        }
         endChunk();
         writer =
             new ChunkWriter(stream, encoding.codec(), encoding.key(), keepsHeaders, frames, this);

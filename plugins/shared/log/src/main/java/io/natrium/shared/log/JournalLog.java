@@ -185,14 +185,17 @@ public final class JournalLog implements RecordLog {
     Loads loads = new Loads(timers, resources.readers(), resources.cacheSize());
     segmentReads = new SegmentReads(files, segments, cache, loads, secret);
     chunkReads = new ChunkReads(files, chunks, cache, loads);
+    ChunkIndexes indexes = new ChunkIndexes(files, chunks, cache, loads, applier.keptHeaders());
     writer.begin(secret, recovery.highest(), recovery.last());
-    new Replay(files, chunks, this, applier, maintenance.shredding()).run(recovery, segments);
+    new Replay(files, chunks, indexes, this, applier, maintenance.shredding())
+        .run(recovery, segments);
     if (files.keys().isRotated()) {
       LOG.info("The store has its new key; prev_key is not needed any more");
     }
     isRecovered = true;
     recovery.erasures().forEach(maintenance.housekeeping()::erase);
-    maintenance.begin(resources.budget(), segmentReads, secret);
+    maintenance.begin(
+        resources.budget(), segmentReads, secret, chunk -> applier.sealed(indexes.lend(chunk)));
   }
 
   private final class Writes implements Maintenance.Writes {

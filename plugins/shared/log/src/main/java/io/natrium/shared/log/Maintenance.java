@@ -4,6 +4,7 @@ import io.natrium.shared.log.DiskBudget.Level;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,7 +118,8 @@ final class Maintenance {
   }
 
   /** Begins, once the store is recovered. */
-  void begin(DiskBudget budget, SegmentReads reads, long secret) {
+  void begin(DiskBudget budget, SegmentReads reads, long secret, Consumer<Chunk> onSealed) {
+    sealer.onSealed(onSealed);
     checkpoints.begin();
     chunks.streams().keySet().forEach(planner::grown);
     share = budget.join(this::reviewSoon);
@@ -203,6 +205,7 @@ final class Maintenance {
 
   private void review() {
     reviewed = writer.written();
+    checkpoints.garbageChanged();
     long log = logBytes();
     lowestLog = Math.min(lowestLog, log);
     boolean isLogFull = log > Math.max(maxLogBytes(), lowestLog + 2 * settings.segmentSize());

@@ -1,5 +1,6 @@
 package io.natrium.shared.log;
 
+import io.natrium.shared.log.chunk.ChunkSubjects;
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
@@ -93,6 +94,23 @@ public interface RecordLog extends AutoCloseable {
      * @param positions true for the damaged ones; borrowed for the call
      */
     default void damaged(LongPredicate positions) {}
+
+    /** Says that the messages of a chunk have moved there, or are restored one by one. */
+    default void sealed(SealedChunk chunk) {}
+
+    /** Whether the recovery may restore a chunk as a whole. Its index then stays on disk. */
+    default boolean pagesOut(SealedChunk chunk) {
+      return false;
+    }
+
+    /**
+     * Takes the messages of a chunk that it {@link #pagesOut}, none of which has kept headers.
+     *
+     * @param subjects of the messages that are not released
+     */
+    default void restore(SealedChunk chunk, ChunkSubjects subjects) {
+      throw new IllegalStateException("No chunk was to be paged out");
+    }
 
     /** How chunks are compressed from now on, for the streams that want it. */
     default Map<Long, Codec> codecs() {

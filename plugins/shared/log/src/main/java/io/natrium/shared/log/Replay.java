@@ -2,6 +2,7 @@ package io.natrium.shared.log;
 
 import io.natrium.shared.log.chunk.ChunkIndex;
 import io.natrium.shared.log.chunk.ChunkReader;
+import io.natrium.shared.log.chunk.ChunkSubjects;
 import io.natrium.shared.log.chunk.Frames;
 import io.natrium.shared.log.encryption.KeyRing;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +21,7 @@ final class Replay implements Recovery.Receiver {
 
   private final StoreFiles files;
   private final Chunks chunks;
+  private final ChunkIndexes indexes;
   private final RecordLog log;
   private final RecordLog.Applier applier;
   private final Shredding shredding;
@@ -36,11 +39,13 @@ final class Replay implements Recovery.Receiver {
   Replay(
       StoreFiles files,
       Chunks chunks,
+      ChunkIndexes indexes,
       RecordLog log,
       RecordLog.Applier applier,
       Shredding shredding) {
     this.files = files;
     this.chunks = chunks;
+    this.indexes = indexes;
     this.log = log;
     this.applier = applier;
     this.shredding = shredding;
@@ -98,11 +103,29 @@ final class Replay implements Recovery.Receiver {
       usedKeys.add(chunk.key.id());
     }
     ChunkReader reader = files.reader(chunk, frames);
+    SealedChunk lent = indexes.lend(chunk);
+    boolean pagesOut = applier.pagesOut(lent);
+    boolean isWhole = chunk.live() == chunk.descriptor.count();
+    if (pagesOut && isWhole && restoreAtOnce(lent, reader.subjects())) {
+      return;
+    }
     ChunkIndex index = reader.index(applier.keptHeaders());
     if (reader.isFooterDamaged()) {
       chunks.footerDamaged(chunk.file);
+    } else if (pagesOut && !isWhole && restoreAtOnce(lent, index.subjects(chunk::isLive))) {
+      return;
     }
     restoreEach(chunk, index);
+    applier.sealed(lent);
+  }
+
+  /** Gives a chunk to its stream without a look at each message; false if that cannot be done. */
+  private boolean restoreAtOnce(SealedChunk chunk, @Nullable ChunkSubjects subjects) {
+    boolean isPossible = subjects != null && !subjects.hasKeptHeaders() && chunk.pageOut();
+    if (isPossible) {
+      applier.restore(chunk, subjects);
+    }
+    return isPossible;
   }
 
   private void restoreEach(Chunk chunk, ChunkIndex index) {

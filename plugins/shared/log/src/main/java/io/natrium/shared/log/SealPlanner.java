@@ -193,6 +193,7 @@ final class SealPlanner {
   private boolean isSmall(Chunk chunk) {
     return chunk.liveBytes() < segmentSize / (2 * MERGE_FACTOR)
         && chunk.live() < ChunkDescriptor.MAX_COUNT / MERGE_FACTOR
+        && !chunk.isFull
         && !chunk.file.isDamaged;
   }
 

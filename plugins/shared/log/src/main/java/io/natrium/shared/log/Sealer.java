@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,7 @@ final class Sealer {
   private final Set<Long> erased = new HashSet<>();
 
   private @Nullable Sealing sealing;
+  private Consumer<Chunk> onSealed = chunk -> {};
   private boolean isMoving;
 
   // the next message of the first target, and the sequence and position of the one before it
@@ -62,6 +64,11 @@ final class Sealer {
     this.planner = planner;
     this.applier = applier;
     output = new ChunkFileWriter(files, segmentSize, applier.keptHeaders());
+  }
+
+  /** Sets who is told of a new chunk, once its messages have moved. */
+  void onSealed(Consumer<Chunk> listener) {
+    onSealed = listener;
   }
 
   boolean isBusy() {
@@ -110,9 +117,11 @@ final class Sealer {
       for (NewChunk each : written.chunks) {
         Chunk chunk = chunks.add(file, each.offset, each.descriptor, each.weight);
         targets.add(new Target(chunk, each.moves.position(0)));
+        chunk.isFull = each.wasCut;
         planner.grown(chunk.stream());
       }
     }
+    sealing.indexes().forEach((chunk, index) -> chunk.movingIndex = index);
     isMoving = true;
   }
 
@@ -128,7 +137,9 @@ final class Sealer {
     if (isMoving && targets.isEmpty()) {
       sealing.plan().files().forEach(chunks::rewritten);
       reportDamage(sealing);
+      List<Chunk> sealed = newFiles.stream().flatMap(file -> file.chunks.stream()).toList();
       end();
+      sealed.forEach(onSealed);
     }
     return isMoving;
   }
@@ -180,6 +191,7 @@ final class Sealer {
   /** Ends a sealing that has failed, or whose messages have moved. */
   void end() {
     markSources(sealing.plan(), false);
+    sealing.indexes().keySet().forEach(chunk -> chunk.movingIndex = null);
     newFiles.forEach(file -> file.isBusy = false);
     newFiles.clear();
     erased.clear();

@@ -3,6 +3,7 @@ package io.natrium.shared.log;
 import io.natrium.shared.log.ChunkFileWriter.Encoding;
 import io.natrium.shared.log.ChunkFileWriter.NewFile;
 import io.natrium.shared.log.chunk.BlockTable;
+import io.natrium.shared.log.chunk.ChunkIndex;
 import io.natrium.shared.log.chunk.ChunkMessage;
 import io.natrium.shared.log.chunk.ChunkReader;
 import io.natrium.shared.log.chunk.Codec;
@@ -45,6 +46,9 @@ final class Sealing {
   private final Map<Segment, Long> liveBytes = new HashMap<>();
   private final Map<Chunk, BitSet> deadOrdinals = new HashMap<>();
 
+  /** The chunks that are paged out, whose streams need their indexes for the moves. */
+  private final Map<Chunk, @Nullable ChunkIndex> indexes = new HashMap<>();
+
   private final Map<Chunk, BitSet> damagedMessages = new HashMap<>();
   private @Nullable Segment damagedSegment;
   private List<NewFile> written = List.of();
@@ -69,11 +73,20 @@ final class Sealing {
       deadOffsets.put(segment, segment.dead.copy());
       liveBytes.put(segment, segment.live);
     }
-    plan.runs().forEach(run -> run.forEach(chunk -> deadOrdinals.put(chunk, chunk.released())));
+    for (Chunk chunk : plan.runs().stream().flatMap(List::stream).toList()) {
+      deadOrdinals.put(chunk, chunk.released());
+      if (chunk.isPagedOut) {
+        indexes.put(chunk, null);
+      }
+    }
   }
 
   SealPlan plan() {
     return plan;
+  }
+
+  Map<Chunk, @Nullable ChunkIndex> indexes() {
+    return indexes;
   }
 
   List<NewFile> written() {
@@ -167,6 +180,9 @@ final class Sealing {
     BitSet dead = deadOrdinals.get(chunk);
     Encoding to = encodings.of(chunk.stream(), new Encoding(chunk.descriptor.codec(), chunk.key));
     ChunkReader reader = files.reader(chunk, frames);
+    if (indexes.containsKey(chunk)) {
+      indexes.put(chunk, reader.index(message -> false));
+    }
     BlockTable table = reader.table();
     ChunkMessage found = new ChunkMessage();
     for (int ordinal = dead.nextClearBit(0); ordinal < chunk.descriptor.count(); ) {

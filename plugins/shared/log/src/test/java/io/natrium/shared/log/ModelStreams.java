@@ -2,6 +2,7 @@ package io.natrium.shared.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.shared.log.chunk.Codec;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.Arrays;
@@ -31,6 +32,7 @@ final class ModelStreams implements RecordLog.Applier {
 
   final Map<Long, Stream> streams = new TreeMap<>();
   final Set<Long> damaged = new TreeSet<>();
+  final Map<Long, Codec> codecs = new TreeMap<>();
   RecordLog log;
   int applied;
   int losses;
@@ -194,6 +196,11 @@ final class ModelStreams implements RecordLog.Applier {
                         damaged.add(sequence);
                       }
                     }));
+  }
+
+  @Override
+  public Map<Long, Codec> codecs() {
+    return Map.copyOf(codecs);
   }
 
   /** What is there, without positions. */

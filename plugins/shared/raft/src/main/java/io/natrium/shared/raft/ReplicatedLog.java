@@ -4,6 +4,8 @@ import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
+import io.natrium.shared.log.SealedChunk;
+import io.natrium.shared.log.chunk.ChunkSubjects;
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.raft.GroupJournal.Kind;
 import io.natrium.spi.session.Message;
@@ -427,6 +429,23 @@ public final class ReplicatedLog implements RecordLog {
     @Override
     public void lost(long stream, long sequence) {
       applier.lost(stream, sequence);
+    }
+
+    @Override
+    public void sealed(SealedChunk chunk) {
+      applier.sealed(chunk);
+    }
+
+    @Override
+    public boolean pagesOut(SealedChunk chunk) {
+      Group group = find(chunk.descriptor().stream());
+      return (group == null || !group.log().stored().expectsUpTo(chunk.descriptor().last()))
+          && applier.pagesOut(chunk);
+    }
+
+    @Override
+    public void restore(SealedChunk chunk, ChunkSubjects subjects) {
+      applier.restore(chunk, subjects);
     }
 
     @Override

@@ -108,6 +108,11 @@ final class StoredEntries {
     }
   }
 
+  /** Whether an entry of a checkpoint has a message with a sequence or an earlier one. */
+  boolean expectsUpTo(long sequence) {
+    return expected.keySet().stream().anyMatch(each -> each <= sequence);
+  }
+
   /** Takes a message of a checkpoint; false if no entry has it. */
   boolean restore(long sequence, long position) {
     return !expected.isEmpty() && expected.replace(sequence, position) != null;

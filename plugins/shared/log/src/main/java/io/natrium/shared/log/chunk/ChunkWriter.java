@@ -19,6 +19,9 @@ public final class ChunkWriter {
   /** Max bytes that a message takes in a block beside its subject, headers and payload. */
   private static final int MAX_FRAMING = 36;
 
+  /** Long subjects and kept headers end a chunk early, since an index is read as a whole. */
+  private static final int MAX_INDEX_BYTES = 1 << 20;
+
   private final long stream;
   private final int id = ThreadLocalRandom.current().nextInt();
   private final Codec codec;
@@ -56,7 +59,10 @@ public final class ChunkWriter {
 
   /** Whether a message may be the next one. */
   public boolean takes(long sequence, @Nullable DataKey itsKey) {
-    return count < ChunkDescriptor.MAX_COUNT && sequence > last && itsKey == key;
+    return count < ChunkDescriptor.MAX_COUNT
+        && index.bytes() < MAX_INDEX_BYTES
+        && sequence > last
+        && itsKey == key;
   }
 
   /** Adds a message that the chunk {@link #takes}. */

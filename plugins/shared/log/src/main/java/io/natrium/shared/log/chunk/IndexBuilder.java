@@ -19,6 +19,7 @@ final class IndexBuilder {
   private int[] table = new int[4];
 
   private int subject = -1;
+  private int subjectBytes;
   private int count;
   private long sequence;
   private long time;
@@ -76,6 +77,7 @@ final class IndexBuilder {
     }
     int id = subjects.add(bytes, offset, length);
     table[slot] = id + 1;
+    subjectBytes += length;
     if (2 * subjects.size() > table.length) {
       rehash();
     }
@@ -110,6 +112,11 @@ final class IndexBuilder {
   private static long mix(long value) {
     long odd = 0x9e3779b97f4a7c15L;
     return value * odd ^ Math.multiplyHigh(value, odd);
+  }
+
+  /** Bytes of the subjects and the entries so far. */
+  int bytes() {
+    return subjectBytes + messages.position();
   }
 
   ChunkSubjects subjects() {

@@ -1,0 +1,73 @@
+package io.natrium.jetstream.index;
+
+import io.natrium.shared.log.SealedChunk;
+import java.util.ArrayDeque;
+
+/**
+ * Limits how many entries of sealed messages the streams of a shard keep in memory. The chunks that
+ * came first are paged out first. Owner: the shard.
+ */
+public final class IndexCache {
+
+  /** Chunks that cannot be paged out are passed over, but not without end. */
+  private static final int MAX_REFUSALS = 4;
+
+  private record Resident(IndexPages pages, SealedChunk chunk, int messages) {}
+
+  private static final class Queue {
+    private final ArrayDeque<Resident> residents = new ArrayDeque<>();
+    private final long max;
+    private long messages;
+
+    Queue(long max) {
+      this.max = max;
+    }
+
+    /** Pages others out, and never the chunk that is added. */
+    void add(IndexPages pages, SealedChunk chunk) {
+      int others = residents.size();
+      residents.add(new Resident(pages, chunk, chunk.live()));
+      messages += chunk.live();
+      for (int refusals = 0; messages > max && others > 0 && refusals < MAX_REFUSALS; others--) {
+        Resident oldest = residents.remove();
+        if (oldest.pages().pageOut(oldest.chunk())) {
+          messages -= oldest.messages();
+        } else {
+          residents.add(oldest);
+          refusals++;
+        }
+      }
+    }
+  }
+
+  /** Chunks that have not been paged out yet, so that nobody may need them. */
+  private final Queue fresh;
+
+  /** Chunks that were needed again. */
+  private final Queue used;
+
+  /** Makes a cache for max numbers of messages. */
+  IndexCache(long maxFresh, long maxUsed) {
+    fresh = new Queue(maxFresh);
+    used = new Queue(maxUsed);
+  }
+
+  /** A cache that takes about 5 % of the heap if it is full, at some 8 bytes a message. */
+  public static IndexCache forHeap() {
+    long heap = Runtime.getRuntime().maxMemory();
+    return new IndexCache(Math.min(heap / 1024, 1 << 20), heap / 192);
+  }
+
+  /** Whether a start should read no more entries. */
+  boolean hasEnoughForStart() {
+    return fresh.messages >= fresh.max / 2;
+  }
+
+  void sealed(IndexPages pages, SealedChunk chunk) {
+    fresh.add(pages, chunk);
+  }
+
+  void pagedIn(IndexPages pages, SealedChunk chunk) {
+    used.add(pages, chunk);
+  }
+}

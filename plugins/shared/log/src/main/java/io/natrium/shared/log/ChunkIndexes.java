@@ -1,0 +1,131 @@
+package io.natrium.shared.log;
+
+import io.natrium.shared.log.chunk.ChunkDescriptor;
+import io.natrium.shared.log.chunk.ChunkIndex;
+import io.natrium.shared.log.chunk.Frames;
+import io.natrium.spi.session.Message;
+import java.io.IOException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Lends chunks to their streams, and reads their indexes back. Owner: the log's thread. */
+final class ChunkIndexes {
+
+  /** Stands for the index among the parts of a chunk. */
+  private static final int INDEX = -2;
+
+  /** A guess at the heap that an index takes for a message. */
+  private static final int ENTRY_BYTES = 8;
+
+  private final StoreFiles files;
+  private final Chunks chunks;
+  private final BlockCache cache;
+  private final Loads loads;
+  private final Predicate<Message> keptHeaders;
+
+  ChunkIndexes(
+      StoreFiles files,
+      Chunks chunks,
+      BlockCache cache,
+      Loads loads,
+      Predicate<Message> keptHeaders) {
+    this.files = files;
+    this.chunks = chunks;
+    this.cache = cache;
+    this.loads = loads;
+    this.keptHeaders = keptHeaders;
+  }
+
+  SealedChunk lend(Chunk chunk) {
+    return new Lent(chunk);
+  }
+
+  /** In the cache while its index is loaded and not taken yet. */
+  private final class Lent extends BlockCache.Entry implements SealedChunk {
+    private final Chunk chunk;
+    private @Nullable ChunkIndex loaded;
+
+    Lent(Chunk chunk) {
+      this.chunk = chunk;
+    }
+
+    @Override
+    void evicted() {
+      loaded = null;
+    }
+
+    @Override
+    public ChunkDescriptor descriptor() {
+      return chunk.descriptor;
+    }
+
+    @Override
+    public int live() {
+      return chunk.live();
+    }
+
+    @Override
+    public boolean isLive(int ordinal) {
+      return chunk.isLive(ordinal);
+    }
+
+    @Override
+    public long position(int ordinal, int length) {
+      return chunk.position(ordinal, length);
+    }
+
+    @Override
+    public boolean holds(long position) {
+      return Position.isInChunk(position) && Position.chunk(position) == chunk.slot;
+    }
+
+    @Override
+    public void releaseAll() {
+      chunks.releaseAll(chunk);
+    }
+
+    @Override
+    public boolean pageOut() {
+      ChunkFile file = chunk.file;
+      chunk.isPagedOut = !file.isBusy && !file.isDamaged && !file.hasDamagedFooter;
+      return chunk.isPagedOut;
+    }
+
+    @Override
+    public boolean load(Runnable whenLoaded) {
+      if (loaded != null || chunk.movingIndex != null) {
+        return true;
+      }
+      long bytes = (long) ENTRY_BYTES * chunk.descriptor.count();
+      Loads.Read read =
+          () -> {
+            ChunkIndex index = read();
+            return () -> {
+              if (chunk.isPagedOut) {
+                cache.makeRoom(bytes);
+                cache.addBeside(this, bytes);
+                loaded = index;
+              }
+            };
+          };
+      return loads.await(chunk, INDEX, bytes, read, whenLoaded);
+    }
+
+    private ChunkIndex read() throws IOException {
+      return files.reader(chunk, new Frames()).index(keptHeaders);
+    }
+
+    @Override
+    public ChunkIndex pageIn() throws IOException {
+      ChunkIndex index = loaded == null ? chunk.movingIndex : loaded;
+      if (loaded != null) {
+        cache.remove(this);
+      } else if (index == null) {
+        loads.throwIfFailed(chunk, INDEX);
+        index = read();
+      }
+      chunk.isPagedOut = false;
+      return index;
+    }
+  }
+}
