@@ -85,18 +85,14 @@ public final class SubjectIndex {
 
   /** The number of a subject, {@link #NONE} if it has no messages. */
   public int find(byte[] bytes, int offset, int length) {
-    return isRecent(bytes, offset, length)
-        ? recent
-        : find(hash(bytes, offset, length), bytes, offset, length);
+    if (!isRecent(bytes, offset, length)) {
+      recent = Math.max(NONE, table.find(hash(bytes, offset, length), bytes, offset, length));
+    }
+    return recent;
   }
 
   private boolean isRecent(byte[] bytes, int offset, int length) {
     return recent != NONE && blocks.is(recent, bytes, offset, length);
-  }
-
-  private int find(int hash, byte[] bytes, int offset, int length) {
-    recent = table.find(hash, bytes, offset, length);
-    return recent;
   }
 
   /** The number of a subject, which is given one if it has none. */
@@ -105,11 +101,15 @@ public final class SubjectIndex {
       return recent;
     }
     int hash = hash(bytes, offset, length);
-    int number = find(hash, bytes, offset, length);
-    if (number == NONE) {
-      number = blocks.freeNumber();
-      add(number, hash, bytes, offset, length);
+    int found = table.find(hash, bytes, offset, length);
+    if (found >= 0) {
+      recent = found;
+      return found;
     }
+    int number = blocks.freeNumber();
+    table.add(hash, number, found);
+    add(number, bytes, offset, length);
+    recent = NONE;
     return number;
   }
 
@@ -117,9 +117,8 @@ public final class SubjectIndex {
     return (int) KeyedHash.of(seed, bytes, offset, length);
   }
 
-  private void add(int number, int hash, byte[] bytes, int offset, int length) {
+  private void add(int number, byte[] bytes, int offset, int length) {
     blocks.add(number, bytes, offset, length);
-    table.add(hash, number);
     tokens.added(number);
     size++;
   }
@@ -151,7 +150,9 @@ public final class SubjectIndex {
     inFlight.trim();
     for (int number : inFlight.subjects()) {
       int length = former.load(number);
-      add(number, hash(former.loaded(), 0, length), former.loaded(), 0, length);
+      int hash = hash(former.loaded(), 0, length);
+      table.add(hash, number, table.find(hash, former.loaded(), 0, length));
+      add(number, former.loaded(), 0, length);
     }
   }
 

@@ -44,6 +44,17 @@ final class SubjectTable {
       return at + 1 == length ? 0 : at + 1;
     }
 
+    /** The first slot from one on that is free or has a hash. */
+    int scan(int from, int hash) {
+      long[] own = slots;
+      for (int at = from; at < own.length; at++) {
+        if (own[at] == 0 || hashOf(own[at]) == hash) {
+          return at;
+        }
+      }
+      return scan(0, hash); // there is always a free slot
+    }
+
     void put(long entry) {
       int at = home(hashOf(entry));
       while (slots[at] != 0) {
@@ -79,28 +90,31 @@ final class SubjectTable {
     return (int) (Integer.toUnsignedLong(hash) >>> Integer.SIZE - depth);
   }
 
-  /** The number of a subject, {@link SubjectIndex#NONE} if it has none. */
+  /** The number of a subject; if it has none, a negative value for {@link #add}. */
   int find(int hash, byte[] subject, int offset, int length) {
     Partition part = directory[place(hash)];
     long[] slots = part.slots;
-    for (int at = part.home(hash); slots[at] != 0; at = part.after(at)) {
-      int number = (int) slots[at] - 1;
-      if (hashOf(slots[at]) == hash && texts.is(number, subject, offset, length)) {
-        return number;
-      }
+    int at = part.scan(part.home(hash), hash);
+    while (slots[at] != 0 && !texts.is((int) slots[at] - 1, subject, offset, length)) {
+      at = part.scan(part.after(at), hash);
     }
-    return SubjectIndex.NONE;
+    return slots[at] == 0 ? ~at : (int) slots[at] - 1;
   }
 
-  void add(int hash, int number) {
+  /** Adds a subject that {@link #find} has just missed with a result. */
+  void add(int hash, int number, int miss) {
     Partition part = directory[place(hash)];
-    if (part.isFull() && part.wantedSlots() > MAX_SLOTS) {
+    long entry = (long) hash << Integer.SIZE | number + 1L;
+    if (!part.isFull()) {
+      part.slots[~miss] = entry;
+    } else if (part.wantedSlots() > MAX_SLOTS) {
       split(part, hash);
       part = directory[place(hash)];
-    } else if (part.isFull()) {
+      part.put(entry);
+    } else {
       resize(part);
+      part.put(entry);
     }
-    part.put((long) hash << Integer.SIZE | number + 1L);
     part.count++;
   }
 
