@@ -19,6 +19,7 @@ final class ChronicleJournal implements Journal {
   // owner
   private int number;
   private ChronicleSegment current;
+  private int meanBatch;
 
   ChronicleJournal(Path directory) throws IOException {
     this.directory = directory;
@@ -58,6 +59,7 @@ final class ChronicleJournal implements Journal {
   private void begin(int largest) throws IOException {
     Path file = directory.resolve(SegmentFiles.name(number + 1, "cq4"));
     current = ChronicleSegment.begin(queue(), file, largest);
+    current.meanBatch(meanBatch);
     number++;
     files.begin(number, file, current.channel());
   }
@@ -67,6 +69,7 @@ final class ChronicleJournal implements Journal {
     if (current != null) {
       ChronicleSegment full = current;
       current = null;
+      meanBatch = full.meanBatch();
       try {
         full.close();
       } finally {

@@ -138,6 +138,9 @@ final class ChronicleSegment {
 
   /** Fails on a full disk, before anything is mapped. */
   private static void probe(Path room) throws IOException {
+    if (room.getParent().toFile().getUsableSpace() >= 32 * LOW_SPACE) {
+      return;
+    }
     try {
       Files.write(room, new byte[OWN]);
     } finally {
@@ -162,6 +165,15 @@ final class ChronicleSegment {
 
   FileChannel channel() {
     return channel;
+  }
+
+  /** The moving average of the sizes of batches, which the next segment goes on with. */
+  int meanBatch() {
+    return meanBatch;
+  }
+
+  void meanBatch(int former) {
+    meanBatch = former;
   }
 
   /** Where the last batch ends. */
