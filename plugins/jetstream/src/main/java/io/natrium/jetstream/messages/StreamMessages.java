@@ -26,9 +26,6 @@ public final class StreamMessages implements StoredMessages {
       (int) Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 1024);
   private static final int MOST_ERASED_RANGES = 1024;
 
-  /** The ns between two steps of indexing subjects by token, in which other streams work. */
-  private static final long INDEXING_PAUSE = 10_000_000;
-
   /** Bytes of a record in memory beyond what the limits count. */
   private static final int FRAMED = 28;
 
@@ -86,11 +83,6 @@ public final class StreamMessages implements StoredMessages {
   /** The subjects, with those of messages in flight. */
   public SubjectIndex subjects() {
     return subjects;
-  }
-
-  /** When to call {@link SubjectIndex#indexTokens}, at a time; {@code Long.MAX_VALUE} for never. */
-  public long indexingDue(long now) {
-    return subjects.isIndexingDue() ? now + INDEXING_PAUSE : Long.MAX_VALUE;
   }
 
   /** Number of messages. */

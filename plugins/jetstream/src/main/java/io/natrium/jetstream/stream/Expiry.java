@@ -46,6 +46,9 @@ public final class Expiry {
   /** The ns after which a failed read is repeated. */
   private static final long RETRY_DELAY = 1_000_000_000;
 
+  /** The ns between two steps of indexing subjects by token, in which other streams work. */
+  private static final long INDEXING_PAUSE = 10_000_000;
+
   private final long number;
   private final RecordLog log;
   private final StreamMessages messages;
@@ -277,6 +280,17 @@ public final class Expiry {
     if (maxAge > 0 && time + maxAge + MILLISECOND < alarmed) {
       wanted = Math.min(wanted, time + maxAge + MILLISECOND);
     }
+    want(indexingDue(time));
+  }
+
+  /** Indexes new subjects by token, on the stream's timer; gives the time of the next step. */
+  long indexTokens(long now) {
+    messages.subjects().indexTokens();
+    return indexingDue(now);
+  }
+
+  private long indexingDue(long now) {
+    return messages.subjects().isIndexingDue() ? now + INDEXING_PAUSE : NEVER;
   }
 
   /**

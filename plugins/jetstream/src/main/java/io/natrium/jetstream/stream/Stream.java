@@ -283,13 +283,10 @@ public final class Stream implements PublishTarget {
 
   /** Adds records of what became too old; gives the time at which to look again. */
   public long expire(long now) {
-    messages.subjects().indexTokens();
-    return Math.min(messages.indexingDue(now), runTimers(now));
-  }
-
-  private long runTimers(long now) {
+    long indexingDue = expiry.indexTokens(now);
     long due =
         isEnding() ? NEVER : storedIds.maintain(now, Timestamp.span(config.duplicateWindow()));
+    due = Math.min(due, indexingDue);
     if (!decides()) {
       schedules.tidy();
       return isDeleted ? NEVER : Math.min(due, expiry.forgetIds(now));
@@ -433,7 +430,6 @@ public final class Stream implements PublishTarget {
       messages.keepWithin(config.maxMsgs(), config.maxBytes());
     }
     expiry.noteAge(stored.time());
-    expiry.want(messages.indexingDue(stored.time()));
   }
 
   private void applyHeaders(Record stored, int subject) {
