@@ -324,7 +324,7 @@ final class Housekeeping {
               }
             } catch (IOException e) {
               failure = e;
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | LinkageError e) {
               failure = new IOException(e); // such as from the journal of a plugin
             } finally {
               work.unlock();

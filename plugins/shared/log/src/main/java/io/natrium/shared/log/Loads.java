@@ -118,7 +118,7 @@ final class Loads {
       result = load.read().run();
     } catch (IOException e) {
       result = () -> fail(load, e);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       result = () -> fail(load, new IOException(e)); // such as from the journal of a plugin
     }
     Runnable install = result;

@@ -125,7 +125,7 @@ final class Sealing {
         output.endChunk(run.get(0).stream());
       }
       written = output.finish();
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | LinkageError e) {
       try {
         output.discard();
       } catch (IOException again) {

@@ -79,7 +79,9 @@ class ChunkDamageTest {
         CorruptRecordException.class, () -> store.streams.log.read(position, new Record()));
 
     assertEquals(0, store.run("repair"), store.printed::toString);
-    assertTrue(store.printed.toString().contains("sequences 77 to 77"), store.printed::toString);
+    assertTrue(
+        store.printed.toString(StandardCharsets.UTF_8).contains("sequences 77 to 77"),
+        store.printed::toString);
     assertEquals(1, store.files("quarantine").size());
     streams.streams.get(1L).positions.remove(77L);
     store.assertOpensAs(streams.state());
@@ -175,7 +177,8 @@ class ChunkDamageTest {
 
     assertEquals(1, store.run("check"));
     assertTrue(
-        store.printed.toString().contains("LOST stream 1: sequences"), store.printed::toString);
+        store.printed.toString(StandardCharsets.UTF_8).contains("LOST stream 1: sequences"),
+        store.printed::toString);
     ModelStreams streams = store.open();
     assertTrue(streams.losses > 0 && count(streams) > 3000 && count(streams) < 4000);
     streams.verify();

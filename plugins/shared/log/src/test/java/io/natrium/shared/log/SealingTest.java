@@ -62,7 +62,9 @@ class SealingTest {
     streams.verify();
     store.assertOpensAs(streams.state());
     assertEquals(0, store.run("check"), store.printed::toString);
-    assertTrue(store.printed.toString().startsWith("6000 messages in 2"), store.printed::toString);
+    assertTrue(
+        store.printed.toString(StandardCharsets.UTF_8).startsWith("6000 messages in 2"),
+        store.printed::toString);
   }
 
   @Test
@@ -183,7 +185,7 @@ class SealingTest {
   }
 
   private static long size(long sequence) {
-    return 30 + "subject.0".length() + ModelStreams.length(1, sequence);
+    return 30L + "subject.0".length() + ModelStreams.length(1, sequence);
   }
 
   @Test
