@@ -71,7 +71,7 @@ class ColdStreamTest {
   void shouldRewindASourceToItsLastCopy() {
     StreamFixture it = new StreamFixture(config -> config);
     for (int sequence = 1; sequence <= 4; sequence++) {
-      it.stream.copying().source(copy("s.a", 10 * sequence, ""), it.now);
+      it.stream.copying().source(copy("s.a", 10L * sequence, ""), it.now);
     }
     it.stream.changes().deleteMessage(4, false, 0, it.now);
     it.log.store();
