@@ -21,6 +21,8 @@
         <includes>
           <include>io/natrium/**</include>
           <include>io/microraft/**</include>
+          <include>io/airlift/compress/*.class</include>
+          <include>io/airlift/compress/zstd/**</include>
         </includes>
       </unpackOptions>
     </dependencySet>

@@ -114,6 +114,7 @@
       <includes>
         <include>io.natrium:natrium-log</include>
         <include>io.natrium:natrium-raft</include>
+        <include>io.airlift:aircompressor</include>
       </includes>
       <outputFileNameMapping>natrium-plugin-jetstream-${artifact.artifactId}-${artifact.baseVersion}.${artifact.extension}</outputFileNameMapping>
     </dependencySet>
