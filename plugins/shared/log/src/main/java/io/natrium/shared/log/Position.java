@@ -10,24 +10,25 @@ final class Position {
   private static final int SLOT_SHIFT = 40;
   private static final int SIZE_SHIFT = 32;
 
-  private static final long IN_CHUNK = 1L << 62;
-  private static final int CHUNK_SHIFT = 24;
+  /** A size class that no record has. */
+  private static final long IN_CHUNK = 0xffL << SIZE_SHIFT;
+
   private static final int ORDINAL_SHIFT = 8;
 
   private Position() {}
 
   /** The position of a sealed message whose subject, headers and payload have a length. */
   static long inChunk(int slot, int ordinal, int length) {
-    long place = (long) slot << CHUNK_SHIFT | (long) ordinal << ORDINAL_SHIFT;
+    long place = (long) slot << SLOT_SHIFT | (long) ordinal << ORDINAL_SHIFT;
     return IN_CHUNK | place | sizeClass(RecordFormat.HEADER + length);
   }
 
   static boolean isInChunk(long position) {
-    return position >= IN_CHUNK;
+    return (position & IN_CHUNK) == IN_CHUNK;
   }
 
   static int chunk(long position) {
-    return (int) (position >>> CHUNK_SHIFT);
+    return slot(position);
   }
 
   static int ordinal(long position) {

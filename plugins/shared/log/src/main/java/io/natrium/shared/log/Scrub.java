@@ -57,7 +57,7 @@ final class Scrub implements RecordScanner.Receiver {
 
   /** Whether the record at a position is damaged. */
   boolean hits(long position) {
-    if (Position.slot(position) != segment.slot) {
+    if (Position.isInChunk(position) || Position.slot(position) != segment.slot) {
       return false;
     }
     Map.Entry<Long, Long> range = damaged.floorEntry(Position.offset(position));
