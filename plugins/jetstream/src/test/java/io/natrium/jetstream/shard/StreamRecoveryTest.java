@@ -290,6 +290,7 @@ class StreamRecoveryTest {
         continue;
       }
       StreamMessages messages = stream.messages();
+      messages.read(messages.firstSequence(), record); // the API loads it for its exact time
       all.append(stream.info(false, 0, List.of())).append('\n');
       all.append(SubjectPage.of(messages.subjects(">"), 0, 1000, 1 << 20)).append('\n');
       StoredMessages.Filter every = messages.choice(List.of());
