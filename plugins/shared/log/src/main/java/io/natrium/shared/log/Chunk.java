@@ -5,6 +5,7 @@ import io.natrium.shared.log.chunk.ChunkDescriptor;
 import io.natrium.shared.log.chunk.ChunkIndex;
 import io.natrium.shared.log.chunk.Deletions;
 import io.natrium.shared.log.encryption.DataKey;
+import java.io.IOException;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +118,12 @@ final class Chunk {
   /** Whether the released messages, if any, are the first ones. */
   boolean isReleasedInOrder() {
     return released == null || released.length() == descriptor.count() - live;
+  }
+
+  /** Only a start can count its subjects again without the entries that damage has taken. */
+  IOException lacksEntries() {
+    return new IOException(
+        "Damage in the file " + file + " has taken messages and their index; restart the server");
   }
 
   /** Its share of the file, without that of released messages. An estimate. */

@@ -23,6 +23,8 @@ final class ChunkFile {
   /** Its chunks in order. Those without live messages leave at the next checkpoint. */
   final List<Chunk> chunks = new ArrayList<>(1);
 
+  final Backoff backoff = new Backoff();
+
   int liveChunks;
   Erasing erasing = Erasing.NO;
 

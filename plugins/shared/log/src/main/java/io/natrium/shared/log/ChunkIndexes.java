@@ -7,9 +7,13 @@ import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Lends chunks to their streams, and reads their indexes back. Owner: the log's thread. */
 final class ChunkIndexes {
+
+  private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
 
   /** Stands for the index among the parts of a chunk. */
   private static final int INDEX = -2;
@@ -23,12 +27,17 @@ final class ChunkIndexes {
   private final Loads loads;
   private final Predicate<Message> keptHeaders;
 
+  /** Has a checkpoint written. */
+  private final Runnable onDamage;
+
   ChunkIndexes(
       StoreFiles files,
       Chunks chunks,
       BlockCache cache,
       Loads loads,
-      Predicate<Message> keptHeaders) {
+      Predicate<Message> keptHeaders,
+      Runnable onDamage) {
+    this.onDamage = onDamage;
     this.files = files;
     this.chunks = chunks;
     this.cache = cache;
@@ -123,6 +132,14 @@ final class ChunkIndexes {
       } else if (index == null) {
         loads.throwIfFailed(chunk, INDEX);
         index = read();
+      }
+      if (index.lacksAny(chunk::isLive)) {
+        if (!chunk.file.hasDamagedFooter) {
+          LOG.error("{}: {}", files.directory().path(), chunk.lacksEntries().getMessage());
+          chunks.footerDamaged(chunk.file); // so that the next start does not page it out
+          onDamage.run();
+        }
+        throw chunk.lacksEntries();
       }
       chunk.isPagedOut = false;
       return index;

@@ -26,6 +26,7 @@ final class Chunks {
 
   private static final int DAMAGED = 1;
   private static final int HAS_COPIES = 2;
+  private static final int DAMAGED_FOOTER = 4;
 
   private final KeyRing keys;
   private final NavigableMap<Integer, ChunkFile> files = new TreeMap<>();
@@ -37,6 +38,8 @@ final class Chunks {
 
   /** Files that are being erased or have a damaged footer. */
   private final Set<ChunkFile> flagged = new LinkedHashSet<>();
+
+  private final Set<ChunkFile> busy = new LinkedHashSet<>();
 
   private long bytes;
   private long deadBytes;
@@ -73,6 +76,9 @@ final class Chunks {
     long droppable = deadBytes;
     for (ChunkFile file : flagged) {
       droppable -= file.liveChunks == 0 && file.erasing != Erasing.NO ? file.size : 0;
+    }
+    for (ChunkFile file : busy) {
+      droppable -= file.liveChunks == 0 && file.erasing == Erasing.NO ? file.size : 0;
     }
     return droppable;
   }
@@ -160,6 +166,16 @@ final class Chunks {
     flagged.add(file);
   }
 
+  /** Says whether messages are moving into or out of a file. */
+  void busy(ChunkFile file, boolean isBusy) {
+    file.isBusy = isBusy;
+    if (isBusy) {
+      busy.add(file);
+    } else {
+      busy.remove(file);
+    }
+  }
+
   /** Notes that messages of a file are about to be copied. */
   void copying(ChunkFile file) {
     file.hasCopies = true;
@@ -212,7 +228,8 @@ final class Chunks {
   }
 
   private static void write(ChunkFile file, Bytes to) {
-    to.put((file.isDamaged ? DAMAGED : 0) | (file.hasCopies ? HAS_COPIES : 0));
+    int damage = (file.isDamaged ? DAMAGED : 0) | (file.hasDamagedFooter ? DAMAGED_FOOTER : 0);
+    to.put(damage | (file.hasCopies ? HAS_COPIES : 0));
     to.put(file.erasing.ordinal()).put(file.liveChunks);
     for (Chunk chunk : file.chunks) {
       if (chunk.live() > 0) {
@@ -228,6 +245,9 @@ final class Chunks {
     file.isDamaged = (flags & DAMAGED) != 0;
     if ((flags & HAS_COPIES) != 0) {
       copying(file);
+    }
+    if ((flags & DAMAGED_FOOTER) != 0) {
+      footerDamaged(file);
     }
     file.erasing = Erasing.values()[from.getInt()];
     if (file.erasing != Erasing.NO) {

@@ -52,7 +52,10 @@ public final class DiskBudget {
   /** One log's part. */
   final class Share {
     private final Runnable onChange;
-    private long bytes;
+
+    /** -1 until the log has reported. */
+    private long bytes = -1;
+
     private boolean isFreeing;
 
     private Share(Runnable onChange) {
@@ -63,6 +66,7 @@ public final class DiskBudget {
     Level use(long newBytes) {
       long limit = maxBytes.getAsLong();
       synchronized (DiskBudget.this) {
+        lowest = bytes < 0 ? Long.MAX_VALUE : lowest;
         bytes = newBytes;
         Level now = levelFor(limit);
         if (now != level) {
@@ -104,7 +108,6 @@ public final class DiskBudget {
   synchronized Share join(Runnable onChange) {
     Share share = new Share(onChange);
     shares.add(share);
-    lowest = Long.MAX_VALUE;
     return share;
   }
 

@@ -2,6 +2,7 @@ package io.natrium.shared.log;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,7 +25,9 @@ final class Housekeeping {
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
 
   private static final long FIRST_RETRY = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final long MAX_RETRY = TimeUnit.SECONDS.toNanos(30);
+  private static final long MAX_RETRY = TimeUnit.SECONDS.toNanos(2);
+
+  private static final long LOG_INTERVAL = TimeUnit.SECONDS.toNanos(10);
 
   /** Chunk files that one task deletes, so that a large stream holds up no sealing for long. */
   private static final int DELETED_AT_ONCE = 16;
@@ -49,6 +52,9 @@ final class Housekeeping {
   /** No failed task is tried again before this {@code System.nanoTime()}. */
   private long nextTry = System.nanoTime();
 
+  /** No failure is logged before this time. */
+  private long silentUntil = System.nanoTime();
+
   /** The ns that the last failure has waited. Doubles while tasks fail soon after each other. */
   private long retryDelay;
 
@@ -57,8 +63,9 @@ final class Housekeeping {
 
   private boolean isDeletionFailing;
 
-  /** Whether the last task deleted chunk files, so that a sealing comes first now. */
+  // Whether these have had their turn since the last sealing, for which writes may be waiting.
   private boolean hasDeletedFiles;
+  private boolean hasScrubbed;
 
   private SegmentReads reads;
   private Runnable onProgress = () -> {};
@@ -207,11 +214,19 @@ final class Housekeeping {
     } else if (!isReserveTried) {
       isReserveTried = true;
       run(() -> files.reserve().take(), () -> {});
-    } else if (wantedScrub != null && !segments.order().isEmpty()) {
+    } else if (wantsScrub() && !hasScrubbed) {
       scrubNext(wantedScrub);
-    } else if (!seal() && !unusedFiles.isEmpty() && mayDelete) {
-      deleteFiles();
+    } else if (!seal()) {
+      if (!unusedFiles.isEmpty() && mayDelete) {
+        deleteFiles();
+      } else if (wantsScrub()) {
+        scrubNext(wantedScrub);
+      }
     }
+  }
+
+  private boolean wantsScrub() {
+    return wantedScrub != null && !segments.order().isEmpty();
   }
 
   /** An unused segment in which no erasure is left to do; null if there is none. */
@@ -276,6 +291,7 @@ final class Housekeeping {
   /** Begins a sealing; false if there is none to begin. */
   private boolean seal() {
     hasDeletedFiles = false;
+    hasScrubbed = false;
     Sealing sealing = sealer.isBusy() || !mayRetry() ? null : sealer.begin(secret);
     if (sealing != null) {
       run(
@@ -284,7 +300,7 @@ final class Housekeeping {
             sealer.sealed();
             move();
           },
-          sealer::end);
+          () -> Arrays.stream(sealer.failed()).forEach(this::wakeAfter));
     }
     return sealing != null;
   }
@@ -344,7 +360,10 @@ final class Housekeeping {
     }
     if (failure != null) {
       retryLater();
-      LOG.warn("Cannot tidy the store {}: {}", files.directory().path(), failure.toString());
+      if (System.nanoTime() - silentUntil >= 0) {
+        silentUntil = System.nanoTime() + LOG_INTERVAL;
+        LOG.warn("Cannot tidy the store {}: {}", files.directory().path(), failure.toString());
+      }
     }
     then.run();
     onProgress.run();
@@ -355,8 +374,12 @@ final class Housekeeping {
     retryDelay = now - nextTry > MAX_RETRY ? 0 : retryDelay;
     retryDelay = Math.min(Math.max(FIRST_RETRY, 2 * retryDelay), MAX_RETRY);
     nextTry = now + retryDelay;
+    wakeAfter(retryDelay);
+  }
+
+  private void wakeAfter(long nanos) {
     try {
-      workers.schedule(onProgress, retryDelay, TimeUnit.NANOSECONDS);
+      workers.schedule(onProgress, nanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       isClosed = true; // the server ends
     }
@@ -364,6 +387,7 @@ final class Housekeeping {
 
   private void scrubNext(Runnable onLostState) {
     wantedScrub = null;
+    hasScrubbed = true;
     List<Segment> order = segments.order();
     scrubbed = (scrubbed + 1) % (order.size() + chunks.files().size());
     if (scrubbed < order.size()) {

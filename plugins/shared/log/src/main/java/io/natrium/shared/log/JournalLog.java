@@ -185,7 +185,8 @@ public final class JournalLog implements RecordLog {
     Loads loads = new Loads(timers, resources.readers(), resources.cacheSize());
     segmentReads = new SegmentReads(files, segments, cache, loads, secret);
     chunkReads = new ChunkReads(files, chunks, cache, loads);
-    ChunkIndexes indexes = new ChunkIndexes(files, chunks, cache, loads, applier.keptHeaders());
+    ChunkIndexes indexes =
+        new ChunkIndexes(files, chunks, cache, loads, applier.keptHeaders(), checkpoints::ask);
     writer.begin(secret, recovery.highest(), recovery.last());
     new Replay(files, chunks, indexes, this, applier, maintenance.shredding())
         .run(recovery, segments);

@@ -219,7 +219,8 @@ final class Maintenance {
     boolean isFreeing = false;
     if (isLogFull || level != Level.ROOMY) {
       isFreeing = housekeeping.isFreeing();
-      if (checkpoints.relieves(!isFreeing && (isLogFull || level == Level.FULL))) {
+      if (shredding.hasRewrittenFiles() && level != Level.ROOMY
+          || checkpoints.relieves(!isFreeing && (isLogFull || level == Level.FULL))) {
         checkpoints.ask();
       }
       isFreeing = writer.failure() == null && (isFreeing || checkpoints.isUnderWay());

@@ -113,9 +113,8 @@ final class Recovery {
     applier = receiver;
     restore();
     applier.restored(checkpoint == null || checkpoint.isWhole());
-    int restoreLosses = losses;
     applyRecent();
-    deleteUnknownChunks(checkpoint == null || !checkpoint.isWhole() || losses > restoreLosses);
+    deleteUnknownChunks(checkpoint == null || losses > 0);
     if (losses > 0) {
       LOG.error(
           "The store {} is damaged: records are lost in {} places; see natrium store repair",
@@ -334,12 +333,15 @@ final class Recovery {
       return;
     }
     Set<Integer> present = new HashSet<>();
+    files.chunks().segments().forEach(file -> present.add(file.number()));
+    boolean lacksFiles =
+        chunks.files().values().stream()
+            .anyMatch(file -> !file.chunks.isEmpty() && !present.contains(file.number));
     for (Journal.Segment file : files.chunks().segments()) {
       if (chunks.files().containsKey(file.number())) {
-        present.add(file.number());
         continue;
       }
-      if (isInDoubt) {
+      if (isInDoubt || lacksFiles) {
         LOG.error(
             "No checkpoint knows the chunk file {}; it is kept in {}",
             file.number(),

@@ -79,9 +79,16 @@ final class SealPlanner {
   }
 
   private @Nullable SealPlan flaggedFile() {
+    // An erased file takes its space twice until a checkpoint has let it be wiped and deleted.
+    if (level != Level.ROOMY
+        && (chunks.deadBytes() >= segmentSize
+            || chunks.flagged().stream().anyMatch(file -> file.erasing == Erasing.WIPE))) {
+      return null;
+    }
     for (ChunkFile file : chunks.flagged()) {
-      if (file.erasing == Erasing.REWRITE
-          || file.erasing == Erasing.NO && !file.isDamaged && isAffordable(file.size, file.size)) {
+      boolean isWanted =
+          file.erasing == Erasing.REWRITE || file.erasing == Erasing.NO && !file.isDamaged;
+      if (isWanted && file.backoff.isDue() && isAffordable(file.size - file.garbage(), file.size)) {
         return SealPlan.rewrite(List.of(file), chunks);
       }
     }
@@ -102,16 +109,19 @@ final class SealPlanner {
     long live = 0;
     for (Segment segment : order) {
       newer -= segment.size;
-      if (!isSealable(segment)) {
+      if (!isSealable(segment) || segment.backoff.isLasting() && !segment.backoff.isDue()) {
         continue;
       }
       boolean isDue = isAllDue || segment.isCompacted || newer >= keptSegments * segmentSize;
-      if (!isDue || live > 0 && live + segment.live > segmentSize) {
+      boolean isAlone = segment.backoff.hasFailed();
+      if (!isDue
+          || !segment.backoff.isDue()
+          || live > 0 && (isAlone || live + segment.live > segmentSize)) {
         break;
       }
       if (isAffordable(segment.live, segment.size)) {
         chosen.add(segment);
-        live += segment.live;
+        live += isAlone ? segmentSize : segment.live;
       }
     }
     return chosen.isEmpty() ? null : new SealPlan(chosen, List.of(), List.of());
@@ -124,7 +134,7 @@ final class SealPlanner {
   private @Nullable SealPlan sparseFiles() {
     List<ChunkFile> sparse = new ArrayList<>();
     for (ChunkFile file : chunks.withGarbage()) {
-      if (isSparse(file)) {
+      if (file.backoff.isDue() && isSparse(file)) {
         sparse.add(file);
       }
     }
@@ -132,7 +142,7 @@ final class SealPlanner {
     List<ChunkFile> chosen = new ArrayList<>();
     long live = 0;
     for (ChunkFile file : sparse) {
-      live += file.size - file.garbage();
+      live += file.backoff.hasFailed() ? segmentSize : file.size - file.garbage();
       if (!chosen.isEmpty() && live > segmentSize
           || !isAffordable(file.size - file.garbage(), file.size)) {
         break;
@@ -194,6 +204,7 @@ final class SealPlanner {
     return chunk.liveBytes() < segmentSize / (2 * MERGE_FACTOR)
         && chunk.live() < ChunkDescriptor.MAX_COUNT / MERGE_FACTOR
         && !chunk.isFull
+        && chunk.file.backoff.isDue()
         && !chunk.file.isDamaged;
   }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,9 +98,9 @@ final class Sealer {
     return sealing;
   }
 
-  private static void markSources(SealPlan plan, boolean isBusy) {
+  private void markSources(SealPlan plan, boolean isBusy) {
     plan.segments().forEach(segment -> segment.isBusy = isBusy);
-    plan.sourceFiles().forEach(file -> file.isBusy = isBusy);
+    plan.sourceFiles().forEach(file -> chunks.busy(file, isBusy));
   }
 
   void erased(long position) {
@@ -112,7 +113,7 @@ final class Sealer {
   void sealed() {
     for (NewFile written : sealing.written()) {
       ChunkFile file = chunks.addFile(written.number, written.size);
-      file.isBusy = true;
+      chunks.busy(file, true);
       newFiles.add(file);
       for (NewChunk each : written.chunks) {
         Chunk chunk = chunks.add(file, each.offset, each.descriptor, each.weight);
@@ -188,11 +189,24 @@ final class Sealer {
     ChunkScrub.report(ended.damagedMessages(), files, applier);
   }
 
-  /** Ends a sealing that has failed, or whose messages have moved. */
-  void end() {
+  /**
+   * Ends a sealing that has failed, and returns the ns after which its sources may be tried again.
+   */
+  long[] failed() {
+    SealPlan plan = sealing.plan();
+    end();
+    return Stream.concat(
+            plan.segments().stream().map(segment -> segment.backoff),
+            plan.sourceFiles().distinct().map(file -> file.backoff))
+        .mapToLong(Backoff::fail)
+        .distinct()
+        .toArray();
+  }
+
+  private void end() {
     markSources(sealing.plan(), false);
     sealing.indexes().keySet().forEach(chunk -> chunk.movingIndex = null);
-    newFiles.forEach(file -> file.isBusy = false);
+    newFiles.forEach(file -> chunks.busy(file, false));
     newFiles.clear();
     erased.clear();
     sealing = null;

@@ -181,7 +181,11 @@ final class Sealing {
     Encoding to = encodings.of(chunk.stream(), new Encoding(chunk.descriptor.codec(), chunk.key));
     ChunkReader reader = files.reader(chunk, frames);
     if (indexes.containsKey(chunk)) {
-      indexes.put(chunk, reader.index(message -> false));
+      ChunkIndex index = reader.index(message -> false);
+      if (index.lacksAny(ordinal -> !dead.get(ordinal))) {
+        throw chunk.lacksEntries();
+      }
+      indexes.put(chunk, index);
     }
     BlockTable table = reader.table();
     ChunkMessage found = new ChunkMessage();

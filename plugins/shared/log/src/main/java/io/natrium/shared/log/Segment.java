@@ -36,6 +36,8 @@ final class Segment {
   /** Whether it is being sealed, so that it has to stay. */
   boolean isBusy;
 
+  final Backoff backoff = new Backoff();
+
   /** What the cache has of it. */
   SegmentReads.Page[] pages = {};
 

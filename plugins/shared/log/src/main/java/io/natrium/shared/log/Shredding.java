@@ -51,7 +51,11 @@ final class Shredding {
   }
 
   boolean wantsCheckpoint() {
-    return !erasures.isEmpty() || !deleted.isEmpty() || !rewrittenFiles().isEmpty();
+    return !erasures.isEmpty() || !deleted.isEmpty() || hasRewrittenFiles();
+  }
+
+  boolean hasRewrittenFiles() {
+    return !rewrittenFiles().isEmpty();
   }
 
   /** The chunk files that can be overwritten once a checkpoint says where their messages are. */

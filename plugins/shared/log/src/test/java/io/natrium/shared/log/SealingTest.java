@@ -9,8 +9,11 @@ import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.encryption.KeyFiles;
 import io.natrium.shared.log.encryption.StoreCipher;
+import io.natrium.spi.store.Journal;
+import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -256,6 +259,44 @@ class SealingTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  @Test
+  void goesOnSealingWhileOneFileCannotBeRewritten() throws Exception {
+    store.fill(1, 4000);
+    JournalProvider withBadFile =
+        new JournalProvider() {
+          @Override
+          public String kind() {
+            return "bad";
+          }
+
+          @Override
+          public Journal open(Path directory, long segmentSize) throws IOException {
+            return new ForwardingJournal(new ChunkJournals().open(directory, segmentSize)) {
+              @Override
+              public int read(long position, ByteBuffer into) throws IOException {
+                if (position == Journal.position(1, 0)) {
+                  throw new IOException("Input/output error");
+                }
+                return super.read(position, into);
+              }
+            };
+          }
+        };
+    store.resources = TestLogs.resources(withBadFile, Runnable::run);
+    store.workers = timers;
+    ModelStreams streams = store.open();
+    streams.erase(1, 300);
+    for (int i = 1; i <= 6000; i++) {
+      streams.publish(1);
+      if (i % 100 == 0) {
+        store.commit();
+      }
+    }
+
+    store.owner.runUntil(() -> store.bytes("journal") < 5 * SEGMENT);
+    assertTrue(store.files("chunks").get(0).endsWith("0000000001.chunk"));
   }
 
   @Test

@@ -29,8 +29,10 @@ public final class ChunkIndex {
   private final ChunkSubjects subjects;
   private final byte[] messages;
   private final int count;
+  private final boolean isRebuilt;
 
-  ChunkIndex(ChunkSubjects subjects, byte[] messages, int count) {
+  ChunkIndex(ChunkSubjects subjects, byte[] messages, int count, boolean isRebuilt) {
+    this.isRebuilt = isRebuilt;
     this.subjects = subjects;
     this.messages = messages;
     this.count = count;
@@ -50,6 +52,16 @@ public final class ChunkIndex {
       }
     }
     return chosen;
+  }
+
+  /** Whether damage has taken any of the messages of chosen ordinals together with its entry. */
+  public boolean lacksAny(IntPredicate ordinals) {
+    for (Cursor at = cursor(); isRebuilt && at.next(); ) {
+      if (at.isLost() && ordinals.test(at.ordinal)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A cursor before the first message. */

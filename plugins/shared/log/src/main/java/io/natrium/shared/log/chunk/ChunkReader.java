@@ -171,7 +171,7 @@ public final class ChunkReader {
     ChunkSubjects subjects = subjects();
     Bytes messages = footer(chunk.tableLength() + chunk.subjectsLength(), chunk.messagesLength());
     if (subjects != null && messages != null) {
-      return new ChunkIndex(subjects, messages.array(), chunk.count());
+      return new ChunkIndex(subjects, messages.array(), chunk.count(), false);
     }
     IndexBuilder builder = new IndexBuilder(keepsHeaders);
     ChunkMessage found = new ChunkMessage();

@@ -129,6 +129,6 @@ final class IndexBuilder {
   }
 
   ChunkIndex build() {
-    return new ChunkIndex(subjects, messages.array(), count);
+    return new ChunkIndex(subjects, messages.array(), count, true);
   }
 }
