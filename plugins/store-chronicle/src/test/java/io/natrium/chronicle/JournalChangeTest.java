@@ -8,6 +8,8 @@ import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
+import io.natrium.shared.log.JournalLog;
+import io.natrium.shared.raft.ReplicatedLog;
 import io.natrium.spi.session.InternalClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +62,10 @@ class JournalChangeTest {
 
   @Test
   void keepsStreamsWhereTheyAreAndWritesOnInTheOtherWay() throws Exception {
-    PluginJar.of("jetstream", JetStreamPlugin.class).write(plugins, "jetstream.jar");
+    PluginJar.of("jetstream", JetStreamPlugin.class)
+        .libraryOf(JournalLog.class)
+        .libraryOf(ReplicatedLog.class)
+        .write(plugins, "jetstream.jar");
     try (NatsServer server =
             NatsServer.builder()
                 .configText("jetstream { store_dir: \"" + store + "\", file_shards: 2 }")

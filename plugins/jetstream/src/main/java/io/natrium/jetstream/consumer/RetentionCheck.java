@@ -65,6 +65,13 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
     schedule.remove(this);
   }
 
+  /** Ends what the sweeps have begun, so that a new consumer does not get a part of it. */
+  void finishSweeps() {
+    while (retention == Retention.INTEREST && !sweeps.isEmpty()) {
+      sweepSome();
+    }
+  }
+
   /** A consumer has settled a message. */
   void settled(long sequence) {
     if (retention != Retention.LIMITS && !isNeeded(sequence, false)) {

@@ -222,6 +222,7 @@ final class StreamConsumers implements StreamListener {
     }
     workQueue.check(name, complete);
     requireRoom(complete, 0);
+    retention.finishSweeps();
     FilterGroup group = index.group(filters(complete));
     boolean onePerSubject = config.maxMsgsPerSubject() == 1;
     Start start = Start.of(complete, messages, group.filter(), onePerSubject);

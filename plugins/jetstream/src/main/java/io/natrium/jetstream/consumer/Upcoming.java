@@ -182,9 +182,9 @@ final class Upcoming {
     return count(TURN_STEPS) ? size() : MANY;
   }
 
-  /** Counts with the steps that are left of the turn; true once the size is known. */
+  /** Counts for a while, also if the search has used the turn up; true once the size is known. */
   boolean count() {
-    return place >= 0 || count(stepsLeft());
+    return place >= 0 || count(Math.max(TURN_STEPS / 4, stepsLeft()));
   }
 
   /** Counts for about so many steps; true once the size is known. */

@@ -266,8 +266,11 @@ final class FileShards {
   private final class Log implements ShardSettings.FileLog {
 
     private final int number;
-    private final JournalProvider journals;
     private final ScheduledExecutorService workers;
+
+    /** Null once the log is open: the shard keeps this object, and the plugin may be unloaded. */
+    private @Nullable JournalProvider journals;
+
     private @Nullable JournalLog opened;
 
     Log(int number, JournalProvider journals, ScheduledExecutorService workers) {
@@ -280,18 +283,21 @@ final class FileShards {
     public JournalLog open(Executor owner) throws IOException {
       long whole = JournalLog.Settings.durable().segmentSize();
       long segmentSize = number == META ? MIN_SEGMENT : Math.max(MIN_SEGMENT, whole / sharing);
+      // The meta group is small, and must not wait for the compaction of streams.
+      DiskBudget limit = number == META ? new DiskBudget(() -> -1) : budget;
       opened =
           new JournalLog(
               directory(number),
-              journals,
+              Objects.requireNonNull(journals),
               new JournalLog.Settings(
                   segmentSize,
                   options.syncInterval().toMillis(),
                   options.scrubInterval().toMillis(),
                   options.encryption()),
-              new JournalLog.Resources(chunks, budget, readers, CACHE_SIZE * segmentSize / whole),
+              new JournalLog.Resources(chunks, limit, readers, CACHE_SIZE * segmentSize / whole),
               owner,
               workers);
+      journals = null;
       return opened;
     }
 

@@ -52,10 +52,10 @@ public final class IndexCache {
     used = new Queue(maxUsed);
   }
 
-  /** A cache that takes about 5 % of the heap if it is full, at some 8 bytes a message. */
-  public static IndexCache forHeap() {
+  /** One of some caches that together take about 5 % of the heap, at 8 bytes a message. */
+  public static IndexCache forHeap(int caches) {
     long heap = Runtime.getRuntime().maxMemory();
-    return new IndexCache(Math.min(heap / 1024, 1 << 20), heap / 192);
+    return new IndexCache(Math.min(heap / 1024, 1 << 20) / caches, heap / 192 / caches);
   }
 
   /** Whether a start should read no more entries. */

@@ -97,6 +97,9 @@ public final class IndexPages {
     }
     long first = chunk.descriptor().first();
     long last = chunk.descriptor().last();
+    if (chunk.live() < chunk.descriptor().count() && index.next(0) >= first) {
+      return true; // the stream's limits are removing its messages, which cannot wait for a disk
+    }
     if (!index.isOrdered()) {
       return false;
     }
@@ -159,6 +162,11 @@ public final class IndexPages {
         : null;
   }
 
+  /** The index whose entries these are. */
+  public MessageIndex index() {
+    return index;
+  }
+
   /** Whether looking a sequence up may wait for the disk. */
   public boolean isPagedOut(long sequence) {
     return paged(sequence) != null;
@@ -180,6 +188,17 @@ public final class IndexPages {
     PagedBlock paged = paged(sequence);
     if (paged != null) {
       unpack(paged, paged.chunk.pageIn());
+    }
+  }
+
+  /** Pages a block in if it can be read. */
+  boolean tryRequire(PagedBlock paged) {
+    try {
+      unpack(paged, paged.chunk.pageIn());
+      return true;
+    } catch (IOException e) {
+      LOG.debug("Cannot read {}", describe(paged), e); // the log has reported the cause
+      return false;
     }
   }
 
@@ -226,12 +245,6 @@ public final class IndexPages {
     for (ChunkIndex.Cursor at = stored.cursor(); at.next(); ) {
       if (!chunk.isLive(at.ordinal())) {
         continue;
-      }
-      if (at.isLost()) { // the counts of the subjects cannot be corrected without it
-        throw new ApplyError(
-            describe(paged),
-            new IllegalStateException(
-                "its chunk is damaged. Restart; if this comes again, run natrium store repair"));
       }
       entries.add(
           at.sequence(),

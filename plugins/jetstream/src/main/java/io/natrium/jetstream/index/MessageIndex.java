@@ -222,6 +222,13 @@ public final class MessageIndex {
     return 0;
   }
 
+  /** The last of some messages that follow a stored one without a gap. Needs no disk. */
+  public long endOfRun(long sequence) {
+    return blocks.get(blocks.find(sequence)) instanceof PagedBlock paged && !paged.hasGaps()
+        ? paged.last()
+        : sequence;
+  }
+
   /** Looks for the first message from a sequence on; false if there is none. */
   public boolean next(long from, Entry into) {
     for (int number = blocks.find(from); number <= blocks.end(); number++) {
@@ -391,10 +398,11 @@ public final class MessageIndex {
       if (blocks.get(number) instanceof PagedBlock paged) {
         SealedChunk chunk = paged.chunk;
         if (IntStream.range(0, chunk.descriptor().count())
-            .noneMatch(ordinal -> positions.test(chunk.position(ordinal, 0)))) {
+                .noneMatch(ordinal -> positions.test(chunk.position(ordinal, 0)))
+            || !pages.tryRequire(paged)) {
           continue;
         }
-        number = resident(number, 0);
+        number = blocks.find(paged.first());
       }
       Block block = blocks.get(number);
       for (int at = 0; at < block.count(); at++) {

@@ -19,9 +19,11 @@ public final class Ranges {
     if (messages.count() == messages.lastSequence() - first + 1) {
       return ranges.add(first, messages.lastSequence());
     }
-    MessageIndex.Entry entry = new MessageIndex.Entry();
-    for (long from = first; messages.next(from, entry); from = entry.sequence + 1) {
-      ranges.add(entry.sequence, entry.sequence);
+    MessageIndex index = messages.pages().index();
+    for (long from = index.next(first); from != 0; ) {
+      long to = index.endOfRun(from);
+      ranges.add(from, to);
+      from = index.next(to + 1);
     }
     return ranges;
   }

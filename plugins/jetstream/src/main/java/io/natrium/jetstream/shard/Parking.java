@@ -95,6 +95,8 @@ public final class Parking {
       line.parked.add(new Parked(target, message.copy(), null));
       line.bytes += size;
       bytes += size;
+    } else if (message.replyLength() == 0) {
+      return false; // nobody could be told of a refusal, so its publisher has to be slowed down
     } else {
       target.refuse(message);
     }

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.shard;
 
+import io.natrium.jetstream.index.IndexCache;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.ingest.Parcel;
@@ -165,7 +166,7 @@ public final class Shard implements Executor {
     log = setting.open(this);
     replicas = setting.replicas(this, log);
     log = replicas == null ? log : replicas.log();
-    table = new StreamTable(log, answers, setting.listener(this));
+    table = new StreamTable(log, answers, setting.listener(this), IndexCache.forHeap(fileShards()));
     consumers = setting.consumers(this);
     sources = setting.sources(this);
     table.consumers(consumers);

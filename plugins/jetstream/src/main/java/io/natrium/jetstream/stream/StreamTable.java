@@ -70,7 +70,7 @@ public final class StreamTable implements RecordLog.Applier {
   private final Answers answers;
   private final Listener listener;
   private final Record record = new Record();
-  private final IndexCache indexCache = IndexCache.forHeap();
+  private final IndexCache indexCache;
   private final Map<Long, CompletableFuture<Long>> tickets = new HashMap<>();
   private final List<Done> done = new ArrayList<>();
 
@@ -91,7 +91,8 @@ public final class StreamTable implements RecordLog.Applier {
   /** Why the log stores nothing any more, empty while it does. */
   private volatile String logFailure = "";
 
-  public StreamTable(RecordLog log, Answers answers, Listener listener) {
+  public StreamTable(RecordLog log, Answers answers, Listener listener, IndexCache indexCache) {
+    this.indexCache = indexCache;
     this.log = log;
     this.answers = answers;
     this.listener = listener;

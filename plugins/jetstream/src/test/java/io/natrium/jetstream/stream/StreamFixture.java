@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.index.IndexCache;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.ingest.OpenBatches;
 import io.natrium.jetstream.ingest.Outbox;
@@ -24,7 +25,7 @@ public final class StreamFixture implements StreamTable.Listener {
 
   public final HeldLog log = new HeldLog();
   public final Answers answers = new Answers();
-  final StreamTable table = new StreamTable(log, answers, this);
+  final StreamTable table = new StreamTable(log, answers, this, IndexCache.forHeap(1));
   final FakeClient client = new FakeClient();
   long mostBytes = -1;
   final StorageUsage usage = new StorageUsage(null, (kind, copies) -> mostBytes);
