@@ -20,7 +20,11 @@ with tempfile.TemporaryDirectory() as work:
         for sequence in range(1, 101):
             client.request('s.few' if sequence <= 5 else 's.many', b'%d ' % sequence * 150, {'Number': sequence})
         client.api('STREAM.MSG.DELETE.S', seq=4)
-        time.sleep(3)  # Natrium writes a checkpoint and an index
+        if 'natrium' in sys.argv[2]:  # enough for the log to be sealed, and for a run of message ids
+            client.add_stream('F', subjects=['f'], metadata={'natrium.compression': 'zstd'}, duplicate_window=CENTURY)
+            for sequence in range(1, 5001):
+                client.request('f', b'%5d' % sequence * 200, {'Nats-Msg-Id': sequence})
+        time.sleep(10)  # Natrium seals its log
         client.api('STREAM.MSG.DELETE.S', seq=100, no_erase=True)
         for message, answer in zip(client.fetch('S', 'C', 3), [b'+WPI', b'+ACK', b'-NAK']):
             client.request(message.reply, answer)

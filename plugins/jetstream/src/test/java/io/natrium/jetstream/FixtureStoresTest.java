@@ -125,6 +125,19 @@ class FixtureStoresTest {
     assertRecorded();
   }
 
+  @ParameterizedTest
+  @CsvSource({"natrium-3, ''", "natrium-3, key: new", "natrium-3-encrypted, key: fixture"})
+  void opensAStoreWithChunksAndRunsOfIds(String fixture, String keys) throws IOException {
+    unpack(fixture);
+
+    server.start(keys);
+
+    assertRecorded();
+    assertEquals(5000, server.state("F").number("messages"));
+    assertEquals(" 2500".repeat(200), server.payload("F", 2500));
+    assertEquals(7, server.ask("f", "Nats-Msg-Id: 7", new byte[0]).number("seq"));
+  }
+
   /** Its stream went to three replicas and back, and it has an orphan. Then it started alone. */
   @Test
   void opensTheStoreOfAServerThatHasLeftItsCluster() throws IOException {
