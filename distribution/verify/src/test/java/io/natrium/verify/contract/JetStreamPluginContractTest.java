@@ -8,6 +8,8 @@ import io.natrium.junit.contract.ConfigCase;
 import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
+import io.natrium.shared.log.JournalLog;
+import io.natrium.shared.raft.ReplicatedLog;
 import io.natrium.shared.s2.S2InputStream;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -22,6 +24,8 @@ class JetStreamPluginContractTest extends PluginContractTest {
   protected Path jar() throws IOException {
     return PluginJar.of("jetstream", JetStreamPlugin.class)
         .libraryOf(S2InputStream.class)
+        .libraryOf(JournalLog.class)
+        .libraryOf(ReplicatedLog.class)
         .write(folder(), "jetstream.jar");
   }
 

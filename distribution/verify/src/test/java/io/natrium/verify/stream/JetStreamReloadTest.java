@@ -8,6 +8,8 @@ import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
+import io.natrium.shared.log.JournalLog;
+import io.natrium.shared.raft.ReplicatedLog;
 import io.natrium.shared.s2.S2InputStream;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
@@ -50,6 +52,8 @@ class JetStreamReloadTest {
   void writeJar() throws IOException {
     PluginJar.of("jetstream", JetStreamPlugin.class)
         .libraryOf(S2InputStream.class)
+        .libraryOf(JournalLog.class)
+        .libraryOf(ReplicatedLog.class)
         .write(directory, "jetstream.jar");
   }
 
