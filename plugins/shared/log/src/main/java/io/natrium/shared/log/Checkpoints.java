@@ -158,10 +158,14 @@ final class Checkpoints {
     return isPossible() && freed >= segmentSize / 8 + 2 * size;
   }
 
-  /** True if one would let a chunk file go, or let recent messages be sealed if that is wanted. */
+  /**
+   * True if one would put a sealing into effect, let a chunk file go, or let recent messages be
+   * sealed if that is wanted.
+   */
   boolean tidies(boolean wantsSealing) {
     return isPossible()
         && (chunks.deadBytes() > 0
+            || chunks.hasNewFiles()
             || wantsSealing && segments.order().stream().anyMatch(Checkpoints::isRecentAndLive));
   }
 
@@ -223,6 +227,7 @@ final class Checkpoints {
       dropped = unused;
       droppedFiles = unusedFiles;
       droppedFiles.forEach(chunks::drop);
+      chunks.hasNewFiles(false);
       end = writer.written();
       endBatch = writer.last();
       size = end - begin;

@@ -41,6 +41,7 @@ final class Chunks {
 
   private final Set<ChunkFile> busy = new LinkedHashSet<>();
 
+  private boolean hasNewFiles;
   private long bytes;
   private long deadBytes;
 
@@ -81,6 +82,15 @@ final class Chunks {
       droppable -= file.liveChunks == 0 && file.erasing == Erasing.NO ? file.size : 0;
     }
     return droppable;
+  }
+
+  /** Whether a sealing has added files that no checkpoint has yet. */
+  boolean hasNewFiles() {
+    return hasNewFiles;
+  }
+
+  void hasNewFiles(boolean any) {
+    hasNewFiles = any;
   }
 
   Chunk at(long position) {

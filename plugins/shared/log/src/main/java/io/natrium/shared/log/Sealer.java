@@ -115,6 +115,7 @@ final class Sealer {
       ChunkFile file = chunks.addFile(written.number, written.size);
       chunks.busy(file, true);
       newFiles.add(file);
+      chunks.hasNewFiles(true);
       for (NewChunk each : written.chunks) {
         Chunk chunk = chunks.add(file, each.offset, each.descriptor, each.weight);
         targets.add(new Target(chunk, each.moves.position(0)));
