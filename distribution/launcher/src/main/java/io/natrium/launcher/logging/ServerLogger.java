@@ -21,7 +21,8 @@ final class ServerLogger extends LegacyAbstractLogger {
   ServerLogger(String name, ServerLog log) {
     this.name = name;
     this.log = log;
-    this.ours = name.startsWith("io.natrium.") || name.equals("io.natrium");
+    this.ours =
+        name.startsWith("io.natrium.") || name.equals("io.natrium") || name.startsWith("natrium.");
     this.isChatty = name.startsWith("io.microraft.");
   }
 
