@@ -81,6 +81,13 @@ class ServerLogTest {
   }
 
   @Test
+  void showsTheNoticesOfTheStore() throws Exception {
+    log.configure(settings(0, 0, false, false, false));
+    loggers.getLogger("natrium.jetstream").info("sealing");
+    assertEquals(List.of("[" + pid + "] [INF] sealing"), lines());
+  }
+
+  @Test
   void keepsTheNoticesOfLibrariesForDebugging() throws Exception {
     log.configure(settings(0, 0, false, false, false));
     library.info("no");

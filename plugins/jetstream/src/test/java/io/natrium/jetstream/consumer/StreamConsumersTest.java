@@ -230,6 +230,17 @@ class StreamConsumersTest {
   }
 
   @Test
+  void givesANewConsumerNothingThatASweepWasRemoving() {
+    fillForTwo();
+    consumers.delete("ALL", it.now);
+
+    createDurable("B", "s.b");
+    runAll();
+
+    assertEquals(0, consumers.info("B", it.now).pending());
+  }
+
+  @Test
   void endsASweepWhenAnotherReplicaTakesTheConsumers() {
     fillForTwo();
     consumers.delete("ALL", it.now);
