@@ -1,5 +1,7 @@
 package io.natrium.shared.log;
 
+import io.natrium.spi.session.Message;
+
 /**
  * Parts of segments and chunks in memory; the least recently used go first. Owner: the log's
  * thread.
@@ -8,6 +10,9 @@ final class BlockCache {
 
   /** Heap that an entry takes beside its array, roughly. */
   private static final int OVERHEAD = 128;
+
+  private static final int FIRST_COPY = 4 << 10;
+  private static final int MAX_KEPT_COPY = 2 << 20;
 
   /** Something in the cache. */
   abstract static class Entry {
@@ -32,8 +37,8 @@ final class BlockCache {
         }
       };
 
-  /** The entry that the last record was read from, which may still point at its array. */
-  private Entry lent = head;
+  /** The last message that was read. */
+  private byte[] copy = new byte[FIRST_COPY];
 
   private long size;
 
@@ -78,17 +83,32 @@ final class BlockCache {
     }
   }
 
-  /** Notes that a record points at the array of an entry until the next read. */
-  void lend(Entry entry) {
-    lent = entry;
+  /**
+   * Points a message that lies in an entry at a copy, which lasts until the next call. Streams and
+   * consumers keep their flyweights, and each would keep an array alive that the cache has given
+   * up.
+   */
+  void copyOut(Message message) {
+    int subject = message.subjectLength();
+    int head = subject + message.headerLength();
+    int length = head + message.payloadLength();
+    if (copy.length < length || copy.length > MAX_KEPT_COPY && length <= MAX_KEPT_COPY) {
+      int rounded = Integer.highestOneBit(Math.max(FIRST_COPY, length) - 1) * 2;
+      copy = new byte[length > MAX_KEPT_COPY ? length : rounded];
+    }
+    // In a record and in a block, subject, headers and payload follow each other.
+    System.arraycopy(message.buffer(), message.subjectOffset(), copy, 0, length);
+    message
+        .wrap(copy)
+        .subject(0, subject)
+        .headers(subject, head - subject)
+        .payload(head, length - head);
   }
 
   void remove(Entry entry) {
     unlink(entry);
     size -= entry.cost;
-    if (entry != lent) {
-      arrays.give(entry.array);
-    }
+    arrays.give(entry.array);
     entry.evicted();
   }
 

@@ -203,10 +203,9 @@ final class ChunkReads {
     Block block = cached(chunk, ordinal);
     cache.touch(block);
     cache.touch(block.of);
-    cache.lend(block);
     if (!block.messages.read(ordinal, found)) {
       throw new CorruptRecordException("A block of the file " + chunk.file + " is damaged");
     }
-    into.of(chunk.stream(), found);
+    cache.copyOut(into.of(chunk.stream(), found).message());
   }
 }

@@ -211,9 +211,9 @@ final class SegmentReads {
       page = page(segment(position), pageNumber(position));
     }
     cache.touch(page);
-    cache.lend(page);
     int at = page.indexOf(Position.offset(position));
     RecordFormat.read(page.bytes, at, RecordFormat.getInt(page.bytes, at), into);
+    cache.copyOut(into.message());
   }
 
   private boolean isSound(Page page, long position) {

@@ -2,6 +2,7 @@ package io.natrium.shared.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -92,6 +93,15 @@ class LoadTest {
     assertFalse(load(sequence));
     finishReads();
     assertReadsWithoutDisk(sequence);
+  }
+
+  @Test
+  void lendsNoArrayOfTheCacheToAReader() throws Exception {
+    Record other = new Record();
+    streams.log.read(position(5), record);
+    streams.log.read(position(2000), other);
+
+    assertSame(record.message().buffer(), other.message().buffer());
   }
 
   @Test
