@@ -52,9 +52,13 @@ func (s *server) unfill() {
 }
 
 // tamper changes the outcome of system calls for a while, in the notation of strace's inject.
-func (s *server) tamper(calls, outcome string, length time.Duration) {
-	tracer := exec.Command("strace", "-f", "-qq", "-o", s.path("trace"), "-p", s.pid(),
-		"-e", "trace="+calls, "-e", "signal=none", "-e", "inject="+calls+":"+outcome)
+func (s *server) tamper(calls, outcome string, length time.Duration, files ...string) {
+	arguments := []string{"-f", "-qq", "-o", s.path("trace"), "-p", s.pid(),
+		"-e", "trace=" + calls, "-e", "signal=none", "-e", "inject=" + calls + ":" + outcome}
+	for _, file := range files {
+		arguments = append(arguments, "-P", file)
+	}
+	tracer := exec.Command("strace", arguments...)
 	check(tracer.Start())
 	time.Sleep(length)
 	_ = tracer.Process.Signal(syscall.SIGINT) // it has ended if the server has

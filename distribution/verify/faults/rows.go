@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -182,11 +183,22 @@ func failing(calls string) fault {
 
 // readsFail lasts until every server has led and failed. The restart empties the caches.
 func readsFail(c *cluster, load *workloads) {
+	time.Sleep(outage) // so that the oldest messages are far from those in use
 	killAll(c, load)
 	c.heal()
 	var tracers sync.WaitGroup
 	for _, s := range c.servers {
-		tracers.Go(func() { s.tamper("pread64", "error=EIO", 2*outage) })
+		// Only the store: a JVM that cannot read its own classes crashes.
+		files := must(filepath.Glob(s.path("store/jetstream/natrium/*/0*")))
+		tracers.Go(func() { s.tamper("pread64", "error=EIO", 2*outage, files...) })
+	}
+	// Clients that keep up are served from memory, so ask for old messages too.
+	for end, sequence := time.Now().Add(2*outage), 0; time.Now().Before(end); sequence += 37 {
+		err := request(c.clients[0], "$JS.API.STREAM.MSG.GET.SET", fmt.Sprintf(`{"seq":%d}`, 1+sequence%100), &struct{}{})
+		if err != nil && strings.Contains(err.Error(), "no message found") {
+			panic("a message that cannot be read is reported as missing")
+		}
+		time.Sleep(outage / 20)
 	}
 	tracers.Wait()
 }
