@@ -59,7 +59,7 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
     retention = changed;
   }
 
-  /** Ends all sweeps, because the consumers stop here. Whoever starts them again sweeps anew. */
+  /** Ends all sweeps, because the consumers stop here. Whoever starts them again sweeps too. */
   void cancel() {
     sweeps.clear();
     schedule.remove(this);

@@ -68,7 +68,7 @@ public final class PurgePlan implements RemovalPlan {
     return messages.lastSequence() - messages.count();
   }
 
-  /** How many messages may go. It counts anew only when other removals leave that in doubt. */
+  /** How many messages may go. It recounts only when other removals leave that in doubt. */
   private long surplus() {
     if (purge.keep() == 0) {
       return Long.MAX_VALUE;

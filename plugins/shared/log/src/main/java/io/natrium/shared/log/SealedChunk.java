@@ -29,7 +29,7 @@ public interface SealedChunk {
   /**
    * Says that the stream forgets the entries of its messages.
    *
-   * @return false if the stream has to keep them for now
+   * @return false if the stream has to keep them, because the chunk is moving or damaged
    */
   boolean pageOut();
 

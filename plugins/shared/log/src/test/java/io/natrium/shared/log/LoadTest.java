@@ -105,6 +105,21 @@ class LoadTest {
   }
 
   @Test
+  void dropsThePageOfAnErasedMessageFromTheCache() throws Exception {
+    long erased = position(3999);
+    streams.log.read(erased, record);
+    assertTrue(streams.log.isCached(erased));
+
+    streams.erase(1, 3999);
+    for (int i = 0; i < 2000 && streams.log.isCached(erased); i++) { // until a checkpoint
+      streams.publish(1);
+      store.commit();
+    }
+
+    assertFalse(streams.log.isCached(erased));
+  }
+
+  @Test
   void readsAheadOfAReplay() throws Exception {
     int waits = 0;
     for (long sequence = 1; sequence <= 4000; sequence++) {
