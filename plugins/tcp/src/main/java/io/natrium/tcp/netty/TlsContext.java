@@ -1,5 +1,7 @@
 package io.natrium.tcp.netty;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.natrium.spi.config.OcspPeerOptions;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.transport.TlsInfo;
@@ -24,7 +26,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -38,6 +42,10 @@ public final class TlsContext {
   private static final List<String> SUITES_1_3 =
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
   private static final X509Certificate[] NOBODY = {};
+
+  /** A host name without dots, for which neither Java nor Netty sends SNI by itself. */
+  private static final Pattern SINGLE_LABEL =
+      Pattern.compile("(?!\\d+$)[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
 
   private final SslContext context;
   private final boolean client;
@@ -79,17 +87,20 @@ public final class TlsContext {
     if (material.hasStaples()) {
       builder.enableOcsp(true);
     }
-    X509Certificate[] authorities = material.authorities();
+
     if (!client) {
       // Whom the platform trusts takes long to read, and matters only where clients are asked.
-      X509Certificate[] trusted = spec.asksForCertificate() ? authorities : NOBODY;
+      X509Certificate[] trusted = spec.asksForCertificate() ? material.named() : NOBODY;
       builder.trustManager(ClientTrust.of(trusted, engine)).clientAuth(clientAuth(spec));
     } else if (spec.insecure()) {
       builder
           .trustManager(InsecureTrustManagerFactory.INSTANCE)
           .endpointIdentificationAlgorithm(null);
-    } else if (authorities != null) {
-      builder.trustManager(authorities);
+    } else {
+      X509Certificate[] authorities = material.named();
+      if (authorities != null) {
+        builder.trustManager(authorities);
+      }
     }
     builder.sslProvider(engine.provider()).protocols(protocols(spec));
     if (!spec.cipherSuites().isEmpty()) {
@@ -205,6 +216,11 @@ public final class TlsContext {
       ByteBufAllocator allocator, Executor executor, String host, int port) {
     SSLEngine engine =
         client ? context.newEngine(allocator, host, port) : context.newEngine(allocator);
+    if (client && host != null && SINGLE_LABEL.matcher(host).matches()) {
+      SSLParameters parameters = engine.getSSLParameters();
+      parameters.setServerNames(List.of(new SNIHostName(host.getBytes(US_ASCII))));
+      engine.setSSLParameters(parameters);
+    }
     return new SslHandler(tune(engine), false, executor);
   }
 

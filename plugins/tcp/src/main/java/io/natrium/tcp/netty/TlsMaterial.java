@@ -42,7 +42,15 @@ record TlsMaterial(
 
   /** The authorities, those of the platform where the files name none. */
   List<X509Certificate> trusted() throws TlsMaterialException {
-    return List.of(authorities != null ? authorities : PemFiles.authoritiesOfPlatform());
+    X509Certificate[] named = named();
+    return List.of(named != null ? named : PemFiles.authoritiesOfPlatform());
+  }
+
+  /** The authorities of the files or else of the environment; null leaves it to the platform. */
+  X509Certificate[] named() throws TlsMaterialException {
+    return authorities != null
+        ? authorities
+        : EnvironmentTrust.authorities(System.getenv()).orElse(null);
   }
 
   /** Whether any certificate has to be shown with its status. */
