@@ -10,6 +10,10 @@ public final class Main {
   /** Runs a server, or what else the arguments ask for, and ends the JVM. */
   public static void main(String[] arguments) {
     String[] restored = Secrets.restore(arguments, System.getenv());
+    if (String.join(" ", restored).indexOf('\uFFFD') >= 0) {
+      System.err.println(
+          "An argument is misread: it is not valid UTF-8, or Java runs without a UTF-8 locale such as LC_ALL=C.UTF-8");
+    }
     int status = new Launcher(new Servers(), System.out, System.err).run(restored);
     if (Training.wanted()) {
       System.exit(status); // which writes the archive, and takes its time

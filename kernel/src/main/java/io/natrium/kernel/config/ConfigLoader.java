@@ -27,10 +27,12 @@ public final class ConfigLoader {
 
   /** Loads a configuration to run with. */
   public LoadedConfig load(ConfigOrigin origin) {
-    ConfigMap root = parse(origin);
+    List<String> misread = new ArrayList<>();
+    ConfigMap root = parse(origin, misread);
     Problems problems = new Problems();
     warnOfEmptyFile(origin, root, problems);
     Reading reading = registry.read(overlay.apply(root), problems);
+    warnOfEncodings(misread, problems);
     refuse(root, problems);
     registry.check(reading, problems);
     refuse(root, problems);
@@ -50,10 +52,12 @@ public final class ConfigLoader {
    * @throws ConfigRejectedException when there is an error or a warning
    */
   public LoadedConfig test(ConfigOrigin origin) {
-    ConfigMap root = parse(origin);
+    List<String> misread = new ArrayList<>();
+    ConfigMap root = parse(origin, misread);
     Problems problems = new Problems();
     warnOfEmptyFile(origin, root, problems);
     Reading reading = registry.read(root, problems);
+    warnOfEncodings(misread, problems);
     if (problems.hasErrors() || !problems.warnings().isEmpty()) {
       throw new ConfigRejectedException(speakable(root, problems));
     }
@@ -90,14 +94,25 @@ public final class ConfigLoader {
 
   /** Parses alone. */
   ConfigMap tree(ConfigOrigin origin) {
-    return overlay.apply(parse(origin));
+    return overlay.apply(parse(origin, new ArrayList<>()));
   }
 
-  private ConfigMap parse(ConfigOrigin origin) {
+  private ConfigMap parse(ConfigOrigin origin, List<String> misread) {
     if (origin instanceof ConfigOrigin.File file) {
-      return parser.parseFile(file.path());
+      return parser.parseFile(file.path(), misread);
     }
-    return parser.parseText(((ConfigOrigin.Text) origin).text());
+    return parser.parseText(((ConfigOrigin.Text) origin).text(), misread);
+  }
+
+  /** A wrong encoding fails nothing by itself, but may be the cause of the errors. */
+  private static void warnOfEncodings(List<String> misread, Problems problems) {
+    for (String text : misread) {
+      if (problems.hasErrors()) {
+        problems.warning(Position.none(), text);
+      } else {
+        problems.advice(Position.none(), text);
+      }
+    }
   }
 
   private static void warnOfEmptyFile(ConfigOrigin origin, ConfigMap root, Problems problems) {

@@ -7,8 +7,10 @@ import io.natrium.spi.config.Position;
 import java.io.File;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -41,12 +43,29 @@ public final class ConfigParser {
 
   /** Parses a file. */
   public ConfigMap parseFile(String path) {
-    return new Run().file(path);
+    return parseFile(path, new ArrayList<>());
+  }
+
+  /** Parses a file, and adds a text to {@code misread} for each input in a wrong encoding. */
+  ConfigMap parseFile(String path, List<String> misread) {
+    try {
+      return new Run(misread).file(path);
+    } catch (ConfigException e) {
+      if (misread.isEmpty()) {
+        throw e;
+      }
+      throw new ConfigException(
+          e.position(), e.text() + " (" + String.join("; ", misread) + ")", e);
+    }
   }
 
   /** Parses text. Includes are relative to the working directory. */
   public ConfigMap parseText(String text) {
-    return new Run().parse(text, "");
+    return parseText(text, new ArrayList<>());
+  }
+
+  ConfigMap parseText(String text, List<String> misread) {
+    return new Run(misread).parse(text.startsWith("\uFEFF") ? text.substring(1) : text, "");
   }
 
   /** One call: remembers what is being included and looked up, to find cycles. */
@@ -54,6 +73,17 @@ public final class ConfigParser {
 
     private final Set<String> openFiles = new LinkedHashSet<>();
     private final Set<String> openVariables = new HashSet<>();
+    private final List<String> misread;
+
+    Run(List<String> misread) {
+      this.misread = misread;
+    }
+
+    private void warn(String text) {
+      if (!misread.contains(text)) {
+        misread.add(text);
+      }
+    }
 
     ConfigMap file(String path) {
       String identity = normalize(path);
@@ -68,7 +98,7 @@ public final class ConfigParser {
       }
       openFiles.add(identity);
       try {
-        return parse(source.read(path), path);
+        return parse(source.read(path, warning -> warn(path + ": " + warning)), path);
       } finally {
         openFiles.remove(identity);
       }
@@ -145,6 +175,12 @@ public final class ConfigParser {
       Optional<String> text = source.environment(name);
       if (text.isEmpty()) {
         return Optional.empty();
+      }
+      if (text.get().indexOf('\uFFFD') >= 0) {
+        warn(
+            "the environment variable "
+                + name
+                + " is misread: it is not valid UTF-8, or Java runs without a UTF-8 locale such as LC_ALL=C.UTF-8");
       }
       if (!openVariables.add(name)) {
         throw new ConfigException(position, CYCLE);

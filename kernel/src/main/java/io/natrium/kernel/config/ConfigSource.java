@@ -1,14 +1,15 @@
 package io.natrium.kernel.config;
 
 import io.natrium.spi.config.Position;
+import io.natrium.spi.config.TextFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Where the parser finds files and environment variables, so that an embedding program or a test
@@ -22,6 +23,11 @@ public interface ConfigSource {
    * @throws ConfigException with a message for the user
    */
   String read(String path);
+
+  /** Reads a file, and tells {@code warnings} if it is not valid in its encoding. */
+  default String read(String path, Consumer<String> warnings) {
+    return read(path);
+  }
 
   /** Looks up an environment variable. */
   Optional<String> environment(String name);
@@ -40,6 +46,17 @@ public interface ConfigSource {
 
     @Override
     public String read(String path) {
+      return decode(path).text();
+    }
+
+    @Override
+    public String read(String path, Consumer<String> warnings) {
+      TextFile file = decode(path);
+      file.warning().ifPresent(warnings);
+      return file.text();
+    }
+
+    private static TextFile decode(String path) {
       try {
         Path file = Path.of(path);
         if (Files.isDirectory(file)) {
@@ -48,8 +65,15 @@ public interface ConfigSource {
         if (Files.size(file) > MAX_BYTES) {
           throw unreadable("read", path, "file is larger than 256 MiB", null);
         }
-        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-      } catch (NoSuchFileException | InvalidPathException e) {
+        return TextFile.of(Files.readAllBytes(file));
+      } catch (InvalidPathException e) {
+        boolean ascii = path.chars().allMatch(each -> each < 0x80);
+        String reason =
+            ascii
+                ? "no such file or directory"
+                : "the name needs a UTF-8 locale, such as LC_ALL=C.UTF-8";
+        throw unreadable("open", path, reason, e);
+      } catch (NoSuchFileException e) {
         throw unreadable("open", path, "no such file or directory", e);
       } catch (AccessDeniedException e) {
         throw unreadable("open", path, "permission denied", e);

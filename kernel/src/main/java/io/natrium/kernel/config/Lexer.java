@@ -156,7 +156,7 @@ final class Lexer extends ValueLexer {
       }
       next();
     }
-    emit(TokenKind.KEY);
+    emitName(TokenKind.KEY, quote);
     next();
     return skipTo(inMap ? this::mapKeyEnd : this::keyEnd);
   }

@@ -1,5 +1,6 @@
 package io.natrium.kernel.config;
 
+import io.natrium.spi.config.TextFile;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -161,7 +162,19 @@ abstract class LexerInput {
     start = position;
   }
 
+  final void endEscape(String text) {
+    escaped.writeBytes(text.getBytes(StandardCharsets.UTF_8));
+    start = position;
+  }
+
   // ---- results
+
+  /** Emits a key or an include. Of their backslashes only JSON's escapes in double quotes count. */
+  final void emitName(TokenKind kind, int quote) {
+    String name = quote == '"' ? TextFile.unescape(collected()) : collected();
+    ready.add(new Token(kind, name, line, tokenStart - tokenColumnBase));
+    ignore();
+  }
 
   final void emit(TokenKind kind) {
     String text = collected();

@@ -121,7 +121,10 @@ abstract class ValueLexer extends LexerInput {
     if (c == 'x') {
       return this::hexEscape;
     }
-    int known = "tnr\"\\".indexOf(c);
+    if (c == 'u') {
+      return this::unicodeEscape;
+    }
+    int known = "tnr\"\\/".indexOf(c);
     if (known < 0) {
       return error(
           "Invalid escape character '"
@@ -129,7 +132,7 @@ abstract class ValueLexer extends LexerInput {
               + "'. Only the following escape characters are allowed: \\xXX, \\t, \\n, \\r, \\\","
               + " \\\\.");
     }
-    endEscape("\t\n\r\"\\".charAt(known));
+    endEscape("\t\n\r\"\\/".charAt(known));
     return afterEscape;
   }
 
@@ -145,6 +148,38 @@ abstract class ValueLexer extends LexerInput {
     }
     endEscape(hexDigit(high) << 4 | hexDigit(low));
     return afterEscape;
+  }
+
+  /** A character beyond U+FFFF is two escapes, as in JSON. */
+  private State unicodeEscape() {
+    int first = codeUnit();
+    if (first < 0) {
+      return error("Expected four hexadecimal digits after '\\u'; write a backslash as \\\\");
+    }
+    String text = String.valueOf((char) first);
+    if (Character.isSurrogate((char) first)) {
+      int second = next() == '\\' && next() == 'u' ? codeUnit() : -1;
+      if (second < 0 || !Character.isSurrogatePair((char) first, (char) second)) {
+        return error("Expected a surrogate pair, but '\\u%04x' stands alone".formatted(first));
+      }
+      text += (char) second;
+    }
+    endEscape(text);
+    return afterEscape;
+  }
+
+  /** Reads four hex digits; -1 if they are none. */
+  private int codeUnit() {
+    int unit = 0;
+    for (int i = 0; i < 4; i++) {
+      int digit = hexDigit(peek());
+      if (digit < 0) {
+        return -1;
+      }
+      unit = unit << 4 | digit;
+      next();
+    }
+    return unit;
   }
 
   private static int hexDigit(int c) {
@@ -337,7 +372,11 @@ abstract class ValueLexer extends LexerInput {
         return error("Unexpected EOF in " + (quote == '"' ? "double " : "") + "quoted include");
       }
     }
-    return closeQuote(TokenKind.INCLUDE);
+    backup();
+    emitName(TokenKind.INCLUDE, quote);
+    next();
+    ignore();
+    return pop();
   }
 
   private State bareInclude() {

@@ -1,25 +1,28 @@
 package io.natrium.opentelemetry;
 
+import io.natrium.spi.config.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The receiver of OTLP requests. Immutable. */
 record Collector(ExportOptions options, Optional<SSLSocketFactory> tls) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
 
   /** Shorter than the time for which the server waits for the threads of a plugin. */
   private static final int TIMEOUT_MILLIS = 3000;
@@ -31,10 +34,10 @@ record Collector(ExportOptions options, Optional<SSLSocketFactory> tls) {
     if (options.caFile().isEmpty()) {
       return new Collector(options, Optional.empty());
     }
-    try (InputStream pem = Files.newInputStream(Path.of(options.caFile()))) {
+    try {
       KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
       authorities.load(null, null);
-      for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+      for (Certificate each : TextFile.readCertificates(Path.of(options.caFile()), LOG::warn)) {
         authorities.setCertificateEntry("ca" + authorities.size(), each);
       }
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");

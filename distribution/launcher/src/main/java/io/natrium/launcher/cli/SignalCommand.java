@@ -1,5 +1,6 @@
 package io.natrium.launcher.cli;
 
+import io.natrium.spi.config.TextFile;
 import io.natrium.spi.wire.Quoted;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -104,7 +105,7 @@ public final class SignalCommand {
       return target;
     }
     try {
-      return Files.readString(Path.of(target)).strip();
+      return TextFile.of(Files.readAllBytes(Path.of(target))).text().strip();
     } catch (IOException | InvalidPathException e) {
       return target; // no readable file: the process id itself, or an error of its own
     }

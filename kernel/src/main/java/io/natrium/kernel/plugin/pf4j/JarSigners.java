@@ -1,16 +1,15 @@
 package io.natrium.kernel.plugin.pf4j;
 
 import io.natrium.kernel.plugin.source.PluginRefused;
+import io.natrium.spi.config.TextFile;
 import io.natrium.spi.wire.Quoted;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.CodeSigner;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Set;
@@ -20,6 +19,8 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks that a trusted certificate has signed all of a jar, as {@code jarsigner} does. A
@@ -33,6 +34,7 @@ public final class JarSigners {
    */
   public static final String PROPERTY = "natrium.plugins.signers";
 
+  private static final Logger LOG = LoggerFactory.getLogger(JarSigners.class);
   private static final Pattern SIGNATURE_FILE = Pattern.compile("META-INF/[^/]+\\.(SF|RSA|DSA|EC)");
 
   private JarSigners() {}
@@ -93,8 +95,8 @@ public final class JarSigners {
   }
 
   private static Collection<? extends Certificate> read(String signers) throws PluginRefused {
-    try (InputStream pem = Files.newInputStream(Path.of(signers))) {
-      return CertificateFactory.getInstance("X.509").generateCertificates(pem);
+    try {
+      return TextFile.readCertificates(Path.of(signers), LOG::warn);
     } catch (IOException | CertificateException e) {
       throw new PluginRefused("the certificates of " + PROPERTY + " cannot be read: " + e);
     }

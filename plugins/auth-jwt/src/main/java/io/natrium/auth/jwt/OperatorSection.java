@@ -1,7 +1,5 @@
 package io.natrium.auth.jwt;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.shared.jwt.AccountClaims;
 import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.Ed25519Check;
@@ -16,10 +14,10 @@ import io.natrium.spi.config.ConfigView;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
+import io.natrium.spi.config.TextFile;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.nkey.PublicNkey;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,8 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Reads the operators and where the tokens of accounts come from. Texts of errors are the
@@ -42,10 +38,6 @@ final class OperatorSection implements ConfigSection<OperatorOptions> {
   };
   private static final String[] KEYS = {"trusted", "trusted_keys"};
   private static final String[] RESOLVER = {"resolver", "account_resolver", "accounts_resolver"};
-
-  /** A token between lines of dashes, as tools write it into files. */
-  private static final Pattern DECORATED =
-      Pattern.compile("-{3,}.*-{3,}\\r?\\n([\\w\\-.=]+)\\r?\\n-{3,}.*-{3,}");
 
   private final Runnable reloaded;
 
@@ -130,10 +122,11 @@ final class OperatorSection implements ConfigSection<OperatorOptions> {
       String written, Position position, Problems problems) {
     try {
       String token =
-          written.startsWith("eyJ") ? written : Files.readString(Path.of(written), UTF_8);
-      Matcher decorated = DECORATED.matcher(token);
-      String plain = decorated.find() ? decorated.group(1) : token.strip();
-      return Optional.of(OperatorClaims.read(plain, Ed25519Check::isGood));
+          written.startsWith("eyJ")
+              ? written
+              : TextFile.readKeys(Path.of(written), warning -> problems.advice(position, warning));
+
+      return Optional.of(OperatorClaims.read(TokenText.of(token), Ed25519Check::isGood));
     } catch (IOException | InvalidPathException unreadable) {
       problems.error(
           position, "error parsing operator JWT: cannot read " + written + " (" + unreadable + ")");

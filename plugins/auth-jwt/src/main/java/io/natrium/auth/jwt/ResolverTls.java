@@ -1,12 +1,9 @@
 package io.natrium.auth.jwt;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.natrium.spi.config.CertificatePair;
+import io.natrium.spi.config.TextFile;
 import io.natrium.spi.config.TlsOptions;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -14,7 +11,6 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -38,10 +34,13 @@ import org.bouncycastle.asn1.ASN1TaggedObject;
 import org.bouncycastle.asn1.DERNull;
 import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.DERSequence;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** How connections to the resolver's web server are encrypted. Thread: any that may read files. */
 final class ResolverTls {
 
+  private static final Logger LOG = LoggerFactory.getLogger(ResolverTls.class);
   private static final char[] NO_PASSWORD = {};
 
   private static final Pattern KEY =
@@ -93,9 +92,7 @@ final class ResolverTls {
 
   private static Collection<? extends Certificate> certificates(String file)
       throws IOException, GeneralSecurityException {
-    try (InputStream in = Files.newInputStream(Path.of(file))) {
-      return CertificateFactory.getInstance("X.509").generateCertificates(in);
-    }
+    return TextFile.readCertificates(Path.of(file), LOG::warn);
   }
 
   private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
@@ -140,7 +137,7 @@ final class ResolverTls {
   }
 
   private static PrivateKey key(String file) throws IOException, GeneralSecurityException {
-    Matcher block = KEY.matcher(Files.readString(Path.of(file), ISO_8859_1));
+    Matcher block = KEY.matcher(TextFile.readKeys(Path.of(file), LOG::warn));
     if (!block.find()) {
       throw new GeneralSecurityException(file + " holds no unencrypted private key in PEM form");
     }

@@ -3,6 +3,7 @@ package io.natrium.auth.jwt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.shared.jwt.SignedToken;
+import io.natrium.spi.config.TextFile;
 import io.natrium.spi.nkey.PublicNkey;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
@@ -24,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A directory with a file for the token of each account, named as nats-server names them. Thread:
@@ -31,8 +34,12 @@ import java.util.stream.Stream;
  */
 final class TokenDirectory {
 
+  private static final Logger LOG = LoggerFactory.getLogger(TokenDirectory.class);
   private static final String EXTENSION = ".jwt";
   private static final int DIGEST = 32;
+
+  /** Enough to see that a token is too long, at four bytes a character. */
+  private static final int MAX_FILE_BYTES = 4 * (SignedToken.LONGEST + 2);
 
   /** What is known of a file. */
   private record Held(byte[] digest, Instant used) {}
@@ -76,7 +83,9 @@ final class TokenDirectory {
   /** What a file holds. Damage shows when the token is checked, and concerns that account alone. */
   private static String text(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return new String(in.readNBytes(SignedToken.LONGEST + 1), UTF_8).strip();
+      TextFile decoded = TextFile.of(in.readNBytes(MAX_FILE_BYTES));
+      decoded.warning().ifPresent(warning -> LOG.warn("{}: {}", file, warning));
+      return TokenText.of(TextFile.unescape(decoded.text()));
     }
   }
 

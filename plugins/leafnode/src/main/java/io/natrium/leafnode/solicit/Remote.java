@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,7 @@ final class Remote {
   /** If all servers have lost the hub, each leader still serves the site for a while. */
   private static final long HANDOVER_PAUSE = TimeUnit.SECONDS.toNanos(10);
 
+  private final AtomicBoolean warnedOfEncoding = new AtomicBoolean();
   private final LocalServer server;
   private final DialThread thread;
   private final LeaderHandover leaders;
@@ -125,7 +127,10 @@ final class Remote {
     }
     try {
       LOG.debug("Trying to connect as leafnode to remote server on {}", url);
-      connect(url, new SolicitedConnection(server, this, url, UserKey.of(options.name())));
+      connect(
+          url,
+          new SolicitedConnection(
+              server, this, url, UserKey.of(options.name(), this::warnOfEncoding)));
     } catch (IOException | GeneralSecurityException | RuntimeException failure) {
       failed(url, failure.getMessage());
     }
@@ -236,6 +241,13 @@ final class Remote {
     SolicitedConnection now = connection;
     if (now != null) {
       now.close(CloseReason.CLIENT_CLOSED.text());
+    }
+  }
+
+  /** The credentials are read for each attempt to connect. */
+  private void warnOfEncoding(String warning) {
+    if (!warnedOfEncoding.getAndSet(true)) {
+      LOG.warn("{}", warning);
     }
   }
 }

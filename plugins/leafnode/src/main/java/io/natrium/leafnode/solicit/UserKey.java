@@ -1,9 +1,9 @@
 package io.natrium.leafnode.solicit;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.leafnode.config.RemoteOptions;
+import io.natrium.spi.config.TextFile;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.nkey.PublicNkey;
 import java.io.IOException;
@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -49,7 +50,7 @@ final class UserKey {
   }
 
   /** The key of a remote, empty if it has none. Each call reads the file, which may be renewed. */
-  static Optional<UserKey> of(RemoteOptions.Name remote)
+  static Optional<UserKey> of(RemoteOptions.Name remote, Consumer<String> warnings)
       throws IOException, GeneralSecurityException {
     if (remote.credentials().isEmpty()) {
       return remote.seed().isEmpty()
@@ -62,7 +63,7 @@ final class UserKey {
     }
     List<String> blocks =
         BLOCK
-            .matcher(Files.readString(file, ISO_8859_1))
+            .matcher(TextFile.readKeys(file, warnings))
             .results()
             .map(block -> block.group(1))
             .toList();

@@ -1,6 +1,7 @@
 package io.natrium.tcp.netty;
 
 import io.natrium.spi.config.CertificatePair;
+import io.natrium.spi.config.TextFile;
 import io.natrium.tcp.ocsp.Der;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -25,10 +26,13 @@ import java.util.List;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads certificates and private keys from PEM files. Thread: any that may block. */
 final class PemFiles {
 
+  private static final Logger LOG = LoggerFactory.getLogger(PemFiles.class);
   private static final long MAX_SIZE = 4 * 1024 * 1024;
   private static final String BEGIN = "-----BEGIN ";
   private static final String DASHES = "-----";
@@ -192,7 +196,7 @@ final class PemFiles {
       if (Files.size(path) > MAX_SIZE) {
         throw new TlsMaterialException(file + " is too large for a PEM file");
       }
-      return Files.readString(path, StandardCharsets.ISO_8859_1);
+      return TextFile.readKeys(path, LOG::warn);
     } catch (TlsMaterialException e) {
       throw e;
     } catch (NoSuchFileException e) {

@@ -113,6 +113,13 @@ class RewriteTest {
   }
 
   @Test
+  void opensWithAKeyThatWasMisreadWithoutALocale() throws Exception {
+    String state = fill(Encryption.of("gr\uFFFD\uFFFDn"));
+    assertOpens(Encryption.of("grün"), state);
+    assertRefused(Encryption.of("gr\uFFFD\uFFFDn"), "prev_key");
+  }
+
+  @Test
   void encryptsWhatThereIsThenChangesKeyAndCipher() throws Exception {
     String state = fill(Encryption.NONE);
     assertTrue(StoreContent.has(store, "subject."));

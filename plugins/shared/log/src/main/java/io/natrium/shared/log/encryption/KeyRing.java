@@ -1,5 +1,8 @@
 package io.natrium.shared.log.encryption;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -49,10 +52,19 @@ public final class KeyRing {
     }
   }
 
+  /** Without a UTF-8 locale, Java reads a key from the environment as ASCII. */
+  private static Optional<DataKey> unwrapMisread(KeyFiles.Found found, String key) {
+    String misread = new String(key.getBytes(UTF_8), US_ASCII);
+    return misread.equals(key) ? Optional.empty() : KeySlot.unwrap(found.bytes(), misread);
+  }
+
   private void take(KeyFiles.Found found) throws IOException {
     Optional<DataKey> present = KeySlot.unwrap(found.bytes(), encryption.key());
     Optional<DataKey> key =
-        present.or(() -> KeySlot.unwrap(found.bytes(), encryption.previousKey()));
+        present
+            .or(() -> KeySlot.unwrap(found.bytes(), encryption.previousKey()))
+            .or(() -> unwrapMisread(found, encryption.key()))
+            .or(() -> unwrapMisread(found, encryption.previousKey()));
     if (key.isEmpty()) {
       throw new IOException(
           "The store "
