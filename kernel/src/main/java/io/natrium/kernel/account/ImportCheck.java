@@ -11,6 +11,7 @@ import io.natrium.spi.subject.TransformException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
 /**
@@ -26,7 +27,15 @@ record ImportCheck(
     Function<String, List<AccountImport>> sound,
     boolean activated) {
 
+  static final String CYCLE = "import forms a cycle";
+
   private static final int DEEPEST = 1024;
+
+  // the subject with which the search for a cycle goes on, from its own and that of an import
+  private static final BinaryOperator<String> NARROWER =
+      (own, local) -> SharingCheck.covers(own, local) ? local : own;
+  private static final BinaryOperator<String> WIDER =
+      (own, local) -> SharingCheck.covers(local, own) ? local : own;
 
   /** What is wrong with an import, or null; {@code seen} collects the streams of the account. */
   String problemWith(AccountSpec account, AccountImport one, Set<String> seen) {
@@ -39,8 +48,8 @@ record ImportCheck(
     if (!isAuthorized(account.name(), one)) {
       return "stream import not authorized";
     }
-    if (formsStreamCycle(account, one, one.to()) || formsStreamCycle(account, one, one.subject())) {
-      return "import forms a cycle";
+    if (isRefusedAsCycle(account, one)) {
+      return CYCLE;
     }
     if (SharingCheck.hasWildcard(one.subject()) && !one.to().equals(one.subject())) {
       try {
@@ -64,10 +73,8 @@ record ImportCheck(
     if (!isAuthorized(account.name(), one)) {
       return "service import not authorized";
     }
-    String from =
-        SharingCheck.hasWildcard(one.subject()) ? SubjectTransform.pattern(one.to()) : one.to();
-    if (serviceCycle(one.account(), from, new HashSet<>(Set.of(account.name())))) {
-      return "import forms a cycle";
+    if (isRefusedAsCycle(account, one)) {
+      return CYCLE;
     }
     try {
       ServiceSubjects.of(one);
@@ -120,11 +127,28 @@ record ImportCheck(
         .orElse(activated || !access.activation());
   }
 
-  private boolean formsStreamCycle(AccountSpec account, AccountImport.Stream one, String to) {
-    return streamCycle(one.account(), to, new HashSet<>(Set.of(account.name())));
+  /** An import that earlier releases took still works, since the server ends every loop. */
+  private boolean isRefusedAsCycle(AccountSpec account, AccountImport one) {
+    return formsCycle(account, one) && formsCycle(account, one, WIDER);
   }
 
-  private boolean streamCycle(String name, String to, Set<String> visited) {
+  /** Whether nats-server finds a cycle. */
+  boolean formsCycle(AccountSpec account, AccountImport one) {
+    return formsCycle(account, one, NARROWER);
+  }
+
+  private boolean formsCycle(AccountSpec account, AccountImport one, BinaryOperator<String> next) {
+    if (one instanceof AccountImport.Stream) {
+      return streamCycle(one.account(), one.to(), next, new HashSet<>(Set.of(account.name())))
+          || streamCycle(one.account(), one.subject(), next, new HashSet<>(Set.of(account.name())));
+    }
+    String from =
+        SharingCheck.hasWildcard(one.subject()) ? SubjectTransform.pattern(one.to()) : one.to();
+    return serviceCycle(one.account(), from, next, new HashSet<>(Set.of(account.name())));
+  }
+
+  private boolean streamCycle(
+      String name, String to, BinaryOperator<String> next, Set<String> visited) {
     AccountSpec account = accounts.apply(name);
     if (account == null || visited.size() >= DEEPEST) {
       return account != null;
@@ -145,8 +169,7 @@ record ImportCheck(
           return true;
         }
         visited.add(name);
-        String next = SharingCheck.covers(local, to) ? local : to;
-        if (streamCycle(stream.account(), next, visited)) {
+        if (streamCycle(stream.account(), next.apply(to, local), next, visited)) {
           return true;
         }
       }
@@ -154,7 +177,8 @@ record ImportCheck(
     return false;
   }
 
-  private boolean serviceCycle(String name, String from, Set<String> visited) {
+  private boolean serviceCycle(
+      String name, String from, BinaryOperator<String> next, Set<String> visited) {
     if (visited.size() >= DEEPEST) {
       return true;
     }
@@ -165,8 +189,7 @@ record ImportCheck(
         }
         visited.add(name);
         String local = SubjectTransform.pattern(service.to());
-        if (serviceCycle(
-            service.account(), SharingCheck.covers(local, from) ? local : from, visited)) {
+        if (serviceCycle(service.account(), next.apply(from, local), next, visited)) {
           return true;
         }
       }

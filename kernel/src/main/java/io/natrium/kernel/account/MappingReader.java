@@ -102,10 +102,6 @@ record MappingReader(Problems problems, String account) {
         return "invalid mapping destination: invalid transform in " + token;
       }
       boolean call = token.length() > 4 && token.startsWith("{{") && token.endsWith("}}");
-      if (call && token.matches("\\{\\{\\s*([lL]eft|[rR]ight)\\s*\\(.*\\)\\s*\\}\\}")) {
-        // The reference takes these two for streams and not for accounts.
-        return "invalid mapping destination: unknown function in " + token;
-      }
       if (!call && token.matches("(?s).*[\\t\\n\\f\\r ].*")) {
         return "invalid mapping destination: invalid transform";
       }

@@ -45,11 +45,15 @@ final class SharingCheck {
           continue;
         }
         String wrong = check.problemWith(account, one, seen);
-        if (wrong == null) {
-          sound.computeIfAbsent(account.name(), key -> new ArrayList<>()).add(one);
-        } else {
-          error("Error adding " + kind + " import \"" + one.subject() + "\": " + wrong);
+        String adding = "Error adding " + kind + " import \"" + one.subject() + "\": ";
+        if (wrong != null) {
+          error(adding + wrong);
+          continue;
         }
+        if (check.formsCycle(account, one)) {
+          problems.warning(position, adding + ImportCheck.CYCLE);
+        }
+        sound.computeIfAbsent(account.name(), key -> new ArrayList<>()).add(one);
       }
     }
   }

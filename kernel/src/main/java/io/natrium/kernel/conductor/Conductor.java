@@ -218,7 +218,7 @@ public final class Conductor {
     plugins.discover();
     plugins.declare();
     try {
-      ConfigCheck found = configuration.test();
+      ConfigCheck found = configuration.test(plugins::providers);
       setup.options().ifPresent(Conductor::refuseWrong);
       refuseFailed(plugins.test());
       if (setup.listening()) {

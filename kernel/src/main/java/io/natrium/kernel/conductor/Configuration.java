@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -90,7 +91,8 @@ final class Configuration implements ConfigSections {
   }
 
   /** Reads everything without starting anything. */
-  ConfigCheck test() {
+  ConfigCheck test(Function<Class<?>, Set<String>> providers) {
+    registry.providers(providers);
     LoadedConfig tested = loader.test(origin);
     return new ConfigCheck(
         tested.digest(), tested.warnings().stream().map(Problem::toString).toList());

@@ -6,14 +6,25 @@ import io.natrium.spi.config.ConfigView;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 
 /** What all sections read from one tree. Immutable. */
 public final class Reading implements ConfigView {
 
   private final ConfigMap root;
   private final Map<ConfigSection<?>, Object> values;
+  private final Function<Class<?>, Set<String>> providers;
 
   Reading(ConfigMap root, Map<ConfigSection<?>, Object> values) {
+    this(root, values, service -> Set.of());
+  }
+
+  private Reading(
+      ConfigMap root,
+      Map<ConfigSection<?>, Object> values,
+      Function<Class<?>, Set<String>> providers) {
+    this.providers = providers;
     this.root = root;
     this.values = new LinkedHashMap<>(values);
   }
@@ -31,6 +42,16 @@ public final class Reading implements ConfigView {
       }
     }
     return Optional.empty();
+  }
+
+  @Override
+  public Set<String> providers(Class<?> service) {
+    return providers.apply(service);
+  }
+
+  /** Returns a reading that knows the plugins. */
+  Reading with(Function<Class<?>, Set<String>> known) {
+    return new Reading(root, values, known);
   }
 
   /**

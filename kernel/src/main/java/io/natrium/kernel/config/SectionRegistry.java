@@ -46,6 +46,8 @@ public final class SectionRegistry {
 
   private final Function<String, Optional<String>> faults;
 
+  private Function<Class<?>, Set<String>> providers = service -> Set.of();
+
   /** Makes a registry without sections, where keys without a section lack a plugin. */
   public SectionRegistry() {
     this(plugin -> Optional.empty());
@@ -59,6 +61,11 @@ public final class SectionRegistry {
    */
   public SectionRegistry(Function<String, Optional<String>> faults) {
     this.faults = faults;
+  }
+
+  /** Sets what gives the ids of the plugins that declare a service. */
+  public void providers(Function<Class<?>, Set<String>> newProviders) {
+    providers = newProviders;
   }
 
   /**
@@ -194,7 +201,7 @@ public final class SectionRegistry {
   /** Lets every section look for what would end a start. */
   void test(Reading reading, Problems problems) {
     for (Registered registered : sections) {
-      test(registered.section, reading, problems);
+      test(registered.section, reading.with(providers), problems);
     }
   }
 

@@ -128,10 +128,10 @@ final class ServerOptionsReader {
         orWhenZero(fields.smallInteger("max_payload"), defaults.maxPayload()),
         maxPending(defaults),
         maxConnections(defaults),
-        fields.smallInteger("max_subscriptions", "max_subs").orElse(0),
+        fields.count("max_subscriptions", "max_subs").orElse(0),
         maxSubTokens(),
-        fields.smallInteger("max_traced_msg_len").orElse(0),
-        orWhenZero(fields.smallInteger("max_closed_clients"), defaults.maxClosedClients()));
+        fields.count("max_traced_msg_len").orElse(0),
+        orWhenZero(fields.count("max_closed_clients"), defaults.maxClosedClients()));
   }
 
   private long maxPending(LimitOptions defaults) {
@@ -140,7 +140,7 @@ final class ServerOptionsReader {
   }
 
   private int maxConnections(LimitOptions defaults) {
-    OptionalInt read = fields.smallInteger("max_connections", "max_conn");
+    OptionalInt read = fields.count("max_connections", "max_conn");
     // A zero in the file means that nobody may connect, unlike for every other limit.
     return read.isPresent() && read.getAsInt() == 0 ? -1 : read.orElse(defaults.maxConnections());
   }
@@ -165,14 +165,13 @@ final class ServerOptionsReader {
     TimingOptions defaults = TimingOptions.defaults();
     return new TimingOptions(
         orWhenZero(fields.durationOrSeconds("ping_interval"), defaults.pingInterval()),
-        orWhenZero(fields.smallInteger("ping_max"), defaults.pingMax()),
+        orWhenZero(fields.count("ping_max"), defaults.pingMax()),
         orWhenZero(fields.durationOrSeconds("write_deadline"), defaults.writeDeadline()),
         writeTimeout(),
         lameDuckDuration(defaults),
         lameDuckGracePeriod(defaults),
-        orWhenZero(fields.smallInteger("connect_error_reports"), defaults.connectErrorReports()),
-        orWhenZero(
-            fields.smallInteger("reconnect_error_reports"), defaults.reconnectErrorReports()));
+        orWhenZero(fields.count("connect_error_reports"), defaults.connectErrorReports()),
+        orWhenZero(fields.count("reconnect_error_reports"), defaults.reconnectErrorReports()));
   }
 
   private WriteTimeout writeTimeout() {

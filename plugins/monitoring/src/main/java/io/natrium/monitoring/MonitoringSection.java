@@ -52,7 +52,7 @@ final class MonitoringSection implements ConfigSection<MonitoringOptions> {
   @Override
   public MonitoringOptions read(ConfigFields fields, Problems problems) {
     if (fields.value(PROFILING).isPresent() | fields.value("prof_block_rate").isPresent()) {
-      problems.warning(
+      problems.advice(
           fields.positionOf(PROFILING, "prof_block_rate"),
           "profiles in Go's format do not exist here; the field has no effect");
     }

@@ -170,7 +170,7 @@ public final class PermissionsReader {
       return Optional.empty();
     }
     ConfigFields fields = ConfigFields.of(map, problems);
-    OptionalInt max = fields.smallInteger("max", "max_msgs", "max_messages", "max_responses");
+    OptionalInt max = fields.count("max", "max_msgs", "max_messages", "max_responses");
     Optional<Duration> within = fields.duration("expires", "expiration", "ttl");
     fields.finish();
     int most = max.orElse(0);

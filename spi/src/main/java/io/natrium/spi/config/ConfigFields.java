@@ -160,6 +160,15 @@ public final class ConfigFields {
     return OptionalInt.of((int) read.getAsLong());
   }
 
+  /** Reads a count or a limit. One beyond 32 bits is never reached, and is read as their max. */
+  public OptionalInt count(String... names) {
+    OptionalLong read = integer(names);
+    return read.isEmpty()
+        ? OptionalInt.empty()
+        : OptionalInt.of(
+            (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, read.getAsLong())));
+  }
+
   /** Reads a number with or without a fraction. */
   public OptionalDouble decimal(String... names) {
     Optional<Double> read =
@@ -236,6 +245,29 @@ public final class ConfigFields {
       return Optional.empty();
     }
     return Optional.of(Duration.ofSeconds(seconds.value()));
+  }
+
+  /**
+   * Reads the {@code timeout} of an {@code authorization} block: seconds, with or without a
+   * fraction, or a duration string. Empty also if it is zero.
+   */
+  public Optional<Duration> authorizationTimeout() {
+    Optional<Duration> timeout;
+    try {
+      timeout = value("timeout").map(GoDuration::read);
+    } catch (IllegalArgumentException wrong) {
+      error("timeout", "error parsing authorization config, 'timeout' " + wrong.getMessage());
+      return Optional.empty();
+    }
+    if (timeout.filter(time -> time.compareTo(Duration.ofMinutes(1)) > 0).isPresent()) {
+      problems.warning(
+          positionOf("timeout"),
+          "invalid use of field \"timeout\": timeout of "
+              + timeout.get().toSeconds()
+              + " seconds is high, consider keeping it under 60 seconds. possibly caused by"
+              + " unquoted duration; use '1m' instead of 1m, for example");
+    }
+    return timeout.filter(time -> !time.isZero());
   }
 
   /**

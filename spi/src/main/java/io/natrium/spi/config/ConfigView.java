@@ -3,6 +3,7 @@ package io.natrium.spi.config;
 import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Stable;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The whole configuration as a section sees it when it checks rules that span blocks. Implemented
@@ -24,6 +25,11 @@ public interface ConfigView {
    * @return the value; empty when there is no such section, or its value is of another type
    */
   <T> Optional<T> section(String section, Class<T> type);
+
+  /** The ids of the plugins that declare a service. Known only in {@link ConfigSection#test}. */
+  default Set<String> providers(Class<?> service) {
+    return Set.of();
+  }
 
   /** True if the user wrote a top-level key, in any case. */
   default boolean has(String key) {

@@ -1,9 +1,7 @@
 package io.natrium.spi.transport;
 
 import io.natrium.spi.Stable;
-import io.natrium.spi.config.ConfigDecimal;
 import io.natrium.spi.config.ConfigFields;
-import io.natrium.spi.config.ConfigInteger;
 import io.natrium.spi.config.ConfigList;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigText;
@@ -70,11 +68,14 @@ public final class EndpointAccessReader {
     if (value.isEmpty()) {
       return Optional.empty();
     }
-    if (value.get() instanceof ConfigInteger || value.get() instanceof ConfigDecimal) {
+    try {
       return Optional.of(GoDuration.read(value.get())).filter(time -> time.toNanos() > 0);
+    } catch (IllegalArgumentException wrong) {
+      String text =
+          "the timeout of %s authorization is no duration; 1 second is used, as in nats-server";
+      fields.problems().advice(fields.positionOf("timeout"), text.formatted(listener));
+      return Optional.of(Duration.ofSeconds(1));
     }
-    fields.error("timeout", "the timeout of " + listener + " authorization is a number of seconds");
-    return Optional.empty();
   }
 
   /** Checks the rules against the users of the whole configuration. */

@@ -154,6 +154,11 @@ public final class PluginHost implements AutoCloseable {
     return table.faultOf(id);
   }
 
+  /** The ids of the plugins that have declared a service. */
+  public Set<String> providers(Class<?> service) {
+    return table.providers(service);
+  }
+
   /** Lets each plugin declare its sections and services. Starts nothing. */
   public List<PluginHandle> declare() {
     return phase(() -> phases.declare(table.all()));

@@ -146,7 +146,7 @@ final class PluginTable {
     return new Need(what, Set.of(other.id()), required, "is not there");
   }
 
-  private Set<String> providers(Class<?> service) {
+  Set<String> providers(Class<?> service) {
     return all().stream()
         .filter(plugin -> !plugin.is(PluginState.FAILED) && plugin.provided().contains(service))
         .map(HostedPlugin::id)

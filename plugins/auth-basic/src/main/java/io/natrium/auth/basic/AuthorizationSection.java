@@ -11,7 +11,6 @@ import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.config.ConfigView;
-import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
@@ -26,8 +25,6 @@ import java.util.Set;
  * Reads {@code authorization} and {@code no_auth_user}. Thread: whoever reads the configuration.
  */
 final class AuthorizationSection implements ConfigSection<AuthorizationOptions> {
-
-  private static final Duration HIGH_TIMEOUT = Duration.ofSeconds(60);
 
   @Override
   public String name() {
@@ -58,7 +55,7 @@ final class AuthorizationSection implements ConfigSection<AuthorizationOptions> 
     String user = block.text("user", "username").orElse("");
     String password = block.text("pass", "password").orElse("");
     String token = block.text("token").orElse("");
-    Optional<Duration> timeout = timeout(block);
+    Optional<Duration> timeout = block.authorizationTimeout();
     Optional<ConfigValue> list = block.value("users");
     Optional<Permissions> defaults =
         block
@@ -134,31 +131,6 @@ final class AuthorizationSection implements ConfigSection<AuthorizationOptions> 
               + name
               + "\" not present as user or nkey in authorization block or account configuration");
     }
-  }
-
-  private static Optional<Duration> timeout(ConfigFields block) {
-    Optional<ConfigMap.Entry> entry = block.entry("timeout");
-    if (entry.isEmpty()) {
-      return Optional.empty();
-    }
-    Duration timeout;
-    try {
-      timeout = GoDuration.read(entry.get().value());
-    } catch (IllegalArgumentException wrong) {
-      block.error("timeout", "error parsing authorization config, 'timeout' " + wrong.getMessage());
-      return Optional.empty();
-    }
-    if (timeout.compareTo(HIGH_TIMEOUT) > 0) {
-      block
-          .problems()
-          .warning(
-              entry.get().keyPosition(),
-              "invalid use of field \"timeout\": timeout of "
-                  + timeout.toSeconds()
-                  + " seconds is high, consider keeping it under 60 seconds. possibly caused by"
-                  + " unquoted duration; use '1m' instead of 1m, for example");
-    }
-    return timeout.isZero() ? Optional.empty() : Optional.of(timeout);
   }
 
   @Override

@@ -16,6 +16,8 @@ import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.config.TlsOptions;
+import io.natrium.spi.subject.Subjects;
+import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -84,6 +86,7 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
     if (permissions.flatMap(Permissions::responses).isPresent()) {
       block.error("permissions", "Cluster permissions do not support dynamic responses");
     }
+    permissions.or(access::permissions).ifPresent(rules -> checkExports(block, rules));
     ClusterOptions options =
         new ClusterOptions(
             name(block, gateway),
@@ -92,7 +95,7 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
             block.bool("no_advertise").orElse(false),
             LinkAddresses.urls(block, "routes", "route"),
             poolSize(block),
-            List.copyOf(new LinkedHashSet<>(block.texts("accounts").orElse(List.of()))),
+            pinnedAccounts(block),
             CompressionOptions.read(block, CompressionMode.S2_FAST, CompressionMode.ACCEPT),
             access.rule(),
             permissions.or(access::permissions),
@@ -121,6 +124,41 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
       block.error("name", "cluster name conflicts between cluster and gateway definitions");
     }
     return name;
+  }
+
+  private static List<String> pinnedAccounts(ConfigFields block) {
+    Set<String> accounts = new LinkedHashSet<>();
+    for (String account : block.texts("accounts").orElse(List.of())) {
+      if (!accounts.add(account)) {
+        String text = "found duplicate account name %s in pinned accounts list";
+        block.problems().warning(block.positionOf("accounts"), text.formatted(Quoted.of(account)));
+      }
+    }
+    return List.copyOf(accounts);
+  }
+
+  /** A user's rule may name a queue group. A route's is only matched against subjects. */
+  private static void checkExports(ConfigFields block, Permissions permissions) {
+    permissions
+        .subscribe()
+        .ifPresent(
+            rules -> {
+              checkExports(block, "allow", rules.allow().orElse(List.of()));
+              checkExports(block, "deny", rules.deny());
+            });
+  }
+
+  private static void checkExports(ConfigFields block, String list, List<String> subjects) {
+    for (String subject : subjects) {
+      if (!Subjects.isValid(subject)) {
+        String text = "cluster export %s: subject %s is not a valid subject";
+        block
+            .problems()
+            .warning(
+                block.positionOf("permissions", "authorization"),
+                text.formatted(list, Quoted.of(subject)));
+      }
+    }
   }
 
   private static int poolSize(ConfigFields block) {

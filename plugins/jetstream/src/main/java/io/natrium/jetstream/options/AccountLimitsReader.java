@@ -83,9 +83,9 @@ public final class AccountLimitsReader {
         new AccountLimits(
             fields.integer("max_memory", "max_mem", "mem", "memory").orElse(-1),
             fields.integer("max_store", "max_file", "max_disk", "store", "disk").orElse(-1),
-            fields.smallInteger("max_streams", "streams").orElse(-1),
-            fields.smallInteger("max_consumers", "consumers").orElse(-1),
-            fields.smallInteger("max_ack_pending").orElse(-1),
+            fields.count("max_streams", "streams").orElse(-1),
+            fields.count("max_consumers", "consumers").orElse(-1),
+            fields.count("max_ack_pending").orElse(-1),
             fields.integer("mem_max_stream_bytes", "memory_max_stream_bytes").orElse(-1),
             fields.integer("disk_max_stream_bytes", "store_max_stream_bytes").orElse(-1),
             fields.bool("max_bytes_required", "max_stream_bytes", "max_bytes").orElse(false));

@@ -82,9 +82,7 @@ public record ClusterSettings(
             .block("limits")
             .map(
                 limits ->
-                    ConfigFields.of(limits, fields.problems())
-                        .smallInteger("max_ha_assets")
-                        .orElse(0))
+                    ConfigFields.of(limits, fields.problems()).count("max_ha_assets").orElse(0))
             .orElse(0),
         heartbeat,
         fields.size("max_outstanding_catchup").orElse(0),

@@ -10,8 +10,10 @@ import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.config.ConfigText;
 import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.config.ConfigView;
+import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
+import io.natrium.spi.store.JournalProvider;
 import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.util.Objects;
@@ -21,6 +23,8 @@ import java.util.function.Consumer;
 
 /** Reads the block {@code jetstream}. Thread: whoever reads the configuration. */
 public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
+
+  private static final String CHRONICLE_PLUGIN = "store-chronicle";
 
   private static final String REFUSED = "config reload not supported for ";
   private static final int LEAST_IO = 4;
@@ -160,7 +164,7 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
   }
 
   private static int limit(ConfigFields fields, String key, int standard) {
-    int limit = fields.smallInteger(key).orElse(0);
+    int limit = fields.count(key).orElse(0);
     return limit <= 0 ? standard : limit;
   }
 
@@ -189,14 +193,14 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
     }
     ConfigFields limits = block.get();
     limits.skip("max_ha_assets"); // ClusterSettings reads it
-    int consumers = limits.smallInteger("default_max_consumers").orElse(0);
+    int consumers = limits.count("default_max_consumers").orElse(0);
     ServerLimits read =
         new ServerLimits(
             memory,
             storage,
             limits.duration("duplicate_window").orElse(Duration.ZERO),
-            limits.smallInteger("max_ack_pending").orElse(0),
-            limits.smallInteger("max_request_batch").orElse(0),
+            limits.count("max_ack_pending").orElse(0),
+            limits.count("max_request_batch").orElse(0),
             consumers == 0 ? standard.defaultMaxConsumers() : consumers,
             limits.fields("batch").map(JetStreamSection::batches).orElse(standard.batches()));
     limits.finish();
@@ -206,9 +210,9 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
   private static BatchLimits batches(ConfigFields fields) {
     BatchLimits read =
         new BatchLimits(
-            fields.smallInteger("max_inflight_per_stream").orElse(0),
-            fields.smallInteger("max_inflight_total").orElse(0),
-            fields.smallInteger("max_msgs").orElse(0),
+            fields.count("max_inflight_per_stream").orElse(0),
+            fields.count("max_inflight_total").orElse(0),
+            fields.count("max_msgs").orElse(0),
             fields.duration("timeout").orElse(Duration.ZERO));
     fields.finish();
     return read;
@@ -234,6 +238,32 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
           block.find("jetstream").map(ConfigMap.Entry::value).ifPresent(reader::read);
         }
       }
+    }
+  }
+
+  /** A plugin names its kind of journal only once it has started, so only ours are known here. */
+  @Override
+  public void test(JetStreamOptions own, ConfigView all, Problems problems) {
+    Set<String> plugins = all.providers(JournalProvider.class);
+    String kind = own.journal();
+    if (!own.enabled()
+        || kind.isEmpty()
+        || kind.equals("file")
+        || kind.equals("chronicle") && plugins.contains(CHRONICLE_PLUGIN)) {
+      return;
+    }
+    Position position = all.root().find("jetstream").orElseThrow().keyPosition();
+    if (plugins.stream().allMatch(CHRONICLE_PLUGIN::equals)) {
+      String known = plugins.isEmpty() ? "file" : "file or chronicle";
+      problems.error(
+          position,
+          "no plugin offers the journal "
+              + Quoted.of(kind)
+              + "; install one, or set journal to "
+              + known);
+    } else {
+      problems.advice(
+          position, "only a start can tell whether a plugin offers the journal " + Quoted.of(kind));
     }
   }
 

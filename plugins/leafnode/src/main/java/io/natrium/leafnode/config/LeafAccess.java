@@ -3,7 +3,6 @@ package io.natrium.leafnode.config;
 import io.natrium.shared.link.config.LinkAccess;
 import io.natrium.spi.account.UserSpec;
 import io.natrium.spi.config.ConfigFields;
-import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.nkey.PublicNkey;
 import io.natrium.spi.wire.Quoted;
@@ -43,24 +42,10 @@ public record LeafAccess(List<UserSpec> users, String account, Duration timeout)
     } else if (!users.isEmpty() && accounts.byKey()) {
       fields.error("users", "operator mode does not allow specifying users in leafnode config");
     }
-    Duration timeout = timeout(fields).orElse(LinkAccess.open(tls).timeout());
+    Duration timeout = LinkAccess.timeout(fields, tls);
     fields.finish();
     return new LeafAccess(
         single.id().isEmpty() ? users : List.of(single), single.account(), timeout);
-  }
-
-  private static Optional<Duration> timeout(ConfigFields fields) {
-    try {
-      return fields
-          .value("timeout")
-          .map(GoDuration::read)
-          .filter(time -> time.compareTo(Duration.ZERO) > 0);
-    } catch (IllegalArgumentException wrong) {
-      fields.error(
-          "timeout",
-          "error parsing leafnode authorization config, 'timeout' " + wrong.getMessage());
-      return Optional.empty();
-    }
   }
 
   private static List<UserSpec> list(

@@ -88,7 +88,7 @@ public final class LeafSection implements ConfigSection<Optional<LeafOptions>> {
                 0,
                 false,
                 pingInterval,
-                block.smallInteger("ping_max").orElse(0),
+                block.count("ping_max").orElse(0),
                 LinkTiming.writes(block)),
             block.bool("isolate_leafnode_interest", "isolate").orElse(false),
             block.bool("share_object_stores").orElse(false),

@@ -96,7 +96,7 @@ record RemoteReader(ConfigFields fields, LocalAccounts accounts) {
     if (texts.isEmpty()) {
       fields
           .problems()
-          .warning(fields.map().position(), "the remote has no url, so it never connects");
+          .advice(fields.map().position(), "the remote has no url, so it never connects");
     } else if (urls.stream().map(RemoteUrl::isWebsocket).distinct().count() > 1) {
       error(
           "remote leaf node configuration cannot have a mix of websocket and non-websocket urls",

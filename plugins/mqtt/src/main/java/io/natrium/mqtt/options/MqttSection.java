@@ -108,7 +108,7 @@ public final class MqttSection implements ConfigSection<MqttOptions> {
         positive(block, "JS API timeout", standard.apiTimeout(), "js_api_timeout", "api_timeout"),
         most == 0 ? standard.maxAckPending() : most,
         block.text("js_domain").orElse(""),
-        block.smallInteger("stream_replicas").orElse(0),
+        block.count("stream_replicas").orElse(0),
         block.bool("consumer_memory_storage").orElse(false),
         block
             .durationOrSeconds("consumer_inactive_threshold", "consumer_auto_cleanup")

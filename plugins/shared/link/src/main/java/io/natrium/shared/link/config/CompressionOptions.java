@@ -61,6 +61,9 @@ public record CompressionOptions(CompressionMode mode, List<Duration> thresholds
 
   private static CompressionMode mode(
       ConfigFields fields, String name, String text, CompressionMode on, CompressionMode absent) {
+    if (text.isEmpty()) {
+      return absent;
+    }
     return CompressionMode.parse(text, on)
         .orElseGet(
             () -> {

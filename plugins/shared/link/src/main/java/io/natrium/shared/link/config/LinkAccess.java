@@ -33,10 +33,15 @@ public record LinkAccess(String user, String password, Duration timeout) {
     return new LinkAccess(
         fields.text("user", "username").orElse(""),
         fields.text("pass", "password").orElse(""),
-        fields
-            .durationOrSeconds("timeout")
-            .filter(time -> !time.isZero() && !time.isNegative())
-            .orElse(open(tls).timeout()));
+        timeout(fields, tls));
+  }
+
+  /** Reads the time for a handshake from a block {@code authorization}. */
+  public static Duration timeout(ConfigFields fields, Optional<TlsOptions> tls) {
+    return fields
+        .authorizationTimeout()
+        .filter(time -> !time.isNegative())
+        .orElse(open(tls).timeout());
   }
 
   private static void refuse(ConfigFields fields, String name, String error) {

@@ -28,12 +28,12 @@ public record LinkTiming(
   /** Reads the fields about retries, pings and writes. */
   public static LinkTiming read(ConfigFields block) {
     return new LinkTiming(
-        Math.max(0, block.smallInteger("connect_retries").orElse(0)),
+        Math.max(0, block.count("connect_retries").orElse(0)),
         block.bool("connect_backoff").orElse(false),
         block
             .durationOrSeconds("ping_interval")
             .filter(time -> !time.isZero() && !time.isNegative()),
-        Math.max(0, block.smallInteger("ping_max").orElse(0)),
+        Math.max(0, block.count("ping_max").orElse(0)),
         writes(block));
   }
 
