@@ -189,6 +189,9 @@ public final class FanOut {
 
   /** True if a message would return to where it came from, and is not wanted there. */
   boolean isEcho(Publisher publisher, SubscriptionEntry entry) {
+    if (importDepth > 0 && entry.link() != null && imports[importDepth - 1].isOnlyHere()) {
+      return false; // the server that sent it has not seen it in this account
+    }
     if (entry.outbound() == publisher.outbound() && !publisher.echo()) {
       return true;
     }

@@ -11,6 +11,11 @@ public abstract class ImportRoute implements ImportTarget {
     return this == other;
   }
 
+  /** True if no other server takes the same messages across, as with the replies of a service. */
+  protected boolean isOnlyHere() {
+    return false;
+  }
+
   /**
    * Delivers a message in the other account, where {@code room} may take it with other subjects.
    */

@@ -50,6 +50,11 @@ final class ServiceReplyRoute extends ImportRoute {
   }
 
   @Override
+  protected boolean isOnlyHere() {
+    return true;
+  }
+
+  @Override
   protected boolean cross(FanOut via, Publisher publisher, Message message, Publication room) {
     int start = message.subjectOffset();
     int end = start + message.subjectLength();
