@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -86,6 +87,43 @@ class DomainsTest {
     assertEquals(
         shared ? List.of("$O.bucket.M.name") : List.of(),
         subscriber.flush().stream().map(Frame::subject).toList());
+  }
+
+  @Test
+  void shouldCopyWithThePermissionsThatNatsServerNeeds() throws IOException {
+    assertCopies("$JSC.R.*");
+  }
+
+  /** Takes the five seconds of the first request. */
+  @Test
+  @Tag("long")
+  void shouldCopyWithThePermissionsThatEarlierReleasesNeeded() throws IOException {
+    assertCopies("_INBOX.natrium.>");
+  }
+
+  private void assertCopies(String replies) throws IOException {
+    String config =
+        """
+        jetstream { domain: hub, store_dir: "%s" }
+        no_auth_user: a
+        accounts { A { jetstream: on, users: [{user: a, password: a}, {user: site, password: site, permissions: {
+          publish: ["mark.*", "%s", "$JS.S.*"], subscribe: ["$JS.site.API.CONSUMER.>", "$JS.FC.>"] }}] } }
+        """
+            .formatted(folder.resolve("hub"), replies);
+    EmbeddedServer hub = servers.start(config, LISTEN);
+    String url = "nats://site:site@127.0.0.1:" + Servers.port(hub, "leafnodes");
+    RawClient site = servers.client(start("site", remote(url, "")));
+    RawClient top = servers.client(hub);
+    servers.settle(site, top);
+    ask(site, "$JS.API.STREAM.CREATE.UP", "{'name':'UP'}");
+    ask(site, "UP", "x");
+    ask(
+        top,
+        "$JS.API.STREAM.CREATE.COPY",
+        "{'name':'COPY','sources':[{'name':'UP','external':{'api':'$JS.site.API'}}]}");
+    Await.until(
+        "the hub has the message",
+        () -> ask(top, "$JS.API.STREAM.INFO.COPY", "").object("state").number("messages") == 1);
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.session.NoRespondersException;
 import io.natrium.spi.session.Subscription;
 import io.natrium.spi.subject.Subjects;
+import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -50,10 +51,14 @@ final class OriginConsumer {
 
   private static final int MAX_CLEANUPS = 5;
 
+  /** By then both kinds of reply subject have been tried. */
+  private static final int SILENCES_BEFORE_WARNING = 2;
+
   private final Shard shard;
   private final CopyingStream copying;
   private final Origin origin;
   private final ConsumerRequest request;
+  private final OriginRequests requests;
   private final Copier copier;
   private final Runnable wake;
   private final String domain;
@@ -84,6 +89,7 @@ final class OriginConsumer {
   private int asked;
 
   private int failures;
+  private int silences;
   private ApiError error;
   private boolean isClosed;
 
@@ -98,6 +104,7 @@ final class OriginConsumer {
     this.origin = origin;
     this.wake = wake;
     request = new ConsumerRequest(copying, origin, domain);
+    requests = new OriginRequests(shard, LONGEST_ANSWER);
     this.domain = domain;
     copier = new Copier(copying, origin);
     wantedName = "";
@@ -148,10 +155,9 @@ final class OriginConsumer {
   /** Completes with whether the origin has no such consumer any more. */
   private CompletionStage<Boolean> delete(String consumer) {
     String subject = origin.api("CONSUMER.DELETE." + origin.source().name() + '.' + consumer);
-    return shard
-        .outbox(copying.account())
-        .client()
-        .request(Message.of(subject, null, null, new byte[0]), LONGEST_ANSWER)
+    return requests
+        .send(
+            shard.outbox(copying.account()).client(), Message.of(subject, null, null, new byte[0]))
         .thenApply(
             answer ->
                 JsonObject.read(new String(answer.payload(), UTF_8))
@@ -191,7 +197,21 @@ final class OriginConsumer {
     } else if (!copying.hasApplied(barrier)) {
       due = now + SOON;
     } else {
+      if (subscription != null) {
+        warnOfSilence("nothing arrives on " + Quoted.of(subscription.subject()));
+      }
       ask(now);
+    }
+  }
+
+  /** A leaf node drops what its user may not send or receive, and neither side logs that. */
+  private void warnOfSilence(String what) {
+    if (++silences == SILENCES_BEFORE_WARNING) {
+      LOG.warn(
+          "Stream {} cannot copy {}: {}; over a leaf node, check that its user is allowed that subject",
+          copying.config().name(),
+          origin.source().name(),
+          what);
     }
   }
 
@@ -201,9 +221,8 @@ final class OriginConsumer {
 
     due = now + 2 * LONGEST_ANSWER.toNanos(); // in case the answer cannot be handled
     int number = ++asked;
-    outbox
-        .client()
-        .request(request.message(copier.begin(), level), LONGEST_ANSWER)
+    requests
+        .send(outbox.client(), request.message(copier.begin(), level))
         .whenComplete(
             (answer, failure) ->
                 shard.execute(
@@ -239,6 +258,7 @@ final class OriginConsumer {
       fail(origin.failed("nobody answers on " + origin.api("CONSUMER.CREATE")), now);
       askAt(Math.min(due, now + WHILE_UNLINKED));
     } else {
+      warnOfSilence("no answer comes on " + OriginRequests.REPLY_PREFIX + '>');
       fail(origin.failed("no answer in time"), now);
     }
   }
@@ -329,6 +349,7 @@ final class OriginConsumer {
   /** False if the message has to come again. */
   private boolean take(Message message, long now) {
     heard = now;
+    silences = 0;
     switch (copier.take(message, now)) {
       case FINE -> {
         failures = 0;
