@@ -37,6 +37,9 @@ public final class PublishCheck {
   private static final int MOST_HEADERS = 0xffff;
   private static final int MOST_SUBJECT = 0xffff;
   private static final int MOST_MARKER_HEADERS = 512;
+  private static final String MQTT_SESSIONS = "$MQTT_sess";
+  private static final long MAX_SESSION_OVERDRAFT = 1 << 20;
+  private static final long NOT_FULL = -1;
 
   /** Stands for no error: what is in flight has to be applied first, or a message loaded. */
   private static final ApiError LATER = new ApiError(0, 0, "");
@@ -73,6 +76,7 @@ public final class PublishCheck {
   private StreamConfig config;
   private Message passed;
   private boolean isTrusted;
+  private long bytesWhenFull = NOT_FULL;
 
   PublishCheck(
       StreamConfig config,
@@ -201,7 +205,9 @@ public final class PublishCheck {
     }
     long size = messages.size(passed);
     ApiError error = usage.problem(config, size + inFlight.bytes() + batch.bytes(), now);
-    if (error != null) {
+    if (error == null) {
+      bytesWhenFull = NOT_FULL;
+    } else if (!rewritesSession(size + inFlight.bytes() + batch.bytes())) {
       return reject(answer, error);
     }
     // A backup may hold messages from before a limit was lowered, and values that later ones
@@ -228,6 +234,20 @@ public final class PublishCheck {
         && passed.payloadLength() == 0
         && passed.headerLength() <= MOST_MARKER_HEADERS
         && find(passed) != SubjectIndex.NONE;
+  }
+
+  /**
+   * Whether the message replaces the record of an MQTT session. That must work in a full account,
+   * which gets room only when the session takes its messages. The stream may grow a little by it.
+   */
+  private boolean rewritesSession(long bytes) {
+    if (!config.name().equals(MQTT_SESSIONS) || find(passed) == SubjectIndex.NONE) {
+      return false;
+    }
+    if (bytesWhenFull == NOT_FULL) {
+      bytesWhenFull = messages.bytes();
+    }
+    return messages.bytes() + bytes <= bytesWhenFull + MAX_SESSION_OVERDRAFT;
   }
 
   private static Outcome reject(Answer answer, ApiError error) {
