@@ -1,11 +1,19 @@
 package io.natrium.kernel.interest;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.natrium.spi.link.LinkRole;
 import java.util.Arrays;
 import java.util.function.Predicate;
 
 /** Gathers the subscriptions of one match. Owned by one loop and used again. */
 final class MatchCollector {
+
+  /**
+   * Deliveries to a source that the server has set up for itself. They show the subject of the
+   * original, so a subscriber of {@code >} would see each message twice.
+   */
+  private static final byte[] PRIVATE_SOURCE = "$JS.S._".getBytes(US_ASCII);
 
   private final ByteKey probe = ByteKey.probe();
   private SubscriptionEntry[] entries = new SubscriptionEntry[32];
@@ -56,11 +64,13 @@ final class MatchCollector {
   void keepThoseThatTake(byte[] subject, LinkRole from, boolean denied) {
     boolean isServed = returned || from == LinkRole.ROUTE || from == LinkRole.GATEWAY;
     SubscriptionEntry wayBack = isServed || from == LinkRole.HUB ? null : wayBack();
+    boolean literalOnly = Arrays.mismatch(subject, PRIVATE_SOURCE) == PRIVATE_SOURCE.length;
     int kept = 0;
     for (int i = 0; i < count; i++) {
       LinkReceiver link = entries[i].link();
       if ((link == null || link.takes(from, subject, 0, subject.length))
           && (filter == null || filter.test(entries[i]))
+          && (!literalOnly || link != null || Arrays.equals(entries[i].subjectBytes(), subject))
           && goesWith(entries[i], wayBack)
           && !(isServed && entries[i].isOnEachServer())
           && (denied ? entries[i].mapped(subject) != null : entries[i].takes(subject))) {

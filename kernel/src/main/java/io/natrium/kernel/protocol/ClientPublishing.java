@@ -58,6 +58,7 @@ final class ClientPublishing implements PublishPipeline.Peer {
   MatchResult publish(Publication publication) {
     connection.heard();
     trace.publish(publication.message());
+    ForwardedMqtt.mark(publication.message(), 1, 0);
     if (pipeline.publish(publication) == PublishResult.HELD) {
       connection.suspend();
       connection.parkIfSuspended();
@@ -93,6 +94,7 @@ final class ClientPublishing implements PublishPipeline.Peer {
   int publishAgain(LastPublish line, Publication publication, int times) {
     int stride = line.frameLength();
     int done = 0;
+    ForwardedMqtt.mark(publication.message(), times, stride);
     connection.heard();
     // What a receiver inside the server does at once may have the line forgotten on the way.
     while (done < times && line.isKnown() && connection.isReading()) {

@@ -90,6 +90,11 @@ public final class Authorization {
     return login().shownAs();
   }
 
+  /** Whether the grant names a user, which that of the server's token does not. Thread: any. */
+  boolean hasUser() {
+    return !grant.user().isEmpty() && !grant.user().equals(MASKED);
+  }
+
   /** The name of the client with its kind, for the log. */
   String described() {
     String login = login().described();

@@ -99,6 +99,7 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
             session.id(), client.name(), client.language(), client.version(), client.protocol());
     session.authorization().tls(session.channel().tls(), false);
     session.authorization().client(described);
+    session.labelWithName(client.name());
     AuthRequest request =
         new AuthRequest(
             protocol,
@@ -290,6 +291,21 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
     @Override
     public String user() {
       return session.authorization().user();
+    }
+
+    @Override
+    public boolean hasUser() {
+      return session.authorization().hasUser();
+    }
+
+    @Override
+    public String tokenName() {
+      return session.authorization().grant().token().name();
+    }
+
+    @Override
+    public long connectionId() {
+      return session.id();
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.transport.CloseCause;
 import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.StreamChannel;
+import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -40,6 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class Session implements SubscriptionOwner, Publisher {
 
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
+  private static final int MAX_SHOWN_NAME = 128;
   private static final byte[] PING = "PING\r\n".getBytes(US_ASCII);
 
   private final SessionEnvironment environment;
@@ -153,9 +155,15 @@ public final class Session implements SubscriptionOwner, Publisher {
     if (forwarded != null) {
       host = (forwarded.indexOf(':') >= 0 ? '[' + forwarded + ']' : forwarded) + '/' + host;
     }
-    return host
-        + (isLeafNode() ? " - lid:" : peer.scheme().equals("ws") ? " - wid:" : " - cid:")
-        + id;
+    String client =
+        protocol.equals("mqtt") ? " - mid:" : peer.scheme().equals("ws") ? " - wid:" : " - cid:";
+    return host + (isLeafNode() ? " - lid:" : client) + id;
+  }
+
+  /** Adds to the label the name that the peer of a plugin's protocol has given. */
+  void labelWithName(String name) {
+    String shown = name.substring(0, Math.min(name.length(), MAX_SHOWN_NAME));
+    label = shown.isEmpty() ? address() : address() + " - " + Quoted.of(shown);
   }
 
   /** Adds to the label what CONNECT said of the client, and its user. */

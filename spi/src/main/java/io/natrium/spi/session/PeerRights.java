@@ -17,6 +17,21 @@ public interface PeerRights {
   /** The name of the user for monitoring and logs, empty if it has none. */
   String user();
 
+  /** Whether authentication has named a user; {@link #user} may otherwise be the peer's claim. */
+  default boolean hasUser() {
+    return !user().isEmpty();
+  }
+
+  /** The name in the JWT by which the peer was let in, empty if there is none. */
+  default String tokenName() {
+    return "";
+  }
+
+  /** The number by which monitoring and the log know the connection. */
+  default long connectionId() {
+    return 0;
+  }
+
   /** Bytes of headers and payload that one message of the peer may have. */
   int maxPayload();
 

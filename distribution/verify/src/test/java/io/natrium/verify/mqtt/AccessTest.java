@@ -22,6 +22,7 @@ import io.nats.client.Options;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -273,6 +274,8 @@ class AccessTest {
       assertEquals(0, admitted.connack().last());
       assertEquals(NOT_AUTHORIZED, refused.connack().last());
       assertEquals(2, service.asked().size());
+      own.connect(5).as("device", "MQTT").open("meter-17").close();
+      assertEquals("meter-17", List.copyOf(service.asked()).get(2).text("mqtt_id"));
     }
   }
 }

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.subject.Subjects;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** MQTT where JetStream has a domain (MQTT-12). */
 @Timeout(60)
@@ -32,6 +35,29 @@ class DomainsTest {
     try (MqttServer server = start("renamed", "js_domain: renamed");
         MqttPeer device = server.connect(4).keep(1).open("device")) {
       assertTrue(device.hasSession());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldStoreQos2PublishesOfANatsServerLeafNode(boolean ofEarlierRelease) throws Exception {
+    try (MqttServer server = start("hub", "")) {
+      if (ofEarlierRelease) {
+        server.ask(
+            "$JS.API.STREAM.CREATE.$MQTT_qos2in",
+            "{'name':'$MQTT_qos2in','subjects':['$MQTT.qos2.in.hub.>']}");
+      }
+      try (MqttPeer device = server.connect(4).keep(1).open("device")) {
+        device.subscribe("a", 2);
+        device.publish("a", "x", 2, false);
+        assertEquals("a x 2", device.receive().text());
+      }
+      assertEquals(2, server.ask("$MQTT.qos2.in.meter.7", "x").number("seq"));
+      List<String> subjects =
+          server.ask("$JS.API.STREAM.INFO.$MQTT_qos2in", "").object("config").texts("subjects");
+      assertEquals("$MQTT.qos2.in.hub.", subjects.get(0).replace(">", ""), "prefix of any release");
+      assertTrue(
+          subjects.stream().noneMatch(each -> Subjects.overlap(each, "$MQTT.qos2.in.site.key.7")));
     }
   }
 

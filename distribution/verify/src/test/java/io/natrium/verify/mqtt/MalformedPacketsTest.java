@@ -72,7 +72,6 @@ class MalformedPacketsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "a b",
         "a\r\nPUB x 1",
         "a\tb",
         "*",

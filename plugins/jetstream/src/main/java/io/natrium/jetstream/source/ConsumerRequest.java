@@ -32,6 +32,12 @@ record ConsumerRequest(CopyingStream copying, Origin origin, String domain) {
 
   private static final int LEVEL_OF_SOURCING = 4;
 
+  /** The server itself gives this stream its sources. */
+  private static final String MQTT_MESSAGES = "$MQTT_msgs";
+
+  /** The router keeps deliveries on {@code $JS.S._…} from subscriptions with wildcards. */
+  private static final String PRIVATE = "_";
+
   static final Duration HEARTBEAT = Duration.ofSeconds(1);
   private static final Duration INACTIVE = Duration.ofSeconds(10);
   private static final Duration NEVER_AGAIN = Duration.ofHours(22);
@@ -69,10 +75,11 @@ record ConsumerRequest(CopyingStream copying, Origin origin, String domain) {
   private ConsumerConfig config(SourcePosition position, boolean isKnown) {
     String name = origin.consumer(copying.config(), copying.account(), domain);
     String id = AccountHash.of(UUID.randomUUID().toString());
+    String mark = copying.config().name().equals(MQTT_MESSAGES) ? PRIVATE : "";
     ConsumerConfig.Builder config =
         ConsumerConfig.builder()
             .name(isKnown ? name : name + '_' + id)
-            .deliverSubject(origin.deliverSubject(id))
+            .deliverSubject(origin.deliverSubject(mark + id))
             .ackPolicy(AckPolicy.NONE)
             .ackWait(NEVER_AGAIN)
             .maxDeliver(1)

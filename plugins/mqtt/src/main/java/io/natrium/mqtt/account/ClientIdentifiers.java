@@ -89,7 +89,7 @@ public final class ClientIdentifiers {
    * Gives an identifier to a connection of this server.
    *
    * @return completes when the former connection is gone; fails with a SecurityException if that is
-   *     one of another user
+   *     one of another user, and still connected
    */
   public CompletionStage<Void> occupy(String clientId, Occupant newcomer) {
     while (true) {
@@ -97,7 +97,7 @@ public final class ClientIdentifiers {
       if (former == null) {
         return CompletableFuture.completedStage(null);
       }
-      if (!former.user().equals(newcomer.user())) {
+      if (!yields(former, newcomer.user())) {
         return CompletableFuture.failedStage(
             new SecurityException("the client identifier is in use by another user"));
       }
@@ -187,9 +187,13 @@ public final class ClientIdentifiers {
   }
 
   private static CompletionStage<Void> evict(Occupant own, JsonObject claim) {
-    return own != null && own.user().equals(claim.text("user"))
+    return own != null && yields(own, claim.text("user"))
         ? own.evict(ReasonCode.SESSION_TAKEN_OVER)
         : CompletableFuture.completedStage(null);
+  }
+
+  private static boolean yields(Occupant occupant, String user) {
+    return !occupant.isConnected() || occupant.user().equals(user);
   }
 
   /** Frees an identifier, if the connection still has it. */

@@ -35,6 +35,7 @@ public final class MqttAccounts {
   private final String server;
   private final ScheduledExecutorService thread;
   private final Supplier<MqttOptions> options;
+  private final ConfiguredUserIndex configured = new ConfiguredUserIndex();
   private final Encoders encoders = new Encoders();
   private final WaitingPackets waiting = new WaitingPackets(Runtime.getRuntime().maxMemory());
   private final Map<IoLoop, LoopMemory> memories = new ConcurrentHashMap<>();
@@ -97,6 +98,12 @@ public final class MqttAccounts {
       byName.values().forEach(account -> account.retained().removeIf(revoked::contains));
     }
     users = now;
+  }
+
+  /** Whether the configuration has a user in an account. */
+  public boolean isConfigured(String account, String user) {
+    return configured.contains(
+        directory.map(UserDirectory::users).orElse(List.of()), account, user);
   }
 
   /** The ways into the router. */

@@ -8,6 +8,9 @@ public interface Occupant {
   /** The name of its user, empty if it has none. */
   String user();
 
+  /** False once it only has to store its end. */
+  boolean isConnected();
+
   /** When its CONNECT came, in ms since 1970. */
   long since();
 

@@ -46,6 +46,11 @@ final class OrphanedSessions {
   private record Orphan(String clientId, String user, CompletableFuture<Void> gone)
       implements Occupant {
     @Override
+    public boolean isConnected() {
+      return false;
+    }
+
+    @Override
     public long since() {
       return 0;
     }

@@ -15,6 +15,7 @@ public final class PublishProperties {
 
   private byte[] bytes = {};
   private boolean text;
+  private boolean hasFormat;
   private long expiry;
   private long willDelay;
   private int alias;
@@ -54,6 +55,7 @@ public final class PublishProperties {
   /** Makes it the properties of a packet that has none. */
   public PublishProperties clear() {
     text = false;
+    hasFormat = false;
     expiry = NEVER;
     willDelay = 0;
     alias = 0;
@@ -80,7 +82,10 @@ public final class PublishProperties {
     PropertyScan scan = new PropertyScan(in);
     while (scan.next()) {
       switch (scan.id()) {
-        case Property.PAYLOAD_FORMAT -> text = flag(in);
+        case Property.PAYLOAD_FORMAT -> {
+          text = flag(in);
+          hasFormat = true;
+        }
         case Property.MESSAGE_EXPIRY -> expiry = in.readInt();
         case Property.CONTENT_TYPE -> contentType.at(in.readText(), in.textLength());
         case Property.RESPONSE_TOPIC -> response.at(in.readText(), in.textLength());
@@ -137,6 +142,11 @@ public final class PublishProperties {
     return bytes;
   }
 
+  /** Whether there is a payload format indicator, of either value. */
+  public boolean hasFormat() {
+    return hasFormat;
+  }
+
   /** Whether the payload is said to be UTF-8. */
   public boolean isText() {
     return text;
@@ -186,7 +196,7 @@ public final class PublishProperties {
 
   /** Whether there is nothing that a message has to carry on. */
   public boolean isEmpty() {
-    return !text
+    return !hasFormat
         && expiry == NEVER
         && pairCount == 0
         && !contentType.isThere()

@@ -20,6 +20,7 @@ import io.natrium.mqtt.message.Sender;
 import io.natrium.mqtt.session.AllowedWill;
 import io.natrium.mqtt.session.LastingSession;
 import io.natrium.mqtt.session.SessionConsumer;
+import io.natrium.mqtt.session.SessionOwner;
 import io.natrium.mqtt.session.SessionRecord;
 import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.stream.StreamException;
@@ -28,6 +29,7 @@ import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.session.PeerRights;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.PeerInfo;
 import java.time.Duration;
@@ -59,6 +61,7 @@ final class Login implements Occupant {
   private final String hash;
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
   private volatile long since;
+  private volatile boolean ended;
   private MqttAccount account;
   private Sender sender;
   private SessionRecord record;
@@ -75,6 +78,11 @@ final class Login implements Occupant {
     this.connect = connect;
     id = connect.clientId().isEmpty() ? UUID.randomUUID().toString() : connect.clientId();
     hash = AccountHash.of(id);
+  }
+
+  /** The client identifier, which the server assigns if the client has none. */
+  String id() {
+    return id;
   }
 
   void begin() throws PacketException {
@@ -152,6 +160,7 @@ final class Login implements Occupant {
             .occupy(id, this)
             .thenCompose(free -> load())
             .thenCompose(this::takeOver)
+            .thenApply(this::requireHandedOver)
             .thenCompose(this::publishOrphanedWill)
             .thenCompose(this::keepOrDelete),
         this::open);
@@ -175,7 +184,11 @@ final class Login implements Occupant {
         .thenApply(
             found -> {
               if (found.isPresent() && !mayTake(found.get())) {
-                throw new SecurityException("the client identifier belongs to another user");
+                throw new SecurityException(
+                    "the client identifier belongs to another user"
+                        + (accounts.options().strictOwner()
+                            ? ""
+                            : "; a clean session replaces that session"));
               }
               return found;
             });
@@ -183,8 +196,38 @@ final class Login implements Occupant {
 
   /** A session that has ended with its server belongs to nobody. */
   private boolean mayTake(StoredSession session) {
-    return (session.clientId().equals(id) && session.user().equals(user()))
-        || (session.expiry() == 0 && !account.identifiers().isOtherRunning(session.server()));
+    if (session.expiry() == 0 && !account.identifiers().isOtherRunning(session.server())) {
+      return true;
+    }
+    return session.clientId().equals(id) && (isOwn(session) || mayTakeFrom(session.owner()));
+  }
+
+  private boolean isOwn(StoredSession session) {
+    return session.owner().user().equals(user());
+  }
+
+  private boolean mayTakeFrom(SessionOwner other) {
+    return !accounts.options().strictOwner()
+        && (connect.clean() || other.yieldsTo(owner(), this::isConfigured));
+  }
+
+  private SessionOwner owner() {
+    PeerRights rights = connection.session().rights();
+    return new SessionOwner(user(), rights.tokenName(), isConfigured(user()), !rights.hasUser());
+  }
+
+  private boolean isConfigured(String user) {
+    return accounts.isConfigured(connection.session().rights().account(), user);
+  }
+
+  /** A server does not hand over the session of a connected client to another user. */
+  private Optional<StoredSession> requireHandedOver(Optional<StoredSession> found) {
+    if (found.isPresent()
+        && !isOwn(found.get())
+        && account.identifiers().isOtherRunning(found.get().server())) {
+      throw new SecurityException("the client identifier is in use by another user");
+    }
+    return found;
   }
 
   /** A record has a will only if its server did not see the end of the former connection. */
@@ -222,7 +265,8 @@ final class Login implements Occupant {
     }
     StoredSession state =
         former
-            .orElseGet(() -> StoredSession.empty(id, user()))
+            .map(session -> session.ownedBy(owner()))
+            .orElseGet(() -> StoredSession.empty(id, owner()))
             .at(accounts.server(), connect.sessionExpiry())
             .withWill(will);
     if (clean) {
@@ -285,6 +329,11 @@ final class Login implements Occupant {
   }
 
   @Override
+  public boolean isConnected() {
+    return !ended;
+  }
+
+  @Override
   public long since() {
     return since;
   }
@@ -314,6 +363,7 @@ final class Login implements Occupant {
 
   /** The connection ends. */
   void ended() {
+    ended = true;
     CompletionStage<?> left = step;
     if (connected != null) {
       left = connected.leave();

@@ -1,5 +1,7 @@
 package io.natrium.mqtt.connection;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.mqtt.account.MqttAccounts;
 import io.natrium.mqtt.client.ClientConnection;
 import io.natrium.mqtt.codec.ConnectPacket;
@@ -24,6 +26,7 @@ import io.natrium.spi.transport.Outbound;
 import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.StreamChannel;
 import io.natrium.spi.transport.StreamHandler;
+import io.natrium.spi.wire.Quoted;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
@@ -51,6 +54,8 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
   /** What a CONNACK or a DISCONNECT has at most beside its reason string. */
   private static final int BESIDE_REASON = 10;
 
+  private static final int MAX_SHOWN_ID = 128;
+
   private final MqttAccounts accounts;
   private final Endpoint endpoint;
   private final PacketFramer framer = new PacketFramer(this);
@@ -62,6 +67,10 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
   private StreamChannel channel;
   private ClientSession session;
   private Login login;
+
+  /** Null before CONNECT. Read by any thread, for the log. */
+  private volatile String clientId;
+
   private ConnectedClient client;
   private Registration keepAlive = () -> {};
   private int version;
@@ -111,7 +120,11 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
 
   @Override
   public String name() {
-    return peer().host() + ':' + peer().port();
+    String name = peer().host() + ':' + peer().port() + " - mid:" + session.rights().connectionId();
+    String id = clientId;
+    return id == null
+        ? name
+        : name + " - " + Quoted.of(id.substring(0, Math.min(id.length(), MAX_SHOWN_ID)));
   }
 
   /** The WebSocket listener has pinned keys of its own. */
@@ -207,6 +220,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
     ConnectPacket connect = ConnectPacket.read(reader.on(bytes, offset, length));
     maxPacket = connect.properties().maximumPacket();
     login = new Login(this, accounts, connect);
+    clientId = login.id();
     login.begin();
   }
 
@@ -341,7 +355,7 @@ public final class MqttConnection implements StreamHandler, PacketFramer.Packets
     }
     if (version == 5) {
       PacketWriter properties = new PacketWriter(64);
-      if (text.length() + BESIDE_REASON <= maxPacket) {
+      if (text.getBytes(UTF_8).length + BESIDE_REASON <= maxPacket) {
         properties.writeByte(Property.REASON_STRING).writeText(text);
       }
       packet.writeByte(reason).writeProperties(properties);

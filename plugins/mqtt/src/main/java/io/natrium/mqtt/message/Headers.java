@@ -18,6 +18,10 @@ final class Headers {
   static final String ESCAPED_TYPE = "Nmqtt-Content-Type";
   static final String EXPIRY = "Nmqtt-Expiry";
   static final String FORMAT = "Nmqtt-Format";
+
+  /** A payload format indicator of 0. Earlier releases take any {@link #FORMAT} for a 1. */
+  static final String BINARY = "Nmqtt-Binary";
+
   static final String CORRELATION = "Nmqtt-Correlation";
   static final String RESPONSE = "Nmqtt-Response";
   static final String USER = "Nmqtt-User";

@@ -13,6 +13,7 @@ public final class MessageOrigin {
   public static final String CORRELATION = Headers.CORRELATION;
 
   private static final int DIGIT = Headers.BEGIN.length;
+  private static final byte[] REPUBLISHED = Headers.bytes("\nNats-Stream:");
 
   /** Length of the shortest headers of a publish. */
   private static final int BARE = DIGIT + 5;
@@ -50,12 +51,12 @@ public final class MessageOrigin {
 
   /**
    * The highest QoS for a message that a consumer brings, 0 if it reaches the client by another
-   * way. A message from a source counts only if a NATS client published it.
+   * way. A message from a source counts only if it is not {@linkplain #isOriginal original}.
    */
   public static int storedQos(Message message, Sender client) {
     if (!isBare(message)
         && HeaderBlock.value(HeaderBlock.of(message), "Nats-Stream-Source") != null) {
-      return isPublish(message) ? 0 : 2;
+      return isOriginal(message) ? 0 : 2;
     }
     return client.isForeign(message) ? 0 : qos(message);
   }
@@ -73,6 +74,26 @@ public final class MessageOrigin {
   static int secondHeader(Message message) {
     int behind = message.headerOffset() + DIGIT + 1;
     return isPublish(message) ? behind + (message.buffer()[behind] == '\r' ? 2 : 3) : -1;
+  }
+
+  /**
+   * Whether it is the publish of an MQTT client itself, which is stored for sessions. A copy that a
+   * stream republishes has the same headers, and those of the stream behind them.
+   */
+  public static boolean isOriginal(Message message) {
+    if (!isPublish(message)) {
+      return false;
+    }
+    byte[] bytes = message.buffer();
+    int last = message.headerOffset() + message.headerLength() - REPUBLISHED.length;
+    for (int at = message.headerOffset() + DIGIT; at < last; at++) {
+      if (bytes[at] == '\n'
+          && Arrays.equals(
+              bytes, at, at + REPUBLISHED.length, REPUBLISHED, 0, REPUBLISHED.length)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Whether an MQTT client published the message. */

@@ -158,9 +158,11 @@ public final class PublishEncoder {
     switch (name) {
       case Headers.CONTENT_TYPE -> text(Property.CONTENT_TYPE, value.strip());
       case Headers.ESCAPED_TYPE -> data(Property.CONTENT_TYPE, Headers.unescape(value));
-      case Headers.FORMAT -> {
+      case Headers.FORMAT, Headers.BINARY -> {
         if (isFirst(Property.PAYLOAD_FORMAT)) {
-          properties.writeByte(Property.PAYLOAD_FORMAT).writeByte(1);
+          properties
+              .writeByte(Property.PAYLOAD_FORMAT)
+              .writeByte(name.equals(Headers.FORMAT) ? 1 : 0);
         }
       }
       case Headers.RESPONSE -> responseTopic(Headers.unescape(value.strip()));

@@ -79,7 +79,9 @@ public final class PublishedMessage {
     if (at < 0) {
       throw new PacketException(
           ReasonCode.TOPIC_NAME_INVALID,
-          "the topic of a publish has wildcards or blanks, or is too long");
+          "the topic "
+              + Topics.shown(topic, topicOffset, topicLength)
+              + " of a publish has wildcards or control characters, or is too long");
     }
     int headers = at;
     at = put(Headers.BEGIN, at);
@@ -107,7 +109,10 @@ public final class PublishedMessage {
   private void reply(PublishProperties properties, int at) throws PacketException {
     PublishProperties.Place topic = properties.response();
     if (!Topics.isName(properties.bytes(), topic.offset(), topic.length())) {
-      throw PacketException.violation("a response topic is empty or has wildcards");
+      throw PacketException.violation(
+          "the response topic "
+              + Topics.shown(properties.bytes(), topic.offset(), topic.length())
+              + " is empty or has wildcards");
     }
     int end = Topics.toSubject(properties.bytes(), topic.offset(), topic.length(), bytes, at);
     if (end > at && !Topics.isReserved(properties.bytes(), topic.offset(), topic.length())) {
@@ -117,8 +122,8 @@ public final class PublishedMessage {
 
   private void describe(PublishProperties properties) {
     byte[] from = properties.bytes();
-    if (properties.isText()) {
-      line(Headers.FORMAT).append("1\r\n");
+    if (properties.hasFormat()) {
+      line(properties.isText() ? Headers.FORMAT : Headers.BINARY).append("1\r\n");
     }
     if (properties.expiry() != PublishProperties.NEVER) {
       line(Headers.EXPIRY).append(properties.expiry()).append("\r\n");

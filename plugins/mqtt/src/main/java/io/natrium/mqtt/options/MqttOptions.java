@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param rejectQos2 whether publishes with QoS 2 are refused
  * @param downgradeQos2 whether subscriptions with QoS 2 become ones with QoS 1
  * @param maxKeepAlive the longest keep alive of a client of MQTT 5, zero for any
+ * @param strictOwner whether no other user ever gets the client identifier of a stored session
  */
 public record MqttOptions(
     String host,
@@ -26,7 +27,8 @@ public record MqttOptions(
     Sessions sessions,
     boolean rejectQos2,
     boolean downgradeQos2,
-    Duration maxKeepAlive) {
+    Duration maxKeepAlive,
+    boolean strictOwner) {
 
   static final String DEFAULT_HOST = "0.0.0.0";
 
@@ -39,7 +41,8 @@ public record MqttOptions(
           Sessions.DEFAULT,
           false,
           false,
-          Duration.ZERO);
+          Duration.ZERO,
+          false);
 
   /** Checks that nothing is missing. */
   public MqttOptions {

@@ -79,7 +79,8 @@ public final class MqttSection implements ConfigSection<MqttOptions> {
             sessions(block),
             block.bool("reject_qos2_publish").orElse(false),
             block.bool("downgrade_qos2_subscribe").orElse(false),
-            maxKeepAlive(block));
+            maxKeepAlive(block),
+            block.bool("strict_session_owner").orElse(false));
     block.finish();
     return options;
   }

@@ -8,12 +8,14 @@ import io.natrium.mqtt.codec.PacketType;
 import io.natrium.mqtt.codec.PacketWriter;
 import io.natrium.mqtt.codec.ReasonCode;
 import io.natrium.mqtt.codec.SubscribePacket;
+import io.natrium.mqtt.retained.RetainedMessages;
 import io.natrium.mqtt.session.LastingSession;
 import io.natrium.mqtt.session.SessionConsumer;
 import io.natrium.mqtt.session.SessionFilters;
 import io.natrium.mqtt.session.TopicSubscription;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
+import io.natrium.mqtt.topic.Topics;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Quoted;
 import java.util.ArrayList;
@@ -66,6 +68,7 @@ public final class ClientSubscriptions {
     byte[] reasons = new byte[packet.requests().size()];
     Map<Integer, LiveSubscription> granted = new LinkedHashMap<>();
     List<TopicSubscription> replayed = new ArrayList<>();
+    deliveries.hold(); // the router delivers from now on, and retained messages come first
     for (int i = 0; i < reasons.length; i++) {
       TopicSubscription wanted = read(packet.requests().get(i), packet.subscription());
       LiveSubscription opened = wanted == null ? null : open(wanted);
@@ -81,7 +84,9 @@ public final class ClientSubscriptions {
       }
     }
     CompletionStage<Boolean> stored =
-        activate(granted.values()).thenCombine(save(), (active, saved) -> true);
+        activate(granted.values())
+            .thenCombine(save(), (active, saved) -> true)
+            .thenCombine(verifyRetained(replayed), (ready, verified) -> ready);
     client
         .connection()
         .holdUntil(
@@ -92,7 +97,15 @@ public final class ClientSubscriptions {
               }
               answer(PacketType.SUBACK, packet.id(), reasons);
               replayed.forEach(this::replay);
+              deliveries.endHold();
             });
+  }
+
+  private CompletionStage<?> verifyRetained(List<TopicSubscription> replayed) {
+    RetainedMessages messages = client.account().retained();
+    return replayed.stream().anyMatch(each -> messages.hasPrefix(each.literalPrefix()))
+        ? messages.verify()
+        : CompletableFuture.completedStage(null);
   }
 
   /** The subscription that a request asks for, null if its filter is invalid. */
@@ -109,6 +122,11 @@ public final class ClientSubscriptions {
       if (invalid.reason() != ReasonCode.TOPIC_FILTER_INVALID) {
         throw invalid;
       }
+      LOG.error(
+          "{} - unable to subscribe to {}: {}",
+          client.connection().name(),
+          Topics.shown(request.filter(), 0, request.filter().length),
+          invalid.getMessage());
       return null;
     }
     LiveSubscription former = byFilter.get(wanted.filter());

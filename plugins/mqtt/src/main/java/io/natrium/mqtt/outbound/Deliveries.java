@@ -39,15 +39,31 @@ final class Deliveries {
   private final long maxPacket;
   private final InFlight flights = new InFlight();
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
+
+  /** What came while retained messages are sent, and follows them. */
+  private final ArrayDeque<Waiting> held = new ArrayDeque<>(0);
+
   private final List<Runnable> awaitingRoom = new ArrayList<>(0);
   private final byte[] release = new byte[AckPacket.LONGEST];
   private long waitingBytes;
+  private long heldBytes;
+  private int holds;
+
+  /** Whether a retained message waits for the window, where one with QoS 0 would overtake it. */
+  private boolean retainedWaits;
+
+  private volatile boolean holding;
   private long sentBefore;
   private long receivedBefore;
   private boolean ended;
 
   /** A packet that waits for the window; null for a message that only has to be settled. */
   private record Waiting(byte[] packet, int idAt, long sequence, String share) {
+    static Waiting of(PublishEncoder encoded, long sequence, String share) {
+      PacketWriter packet = encoded.packet();
+      return new Waiting(packet.copy(), encoded.idAt() - packet.offset(), sequence, share);
+    }
+
     int length() {
       return packet == null ? 0 : packet.length;
     }
@@ -80,15 +96,50 @@ final class Deliveries {
     if (!fits(encoded)) {
       return;
     }
-    if (qosOf(packet.bytes()[packet.offset()]) == 0) {
+    if (qosOf(packet.bytes()[packet.offset()]) == 0 && !holding) {
       wire.write(packet.bytes(), packet.offset(), packet.length());
     } else {
       send(encoded, 0, null);
     }
   }
 
+  /** Sends a retained message, ahead of those that are held. */
+  synchronized void sendRetained(PublishEncoder encoded) {
+    if (!ended && fits(encoded)) {
+      retainedWaits |= !writeOrKeep(encoded, 0, null);
+    }
+  }
+
+  /** Holds all messages but the retained ones, until {@link #endHold} is called as often. */
+  synchronized void hold() {
+    holds++;
+    holding = true;
+  }
+
+  synchronized void endHold() {
+    holds--;
+    sendHeld();
+  }
+
+  private void sendHeld() {
+    retainedWaits &= !waiting.isEmpty();
+    if (!holding || holds > 0 || retainedWaits) {
+      return;
+    }
+    for (Waiting next = held.poll(); next != null; next = held.poll()) {
+      boolean unacknowledged = next.packet() != null && qosOf(next.packet()[0]) == 0;
+      if (unacknowledged || (waiting.isEmpty() && hasRoom(next.sequence()))) {
+        writeWaiting(next);
+      } else {
+        waiting.add(next);
+      }
+    }
+    heldBytes = 0;
+    holding = false;
+  }
+
   /**
-   * Sends a message with QoS 1 or 2, or keeps it until the window has room.
+   * Sends a message, or keeps it while messages are held or the window has no room.
    *
    * @param sequence of a message of the session's consumer, 0 for others
    * @param share reply subject of a message of a group, null for others
@@ -98,13 +149,32 @@ final class Deliveries {
     if (ended) {
       return false;
     }
-    PacketWriter packet = encoded.packet();
-    if (waiting.isEmpty() && hasRoom(sequence)) {
-      write(packet.bytes(), packet.offset(), packet.length(), encoded.idAt(), sequence, share);
+    if (holding) {
+      keepHeld(Waiting.of(encoded, sequence, share));
     } else {
-      keep(new Waiting(packet.copy(), encoded.idAt() - packet.offset(), sequence, share));
+      writeOrKeep(encoded, sequence, share);
     }
     return true;
+  }
+
+  /** False if the message has to wait for the window. */
+  private boolean writeOrKeep(PublishEncoder encoded, long sequence, String share) {
+    PacketWriter packet = encoded.packet();
+    if (qosOf(packet.bytes()[packet.offset()]) != 0 && !(waiting.isEmpty() && hasRoom(sequence))) {
+      keep(waiting, Waiting.of(encoded, sequence, share));
+      return false;
+    }
+    write(packet.bytes(), packet.offset(), packet.length(), encoded.idAt(), sequence, share);
+    return true;
+  }
+
+  private void writeWaiting(Waiting next) {
+    countWaiting(-BYTES_PER_WAITING - next.length());
+    if (next.packet() == null) {
+      flights.settle(flights.add(next.sequence(), 0, InFlight.Awaits.NOTHING));
+    } else {
+      write(next.packet(), 0, next.length(), next.idAt(), next.sequence(), next.share());
+    }
   }
 
   private boolean hasRoom(long sequence) {
@@ -116,8 +186,8 @@ final class Deliveries {
     heap.add(bytes);
   }
 
-  private void keep(Waiting next) {
-    waiting.add(next);
+  private void keep(ArrayDeque<Waiting> queue, Waiting next) {
+    queue.add(next);
     countWaiting(BYTES_PER_WAITING + next.length());
     if (waitingBytes > MOST_WAITING || heap.isOver(waitingBytes)) {
       ended = true;
@@ -126,15 +196,22 @@ final class Deliveries {
     }
   }
 
+  private void keepHeld(Waiting next) {
+    heldBytes += BYTES_PER_WAITING + next.length();
+    keep(held, next);
+  }
+
   /** Settles a message of the session's consumer that the client does not get. */
   synchronized void skip(long sequence) {
     if (ended) {
       return;
     }
-    if (waiting.isEmpty()) {
+    if (holding) {
+      keepHeld(new Waiting(null, 0, sequence, null));
+    } else if (waiting.isEmpty()) {
       flights.settle(flights.add(sequence, 0, InFlight.Awaits.NOTHING));
     } else {
-      keep(new Waiting(null, 0, sequence, null));
+      keep(waiting, new Waiting(null, 0, sequence, null));
     }
   }
 
@@ -155,6 +232,10 @@ final class Deliveries {
   }
 
   private void write(byte[] bytes, int offset, int length, int idAt, long sequence, String share) {
+    if (qosOf(bytes[offset]) == 0) {
+      wire.write(bytes, offset, length);
+      return;
+    }
     boolean exactlyOnce = qosOf(bytes[offset]) == 2;
     InFlight.Flight flight =
         flights.add(
@@ -191,14 +272,9 @@ final class Deliveries {
     String share = flight.share;
     flights.settle(flight);
     while (!waiting.isEmpty() && hasRoom(waiting.peek().sequence())) {
-      Waiting next = waiting.remove();
-      countWaiting(-BYTES_PER_WAITING - next.length());
-      if (next.packet() == null) {
-        flights.settle(flights.add(next.sequence(), 0, InFlight.Awaits.NOTHING));
-      } else {
-        write(next.packet(), 0, next.length(), next.idAt(), next.sequence(), next.share());
-      }
+      writeWaiting(waiting.remove());
     }
+    sendHeld();
     return share;
   }
 
@@ -255,7 +331,7 @@ final class Deliveries {
   synchronized List<String> shares() {
     return Stream.concat(
             IntStream.range(0, flights.size()).mapToObj(i -> flights.get(i).share),
-            waiting.stream().map(Waiting::share))
+            Stream.concat(waiting.stream(), held.stream()).map(Waiting::share))
         .filter(Objects::nonNull)
         .toList();
   }
@@ -263,6 +339,12 @@ final class Deliveries {
   /** Whether those who can wait should. */
   synchronized boolean isFull() {
     return waitingBytes + flights.bytes() > FULL || heap.isTight(waitingBytes);
+  }
+
+  /** Whether retained messages should wait. Held ones do not count: they wait for those. */
+  synchronized boolean isFullForRetained() {
+    long ahead = waitingBytes - heldBytes;
+    return ahead + flights.bytes() > FULL || heap.isTight(ahead);
   }
 
   /** Asks for a call when half of the room is free; false if there is room now. */
@@ -287,6 +369,8 @@ final class Deliveries {
   synchronized void end() {
     ended = true;
     waiting.clear();
+    held.clear();
+    heldBytes = 0;
     countWaiting(-waitingBytes);
   }
 }

@@ -131,8 +131,12 @@ final class LiveSubscription implements MessageSink {
       }
       int qos = matched.qos();
       if (qos > 0 || subscription.isShared()) {
-        int published = publishedQos(message);
-        if (published > 0 && hasConsumer() && !client.sender().isForeign(message)) {
+        boolean original = MessageOrigin.isOriginal(message);
+        boolean inStream = !original && isInStream(message);
+        int published = inStream ? 2 : MessageOrigin.qos(message);
+        boolean stored =
+            inStream || (original && published > 0 && !client.sender().isForeign(message));
+        if (stored && hasConsumer()) {
           return;
         }
         qos = Math.min(qos, published);
@@ -145,6 +149,9 @@ final class LiveSubscription implements MessageSink {
 
   /** Of the subscriptions that match a message, one delivers it for all. */
   private boolean delivers(Message message, Matched matched) {
+    if (subscription.startsWithWildcard() && ServerTraffic.includes(message)) {
+      return false;
+    }
     byte[] bytes = message.buffer();
     if (subscription.isShared()) {
       matched.only(subscription);
@@ -160,10 +167,7 @@ final class LiveSubscription implements MessageSink {
     return subscription.equals(matched.strongest());
   }
 
-  private int publishedQos(Message message) {
-    if (MessageOrigin.isPublish(message)) {
-      return MessageOrigin.qos(message);
-    }
+  private boolean isInStream(Message message) {
     List<ApplicationStreams.StreamSubject> stored = storedSubjects();
     for (int i = 0; i < stored.size(); i++) {
       if (Subjects.matches(
@@ -171,10 +175,10 @@ final class LiveSubscription implements MessageSink {
           message.buffer(),
           message.subjectOffset(),
           message.subjectLength())) {
-        return 2;
+        return true;
       }
     }
-    return 0;
+    return false;
   }
 
   private List<ApplicationStreams.StreamSubject> storedSubjects() {

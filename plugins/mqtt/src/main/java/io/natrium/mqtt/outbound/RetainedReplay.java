@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends the retained messages of new subscriptions, no faster than the client takes them. Owned by
- * the loop.
+ * Sends the retained messages of new subscriptions, no faster than the client takes them. Other
+ * messages wait meanwhile, so that no old value follows a new one. Owned by the loop.
  */
 final class RetainedReplay {
   private static final int PREFIX = RetainedMessages.PREFIX.length();
@@ -65,6 +65,7 @@ final class RetainedReplay {
   void add(TopicSubscription subscription) {
     byFilter.put(subscription.filter(), new Cursor(subscription));
     if (!waiting) {
+      deliveries.hold();
       run();
     }
   }
@@ -77,17 +78,20 @@ final class RetainedReplay {
     ClientConnection connection = client.connection();
     waiting = true;
     for (int looked = 0; !byFilter.isEmpty(); looked++) {
-      if (looked == TURN || connection.session().outbound().pending() > MOST_PENDING_BYTES) {
+      if (looked == TURN
+          || connection.session().outbound().pending() > MOST_PENDING_BYTES
+          || deliveries.isFullForRetained()) {
         connection
             .loop()
             .schedule(() -> connection.later(this::run), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         return;
       }
-      if (deliveries.awaitRoom(this::run) || !step(byFilter.values().iterator().next())) {
+      if (!step(byFilter.values().iterator().next())) {
         return;
       }
     }
     waiting = false;
+    deliveries.endHold();
   }
 
   /** Looks at one subject; false if its message has to be read from the stream first. */
@@ -127,7 +131,7 @@ final class RetainedReplay {
       if (encoder
           .packets()
           .write(found.message(), PREFIX, client.version(), qos, true, identifiers, found.time())) {
-        deliveries.send(encoder.packets());
+        deliveries.sendRetained(encoder.packets());
       }
     }
   }

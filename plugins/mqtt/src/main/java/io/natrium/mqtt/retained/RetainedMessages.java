@@ -3,10 +3,12 @@ package io.natrium.mqtt.retained;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.natrium.mqtt.message.Sparkplug;
+import io.natrium.mqtt.stream.LatestRun;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.StoredPlace;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamFeed;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import java.util.List;
@@ -18,7 +20,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +39,7 @@ public final class RetainedMessages {
   private static final long CACHE_BYTES = 32 << 20;
   private static final int BYTES_PER_ENTRY = 200;
   private static final long SWEEP_MILLIS = 60_000;
+  private static final long MAX_VERIFY_MILLIS = 1000;
 
   /**
    * A retained message.
@@ -51,7 +56,8 @@ public final class RetainedMessages {
   private final InternalClient client;
   private final StreamApi api;
   private final String server;
-  private final Executor thread;
+  private final ScheduledExecutorService thread;
+  private final LatestRun verifying = new LatestRun(this::verifyInTime);
   private final Cache<RetainedEntry, Message> cache =
       Caffeine.newBuilder()
           .maximumWeight(CACHE_BYTES)
@@ -69,6 +75,7 @@ public final class RetainedMessages {
   private volatile NavigableMap<String, RetainedEntry> index = new ConcurrentSkipListMap<>();
   private StreamFeed feed;
   private CompletionStage<Void> loaded;
+  private RecordCount records = new RecordCount();
   private long position;
   private long sweptAt;
 
@@ -77,7 +84,8 @@ public final class RetainedMessages {
    *
    * @param server hash of the name of this server
    */
-  public RetainedMessages(InternalClient client, StreamApi api, String server, Executor thread) {
+  public RetainedMessages(
+      InternalClient client, StreamApi api, String server, ScheduledExecutorService thread) {
     this.client = client;
     this.api = api;
     this.server = server;
@@ -93,6 +101,7 @@ public final class RetainedMessages {
     NavigableMap<String, RetainedEntry> fresh = new ConcurrentSkipListMap<>();
     List<Long> storedBefore = List.copyOf(removals.keySet());
     position = 0;
+    records = new RecordCount();
     feed =
         new StreamFeed(
             client,
@@ -135,8 +144,77 @@ public final class RetainedMessages {
     long now = System.currentTimeMillis();
     if (now - sweptAt > SWEEP_MILLIS) {
       sweptAt = now;
+      records.sweep(now);
       index.values().removeIf(entry -> entry.expires() <= now);
     }
+  }
+
+  /**
+   * Drops what was purged, deleted or aged out of the stream, of which no feed tells. Never fails:
+   * while the stream does not answer, the index stays as it is.
+   */
+  public CompletionStage<Void> verify() {
+    return verifying.ask();
+  }
+
+  private CompletionStage<?> verifyInTime() {
+    CompletableFuture<Object> done = new CompletableFuture<>();
+    ScheduledFuture<?> timer =
+        thread.schedule(() -> done.complete(null), MAX_VERIFY_MILLIS, TimeUnit.MILLISECONDS);
+    CompletableFuture.completedStage(null)
+        .thenComposeAsync(now -> compareWithStream(), thread)
+        .whenComplete(
+            (compared, failure) -> {
+              if (failure != null) {
+                LOG.debug("Unable to compare the retained messages with their stream", failure);
+              }
+              timer.cancel(false);
+              done.complete(null);
+            });
+    return done;
+  }
+
+  private CompletionStage<Void> compareWithStream() {
+    if (feed == null) {
+      return CompletableFuture.completedStage(null);
+    }
+    StreamFeed asked = feed;
+    return loaded.thenCompose(
+        complete -> {
+          long expected = records.atLeast(System.currentTimeMillis());
+          return api.request("STREAM.INFO." + MqttStreams.RETAINED)
+              .thenComposeAsync(
+                  info ->
+                      feed == asked
+                          ? reconcile(expected, info.object("state"))
+                          : CompletableFuture.completedStage(null),
+                  thread);
+        });
+  }
+
+  /** Builds the index again, unless the missing records are just the oldest ones. */
+  private CompletionStage<Void> reconcile(long expected, JsonObject state) {
+    long missing = expected - state.number("messages");
+    if (missing <= 0 || dropBefore(state.number("first_seq")) >= missing) {
+      return CompletableFuture.completedStage(null);
+    }
+    close();
+    return open();
+  }
+
+  /** Gives the number of dropped entries that {@link #records} had counted. */
+  private long dropBefore(long sequence) {
+    long now = System.currentTimeMillis();
+    long before = records.atLeast(now);
+    index.forEach(
+        (subject, entry) -> {
+          if (entry.sequence() < sequence) {
+            index.remove(subject);
+            cache.invalidate(entry);
+            records.remove(subject, entry);
+          }
+        });
+    return before - records.atLeast(now);
   }
 
   private void follow(Map<String, RetainedEntry> into, Message message, StoredPlace place) {
@@ -152,6 +230,8 @@ public final class RetainedMessages {
     if (former != null) {
       cache.invalidate(former);
     }
+    records.remove(subject, former);
+    records.add(subject, RetainedRecord.dropped(message, place));
     position = place.sequence();
     if (into == index) {
       catchUp();
@@ -186,6 +266,12 @@ public final class RetainedMessages {
               catchUp();
             },
             thread);
+  }
+
+  /** Whether a subject that starts with a prefix may have a retained message. */
+  public boolean hasPrefix(String prefix) {
+    String first = ceiling(prefix);
+    return first != null && first.startsWith(prefix);
   }
 
   /** The first subject from one on that may have a retained message, null if there is none. */

@@ -52,6 +52,14 @@ final class RetainedRecord {
         live.payload());
   }
 
+  /** When the stream drops a record at the earliest, in ms since 1970. */
+  static long dropped(Message retained, StoredPlace place) {
+    long expiry = retained.payloadLength() == 0 ? 0 : MessageOrigin.expiry(retained);
+    return expiry == PublishProperties.NEVER
+        ? Long.MAX_VALUE
+        : place.time() + Math.max(SHORTEST_SECONDS, expiry) * 1000;
+  }
+
   static RetainedEntry entry(Message retained, StoredPlace place, String server) {
     String headers = HeaderBlock.of(retained);
     long expiry = MessageOrigin.expiry(retained);

@@ -38,7 +38,7 @@ record ImportedSession(StreamApi api, JsonObject fields) {
     long expiry = fields.flag("clean") ? 0 : ConnectProperties.FOR_EVER;
     return new StoredSession(
         id,
-        user,
+        SessionOwner.named(user),
         AccountHash.of(id),
         expiry,
         "",

@@ -16,7 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * A session as its stream keeps it. Immutable.
  *
- * @param user name of the user it belongs to, empty if the user has none; others may not resume it
+ * @param owner the user it belongs to
  * @param key names its consumer and its incoming messages; a later session of the client has
  *     another
  * @param expiry seconds for which it is kept after the connection
@@ -26,7 +26,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public record StoredSession(
     String clientId,
-    String user,
+    SessionOwner owner,
     String key,
     long expiry,
     String server,
@@ -45,13 +45,13 @@ public record StoredSession(
   }
 
   /** A new session. */
-  public static StoredSession empty(String clientId, String user) {
+  public static StoredSession empty(String clientId, SessionOwner owner) {
     String key =
         AccountHash.of(clientId)
             + '_'
             + Long.toString(ThreadLocalRandom.current().nextLong() >>> 24, 36);
     return new StoredSession(
-        clientId, user, key, 0, "", Progress.NONE, List.of(), Optional.empty());
+        clientId, owner, key, 0, "", Progress.NONE, List.of(), Optional.empty());
   }
 
   /** Reads one; throws a JsonException or a PacketException if the record is damaged. */
@@ -71,7 +71,7 @@ public record StoredSession(
     }
     return new StoredSession(
         fields.text("id"),
-        fields.text("user"),
+        SessionOwner.read(fields),
         fields.text("key"),
         fields.number("expiry"),
         fields.text("server"),
@@ -85,23 +85,29 @@ public record StoredSession(
   /** The same with its client at a server, or at none, and without a will. */
   public StoredSession at(String newServer, long newExpiry) {
     return new StoredSession(
-        clientId, user, key, newExpiry, newServer, progress, subscriptions, Optional.empty());
+        clientId, owner, key, newExpiry, newServer, progress, subscriptions, Optional.empty());
+  }
+
+  /** The same as that of another user. */
+  public StoredSession ownedBy(SessionOwner changed) {
+    return new StoredSession(clientId, changed, key, expiry, server, progress, subscriptions, will);
   }
 
   /** The same with the will of its connection. */
   public StoredSession withWill(Optional<AllowedWill> changed) {
-    return new StoredSession(clientId, user, key, expiry, server, progress, subscriptions, changed);
+    return new StoredSession(
+        clientId, owner, key, expiry, server, progress, subscriptions, changed);
   }
 
   /** The same with other progress. */
   public StoredSession with(Progress changed) {
-    return new StoredSession(clientId, user, key, expiry, server, changed, subscriptions, will);
+    return new StoredSession(clientId, owner, key, expiry, server, changed, subscriptions, will);
   }
 
   /** The same with other subscriptions. */
   public StoredSession with(Collection<TopicSubscription> changed) {
     return new StoredSession(
-        clientId, user, key, expiry, server, progress, List.copyOf(changed), will);
+        clientId, owner, key, expiry, server, progress, List.copyOf(changed), will);
   }
 
   /** Whether it ends some time after its connection. */
@@ -111,7 +117,8 @@ public record StoredSession(
 
   byte[] write() {
     JsonOut out = new JsonOut().beginObject();
-    out.name("id").value(clientId).optional("user", user).name("key").value(key);
+    owner.write(out.name("id").value(clientId));
+    out.name("key").value(key);
     out.name("expiry").value(expiry).optional("server", server);
     out.optional("settled", progress.settled()).optional("received", progress.received());
     will.ifPresent(it -> it.write(out.name("will")));

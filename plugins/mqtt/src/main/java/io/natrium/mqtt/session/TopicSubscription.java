@@ -138,7 +138,12 @@ public record TopicSubscription(
 
   /** A wildcard at the beginning does not match a dollar sign (section 4.7.2). */
   public boolean hides(byte first) {
-    return first == '$' && (subject[0] == '*' || subject[0] == '>');
+    return first == '$' && startsWithWildcard();
+  }
+
+  /** Whether its first level is a wildcard. */
+  public boolean startsWithWildcard() {
+    return (subject[0] == '*' || subject[0] == '>') && (subject.length == 1 || subject[1] == '.');
   }
 
   /** Whether a message of a subject belongs to it. */

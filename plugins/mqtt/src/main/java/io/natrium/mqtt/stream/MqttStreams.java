@@ -61,42 +61,68 @@ public final class MqttStreams {
         latest.andThen(
             out -> out.name("discard").value("new").name("discard_new_per_subject").value(true));
     return CompletableFuture.allOf(
-            openWithTtl(SESSIONS, "$MQTT.sess." + domain.token() + '>', latest),
-            openWithTtl(RETAINED, "$MQTT.rmsgs.>", latest),
-            openWithTtl(INCOMING, "$MQTT.qos2.in." + domain.token() + '>', first))
+            openWithTtl(SESSIONS, List.of("$MQTT.sess." + domain.token() + '>'), latest),
+            openWithTtl(RETAINED, List.of("$MQTT.rmsgs.>"), latest),
+            openWithTtl(INCOMING, IncomingSubjects.of(domain), first)
+                .thenCompose(this::widenIncoming))
         .thenCombine(openMessages(), (others, messages) -> messages);
   }
 
   /** Each session has a consumer, so only a limit of the account bounds their number. */
   private CompletionStage<JsonObject> openMessages() {
-    String subject = "$MQTT.msgs.>";
+    List<String> subjects = List.of("$MQTT.msgs.>");
     Consumer<JsonOut> interest = out -> out.name("retention").value("interest");
     return open(
             MESSAGES,
-            subject,
+            subjects,
             interest.andThen(out -> out.name("max_consumers").value(Integer.MAX_VALUE)))
         .exceptionallyCompose(
             failure ->
                 StreamException.codeOf(failure) == StreamException.TOO_MANY_CONSUMERS
-                    ? open(MESSAGES, subject, interest)
+                    ? open(MESSAGES, subjects, interest)
                     : CompletableFuture.failedStage(failure));
   }
 
   /** nats-server creates these streams without a time to live for messages. */
-  private CompletableFuture<Void> openWithTtl(String name, String subject, Consumer<JsonOut> more) {
-    return open(name, subject, more)
+  private CompletableFuture<JsonObject> openWithTtl(
+      String name, List<String> subjects, Consumer<JsonOut> more) {
+    return open(name, subjects, more)
         .thenCompose(
             info ->
                 info.object("config").flag(ALLOW_TTL)
                     ? CompletableFuture.completedStage(info)
                     : api.update(info.object("config"), ALLOW_TTL, true))
-        .thenAccept(info -> api.onOpened(info.object("config")))
+        .thenApply(
+            info -> {
+              api.onOpened(info.object("config"));
+              return info.object("config");
+            })
         .toCompletableFuture();
   }
 
-  private CompletionStage<JsonObject> open(String name, String subject, Consumer<JsonOut> more) {
+  /** Earlier releases created the stream without the subjects that nats-server publishes on. */
+  private CompletionStage<Void> widenIncoming(JsonObject config) {
+    List<String> wanted = IncomingSubjects.of(api.prefixOf(INCOMING));
+    if (config.texts("subjects").size() >= wanted.size()) {
+      return CompletableFuture.completedStage(null);
+    }
+    return api.update(config, "subjects", wanted)
+        .handle(
+            (info, failure) -> {
+              if (failure != null) {
+                LOG.warn(
+                    "nats-server leaf nodes cannot store QoS 2 publishes in {}: {}",
+                    INCOMING,
+                    StreamException.causeOf(failure).getMessage());
+              }
+              return null;
+            });
+  }
+
+  private CompletionStage<JsonObject> open(
+      String name, List<String> subjects, Consumer<JsonOut> more) {
     Consumer<JsonOut> config =
-        more.andThen(out -> out.name("name").value(name).name("subjects").values(List.of(subject)));
+        more.andThen(out -> out.name("name").value(name).name("subjects").values(subjects));
     return api.request("STREAM.INFO." + name)
         .exceptionallyCompose(
             failure ->

@@ -3,16 +3,19 @@ package io.natrium.mqtt.topic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.mqtt.codec.Utf8;
+import io.natrium.spi.wire.Quoted;
 import java.util.Arrays;
 
 /**
  * Translates between topics and subjects as nats-server does: {@code /} is {@code .}, an empty
  * level is {@code /}, a dot in a topic is {@code //}, {@code +} is {@code *} and {@code #} is
- * {@code >}.
+ * {@code >}. A blank, which nats-server refuses, is {@code /%20}: no other topic gives that.
  */
 public final class Topics {
 
   private static final byte[] RESERVED = "$MQTT/".getBytes(UTF_8);
+  private static final byte[] BLANK = "/%20".getBytes(UTF_8);
+  private static final int MAX_SHOWN = 128;
   private static final int DELETE = 0x7f;
 
   /** Bytes of the longest subject; other servers and NATS clients bound their control lines. */
@@ -22,7 +25,7 @@ public final class Topics {
 
   /** The largest subject that a topic can make. */
   public static int mostSubject(int topicLength) {
-    return 2 * topicLength + 2;
+    return BLANK.length * topicLength + 2;
   }
 
   /**
@@ -76,7 +79,11 @@ public final class Topics {
           }
           into[at++] = character;
         }
-        case ' ', '\t', '\n', '\r', '\f', DELETE -> {
+        case ' ' -> {
+          System.arraycopy(BLANK, 0, into, at, BLANK.length);
+          at += BLANK.length;
+        }
+        case '\t', '\n', '\r', '\f', DELETE -> {
           return -1;
         }
         default -> into[at++] = character;
@@ -113,9 +120,19 @@ public final class Topics {
       } else if (i + 1 < end && subject[i + 1] == '/') {
         into[at++] = '.';
         i++;
+      } else if (Arrays.equals(
+          subject, i, Math.min(end, i + BLANK.length), BLANK, 0, BLANK.length)) {
+        into[at++] = ' ';
+        i += BLANK.length - 1;
       }
     }
     return at;
+  }
+
+  /** A topic or filter for the log: quoted, and cut off if it is long. */
+  public static String shown(byte[] topic, int offset, int length) {
+    return Quoted.of(topic, offset, Math.min(length, MAX_SHOWN))
+        + (length > MAX_SHOWN ? "..." : "");
   }
 
   /** The topic of a subject. */

@@ -36,6 +36,10 @@ class TopicsTest {
     "foo.bar/baz, foo//bar.baz",
     "a*b/c>, a*b.c>",
     "$SYS/x, $SYS.x",
+    "home/Living Room, home.Living/%20Room",
+    "' / ', /%20./%20",
+    "'a. //', a///%20././",
+    "a%20.%20/%20, a%20//%20.%20",
   })
   void shouldTranslateBothWays(String topic, String subject) {
     assertEquals(subject, subject(topic));
@@ -44,7 +48,7 @@ class TopicsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"a b", "a\tb", "a\nb", "a\u007fb", "a/+/b", "a/#", "*", "a/>", "a/*/b"})
+  @ValueSource(strings = {"a\tb", "a\nb", "a\u007fb", "a/+/b", "a/#", "*", "a/>", "a/*/b"})
   void shouldRefuseTopicsThatNoSubjectCanStandFor(String topic) {
     assertNull(subject(topic));
   }

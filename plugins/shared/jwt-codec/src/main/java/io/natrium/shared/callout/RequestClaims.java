@@ -87,6 +87,7 @@ public final class RequestClaims {
     out.optional("name", client.name());
     out.name("kind").value(request.protocol().equals("leafnode") ? "Leafnode" : "Client");
     out.name("type").value(type);
+    out.optional("mqtt_id", type.equals("mqtt") ? client.name() : "");
     out.optional("nonce", request.credentials().signature().isEmpty() ? "" : request.nonce());
   }
 

@@ -1,0 +1,27 @@
+package io.natrium.mqtt.session;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+class SessionOwnerTest {
+
+  private static SessionOwner ofToken(String key, String name) {
+    return new SessionOwner(key, name, false, false);
+  }
+
+  @Test
+  void shouldYieldToANewKeyOfTheSameNameOnly() {
+    assertTrue(ofToken("UOLD", "pump").yieldsTo(ofToken("UNEW", "pump"), user -> false));
+    assertFalse(ofToken("UOLD", "pump").yieldsTo(ofToken("UNEW", "valve"), user -> false));
+    assertFalse(ofToken("UOLD", "").yieldsTo(ofToken("UNEW", ""), user -> false));
+  }
+
+  @Test
+  void shouldKeepTheOwnerThatAnEarlierReleaseHasStored() {
+    SessionOwner bob = new SessionOwner("bob", "", true, false);
+    assertFalse(SessionOwner.named("ann").yieldsTo(bob, "bob"::equals));
+    assertTrue(SessionOwner.named("").yieldsTo(bob, "bob"::equals));
+  }
+}
