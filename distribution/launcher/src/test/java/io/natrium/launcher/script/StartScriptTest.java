@@ -136,6 +136,34 @@ class StartScriptTest {
   }
 
   @Test
+  void sendsASignalWithoutAJvm() throws Exception {
+    useJdk("25");
+    Process server = new ProcessBuilder("sleep", "60").start();
+    try {
+      Path file = Files.writeString(root.resolve("nats.pid"), Long.toString(server.pid()));
+      assertEquals(new Result(0, List.of(), ""), run("-sl=term=" + file));
+      assertTrue(server.waitFor(30, TimeUnit.SECONDS));
+      assertEquals(128 + 15, server.exitValue());
+    } finally {
+      server.destroyForcibly();
+    }
+  }
+
+  @Test
+  void leavesOtherSignalRequestsToAJvmWithoutTheServersOptions() throws Exception {
+    useJdk("25");
+    Files.createDirectories(home.resolve("conf"));
+    Files.writeString(home.resolve("conf/jvm.options"), "-XX:+AlwaysPreTouch\n");
+    environment.put("NATRIUM_JAVA_OPTS", "-Xms512m");
+    for (String request : List.of("ldm", "ldm=no.pid", "ldm=12*", "unknown=12")) {
+      Result result = run("--signal", request);
+      assertTrue(result.has(request) && result.has("-Xmx16m"), result.toString());
+      assertFalse(result.has("-Xms512m"), result.toString());
+      assertEquals(null, result.startingWith("@"));
+    }
+  }
+
+  @Test
   void keepsMachineCodeOutOfTheClassCache() throws Exception {
     useJdk("25");
     assertTrue(run().has("-XX:-AOTAdapterCaching"));
