@@ -9,7 +9,7 @@
 #   windows   a zip with the service wrapper
 #
 # NATRIUM_JDK and NATRIUM_JMODS choose the runtime and its processor; see bin/make-runtime.
-# Needs GNU tar, jq, dpkg-deb and rpmbuild; for Windows also Maven, zip and unzip.
+# Needs GNU tar, jq, unzip, dpkg-deb and rpmbuild; for Windows also Maven and zip.
 set -eu
 umask 022
 here=$(cd "$(dirname "$0")" && pwd)
@@ -73,6 +73,11 @@ make_archive() {
     *) fail 'the runtime is neither for x86-64 nor for arm64' ;;
   esac
   archive_jdk_classes
+  # For the image: Netty would unpack them into /tmp, which may be read-only or noexec.
+  if [ "$1" = full ]; then
+    unzip -qj "$work/$2"/plugins/natrium-plugin-tcp-*.jar \
+      "META-INF/native/*_$(echo "$processor" | sed s/aarch64/aarch_64/).so" -d "$work/$2/native"
+  fi
   java=$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$runtime/release")
   write_sbom "$1" "$2" "pkg:generic/openjdk@$java" 'GPL-2.0-only WITH Classpath-exception-2.0'
   tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$SOURCE_DATE_EPOCH" \

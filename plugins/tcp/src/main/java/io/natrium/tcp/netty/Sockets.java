@@ -15,6 +15,7 @@ import io.netty.channel.unix.Socket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.spi.SelectorProvider;
+import org.slf4j.LoggerFactory;
 
 /** Makes the sockets of one kind of IO. Thread: any. */
 enum Sockets {
@@ -79,7 +80,32 @@ enum Sockets {
   abstract SocketChannel newClient();
 
   static Sockets of(LoopOptions options) {
-    return options.nativeIo() && Epoll.isAvailable() ? EPOLL : NIO;
+    if (!options.nativeIo()) {
+      return NIO;
+    }
+    if (Epoll.isAvailable()) {
+      return EPOLL;
+    }
+    if (isPackagedForThisMachine()) {
+      LoggerFactory.getLogger(Sockets.class)
+          .warn(
+              "Native libraries cannot be loaded, so the server uses the slower sockets and TLS of"
+                  + " the JDK, without OCSP stapling. They need glibc, and a writable {} that"
+                  + " allows execution: {}",
+              System.getProperty("java.io.tmpdir"),
+              String.valueOf(Epoll.unavailabilityCause()));
+    }
+    return NIO;
+  }
+
+  private static boolean isPackagedForThisMachine() {
+    String processor =
+        System.getProperty("os.arch", "").replace("amd64", "x86_64").replace("aarch64", "aarch_64");
+    return System.getProperty("os.name", "").equals("Linux")
+        && !Boolean.getBoolean("io.netty.transport.noNative")
+        && Sockets.class.getResource(
+                "/META-INF/native/libnetty_transport_native_epoll_" + processor + ".so")
+            != null;
   }
 
   /** Access to the system's socket under a channel of either kind. */
