@@ -1,7 +1,6 @@
 package io.natrium.websocket;
 
-import java.net.URI;
-import java.net.URISyntaxException;
+import io.natrium.spi.config.Url;
 import java.util.Locale;
 
 /**
@@ -23,27 +22,21 @@ record Origin(String scheme, String host, String port) {
       throw new IllegalArgumentException(
           quote(text) + ": allowed origins must be absolute URLs with http or https scheme");
     }
-    if (origin.host.isEmpty()) {
-      throw new IllegalArgumentException(quote(text) + ": host is required");
-    }
     return origin;
   }
 
   /** Parses the header of a request. */
   static Origin ofHeader(String text) {
-    URI uri;
+    Url url;
     try {
-      uri = new URI(text);
-    } catch (URISyntaxException e) {
-      throw new IllegalArgumentException(quote(text) + " is no URL: " + e.getReason(), e);
+      url = Url.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(quote(text) + " is no URL: host is required", e);
     }
-    if (uri.getScheme() == null && !text.startsWith("/")) {
+    if (url.scheme().isEmpty()) {
       throw new IllegalArgumentException(quote(text) + " is no URL");
     }
-    String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
-    String authority = uri.getRawAuthority() == null ? "" : uri.getRawAuthority();
-    int user = authority.lastIndexOf('@');
-    return of(scheme, authority.substring(user + 1));
+    return of(url.scheme(), url.authority());
   }
 
   /** The origin of pages that the host of a request serves. */

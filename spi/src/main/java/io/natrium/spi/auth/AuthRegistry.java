@@ -11,4 +11,9 @@ public interface AuthRegistry {
 
   /** Adds an authenticator. Connections that are waiting for a verdict are asked of it too. */
   Registration register(Authenticator authenticator);
+
+  /** {@code failed_login_rate_limit}: per second and address, 0 for no limit. */
+  default int failedLoginRateLimit() {
+    return 0;
+  }
 }

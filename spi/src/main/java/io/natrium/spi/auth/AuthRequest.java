@@ -55,7 +55,8 @@ public record AuthRequest(
   /** The way in which the peer connects. */
   public ConnectionType connectionType() {
     String scheme = peer.scheme();
-    boolean websocket = scheme.startsWith("ws");
+    boolean websocket =
+        scheme.startsWith("ws") && !peer.attributes().containsKey(PeerInfo.STANDARD_CLIENT);
     return switch (protocol) {
       case "mqtt" -> websocket ? ConnectionType.MQTT_WS : ConnectionType.MQTT;
       case "leafnode" -> websocket ? ConnectionType.LEAFNODE_WS : ConnectionType.LEAFNODE;

@@ -28,6 +28,14 @@ public interface PluginExecutors {
   /** A pool for work that may block, with timers. */
   ScheduledExecutorService pool(String name, int threads);
 
+  /**
+   * A pool for work that mostly waits for other hosts. Each task gets a thread at once, up to the
+   * maximum, and idle threads end.
+   */
+  default Executor elastic(String name, int maxThreads) {
+    return pool(name, maxThreads);
+  }
+
   /** For libraries that start threads by themselves. */
   ThreadFactory threads(String name);
 

@@ -3,6 +3,7 @@ package io.natrium.spi.store;
 import io.natrium.spi.Stable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Opens journals of one kind. A persistence plugin publishes one as a service; JetStream keeps its
@@ -19,6 +20,14 @@ public interface JournalProvider {
    * the background. Must not block. Thread: any.
    */
   default void prepare() {}
+
+  /**
+   * Why journals of this kind are unsafe on the file system of a directory; empty if they are safe.
+   * The directory need not exist, and nothing is left in it. May block.
+   */
+  default Optional<String> unsafeIn(Path directory) {
+    return Optional.empty();
+  }
 
   /**
    * Opens the journal of a directory, which exists, is locked by the caller, and may hold segments

@@ -39,6 +39,9 @@ public record PeerInfo(
   /** Attribute: the address that a proxy says it forwards for; not verified. */
   public static final String FORWARDED_FOR = "forwarded_for";
 
+  /** Attribute of a WebSocket peer that is authenticated as if it had come to the client port. */
+  public static final String STANDARD_CLIENT = "standard_client";
+
   /** Attribute of a peer that was dialled: the name that its certificate has to show. */
   public static final String CERTIFICATE_NAME = "certificate_name";
 

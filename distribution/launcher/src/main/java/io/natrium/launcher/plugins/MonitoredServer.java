@@ -2,13 +2,12 @@ package io.natrium.launcher.plugins;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.spi.config.Url;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
@@ -25,7 +24,7 @@ public final class MonitoredServer implements PluginChanges.Follower {
   private static final Duration INTERVAL = Duration.ofMillis(100);
   private static final int TIMEOUT_MILLIS = 10_000;
 
-  private final URI url;
+  private final Url url;
   private final JsonObject before;
 
   /**
@@ -35,11 +34,8 @@ public final class MonitoredServer implements PluginChanges.Follower {
    */
   public MonitoredServer(String address) throws IOException {
     try {
-      url =
-          new URI(
-              (address.matches("https?://.*") ? "" : "http://")
-                  + address.replaceFirst("/?$", "/pluginz"));
-    } catch (URISyntaxException e) {
+      url = Url.parse((address.matches("https?://.*") ? "" : "http://") + address).below("pluginz");
+    } catch (IllegalArgumentException e) {
       throw new IOException("--monitor takes a URL such as http://localhost:8222", e);
     }
     before = read();
@@ -100,11 +96,11 @@ public final class MonitoredServer implements PluginChanges.Follower {
 
   private JsonObject read() throws IOException {
     try {
-      HttpURLConnection http = (HttpURLConnection) url.toURL().openConnection();
+      HttpURLConnection http = (HttpURLConnection) url.toUri().toURL().openConnection();
       http.setConnectTimeout(TIMEOUT_MILLIS);
       http.setReadTimeout(TIMEOUT_MILLIS);
-      String login = url.getUserInfo();
-      if (login != null) {
+      String login = url.decodedCredentials();
+      if (!login.isEmpty()) {
         http.setRequestProperty(
             "Authorization",
             login.contains(":")
@@ -117,7 +113,7 @@ public final class MonitoredServer implements PluginChanges.Follower {
       try (InputStream body = http.getInputStream()) {
         return JsonObject.read(new String(body.readAllBytes(), UTF_8));
       }
-    } catch (IOException | JsonException e) {
+    } catch (IOException | JsonException | IllegalArgumentException e) {
       throw new IOException("the monitoring port does not give /pluginz: " + e.getMessage(), e);
     }
   }

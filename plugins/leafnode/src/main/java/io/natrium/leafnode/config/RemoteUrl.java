@@ -2,10 +2,7 @@ package io.natrium.leafnode.config;
 
 import io.natrium.shared.link.config.LinkUrl;
 import io.natrium.spi.config.HostPort;
-import java.util.Locale;
-import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.natrium.spi.config.Url;
 
 /**
  * The address of a hub or a proxy. Immutable. Its text form hides the credentials.
@@ -16,40 +13,24 @@ import java.util.regex.Pattern;
 public record RemoteUrl(String scheme, LinkUrl address, String path) {
 
   private static final int LEAF_PORT = 7422;
-  private static final int HTTP_PORT = 80;
-  private static final int HTTPS_PORT = 443;
-  private static final int MAX_PORT = 65_535;
-  private static final Pattern FORM =
-      Pattern.compile(
-          "(?:([\\w+.-]+)://)?(?:([^/]*)@)?(\\[[^\\]\\s]+\\]|[\\w.-]+)(?::(\\d{1,5}))?(/[^?#\\s]*?)??/*(?:[?#]\\S*)?");
 
   /**
-   * Reads a URL; scheme and port may be missing. {@code java.net.URI} would refuse the underscores
-   * that the names of containers have.
+   * Reads a URL; scheme and port may be missing.
    *
    * @throws IllegalArgumentException if it is none; the message does not repeat it
    */
   public static RemoteUrl parse(String text) {
-    Matcher url = FORM.matcher(text.strip());
-    if (!url.matches()) {
-      throw new IllegalArgumentException("write it as scheme://user:password@host:port");
-    }
-    String scheme = part(url, 1, "nats-leaf").toLowerCase(Locale.ROOT);
-    int usual =
-        switch (scheme) {
-          case "http" -> HTTP_PORT;
-          case "https" -> HTTPS_PORT;
-          default -> LEAF_PORT;
-        };
-    HostPort address = HostPort.parse(url.group(3) + ':' + part(url, 4, Integer.toString(usual)));
-    if (address.port() <= 0 || address.port() > MAX_PORT) {
+    Url url = Url.parse(text);
+    if (url.port() == 0) {
       throw new IllegalArgumentException("the port is out of range");
     }
-    return new RemoteUrl(scheme, LinkUrl.of(address, part(url, 2, "")), part(url, 5, ""));
-  }
-
-  private static String part(Matcher url, int group, String absent) {
-    return Objects.requireNonNullElse(url.group(group), absent);
+    if (!url.host().matches("[\\w.:%-]+") || url.path().matches("(?s).*\\s.*")) {
+      throw new IllegalArgumentException("write it as scheme://user:password@host:port");
+    }
+    return new RemoteUrl(
+        url.scheme().isEmpty() ? "nats-leaf" : url.scheme(),
+        LinkUrl.of(new HostPort(url.host(), url.portOr(LEAF_PORT)), url.credentials()),
+        url.path().replaceFirst("/+$", ""));
   }
 
   public boolean isWebsocket() {

@@ -1,12 +1,12 @@
 package io.natrium.shared.link.config;
 
 import io.natrium.spi.config.HostPort;
+import io.natrium.spi.config.Url;
 import io.natrium.spi.transport.DialSpec;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -17,14 +17,6 @@ import java.util.regex.Pattern;
  */
 public record LinkUrl(String host, int port, String user, String password) {
 
-  private static final int MAX_PORT = 65_535;
-
-  /**
-   * {@link java.net.URI} finds no host in a name with an underscore, which containers often have.
-   */
-  private static final Pattern FORM =
-      Pattern.compile("(?:[\\w+-]+://)?(?:(.*)@)?(\\[[^\\]]+\\]|[^\\s:/@]+):(\\d{1,5})(?:/.*)?");
-
   private static final Pattern NUMERIC = Pattern.compile("[0-9.]+|.*:.*");
   private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(1);
 
@@ -34,16 +26,21 @@ public record LinkUrl(String host, int port, String user, String password) {
    * @throws IllegalArgumentException if it is none
    */
   public static LinkUrl parse(String text) {
-    Matcher parts = FORM.matcher(text.strip());
-    int port = parts.matches() ? Integer.parseInt(parts.group(3)) : 0;
-    if (port == 0 || port > MAX_PORT) {
+    int scheme = text.indexOf("://");
+    int from = scheme < 0 ? 0 : scheme + "://".length();
+    int at = Math.max(from, text.lastIndexOf('@'));
+    // These URLs have no path, so a password may have a slash.
+    String credentials = text.substring(from, at).replace("/", "%2F");
+    Url url;
+    try {
+      url = Url.parse(text.substring(0, from) + credentials + text.substring(at));
+    } catch (IllegalArgumentException malformed) {
+      throw new IllegalArgumentException("no host and port", malformed);
+    }
+    if (url.port() <= 0) {
       throw new IllegalArgumentException("no host and port");
     }
-    String host = parts.group(2);
-    String credentials = parts.group(1) == null ? "" : parts.group(1);
-    return of(
-        new HostPort(host.startsWith("[") ? host.substring(1, host.length() - 1) : host, port),
-        credentials);
+    return of(new HostPort(url.host(), url.port()), url.credentials());
   }
 
   /** An address with {@code user:password} as a URL has them, empty for none. */

@@ -1,0 +1,83 @@
+package io.natrium.spi.auth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class LoginThrottleTest {
+  private static final String SHARED = "192.0.2.1";
+
+  private final List<Runnable> waiting = new ArrayList<>();
+  private long now;
+  private int rate = 5;
+  private int checks;
+  private final LoginThrottle throttle = new LoginThrottle(() -> rate, () -> now);
+
+  private CompletableFuture<Boolean> login(String address, String user, String password) {
+    return throttle
+        .admits(
+            new LoginThrottle.Attempt(address, user, password),
+            waiting::add,
+            () -> {
+              checks++;
+              return CompletableFuture.completedFuture(password.equals("right"));
+            })
+        .toCompletableFuture();
+  }
+
+  private void guess(String address, int times) {
+    for (int i = 0; i < times; i++) {
+      login(address, "admin", "guess" + i);
+    }
+  }
+
+  @Test
+  void boundsTheGuessesThatAreChecked() {
+    guess(SHARED, 10_000);
+    assertEquals(51, checks);
+    assertEquals(128, waiting.size());
+  }
+
+  @Test
+  void hidesWhetherAGuessIsRightUntilItHasWaited() {
+    guess(SHARED, 60);
+    CompletableFuture<Boolean> right = login(SHARED, "admin", "right");
+    assertFalse(right.isDone());
+    waiting.forEach(Runnable::run);
+    assertTrue(right.getNow(false));
+  }
+
+  @Test
+  void letsGoodClientsInDuringAFlood() {
+    login(SHARED, "admin", "right");
+    guess(SHARED, 10_000);
+    assertTrue(login(SHARED, "admin", "right").getNow(false), "it has logged in before");
+    assertTrue(login(SHARED, "app", "right").getNow(false), "another user");
+    assertTrue(login("192.0.2.2", "admin", "right").getNow(false), "another address");
+  }
+
+  @Test
+  void countsANetworkOfIpv6AsOneAddress() {
+    guess("2001:db8::1", 60);
+    assertFalse(login("2001:db8:0:0:ffff::2", "admin", "other").isDone());
+    assertTrue(login("2001:db8:0:1::1", "admin", "other").isDone());
+  }
+
+  @Test
+  void forgivesWithTimeAndCanBeSwitchedOff() {
+    guess(SHARED, 100);
+    waiting.forEach(Runnable::run);
+    now += Duration.ofSeconds(3).toNanos();
+    assertTrue(login(SHARED, "admin", "again").isDone());
+    rate = 0;
+    checks = 0;
+    guess(SHARED, 1000);
+    assertEquals(1000, checks);
+  }
+}
