@@ -4,7 +4,9 @@ import io.natrium.spi.Registration;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
+import io.natrium.spi.auth.ConnectionType;
 import io.natrium.spi.auth.Grant;
+import io.natrium.spi.auth.LoginThrottle;
 import io.natrium.spi.transport.Endpoint;
 import io.natrium.spi.transport.EndpointAccess;
 import io.natrium.spi.transport.IoLoop;
@@ -50,6 +52,19 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   private final AtomicLong accountChanges = new AtomicLong();
   private long numbers;
   private volatile boolean ending;
+  private volatile int failedLoginRateLimit;
+  private final LoginThrottle throttle =
+      new LoginThrottle(() -> failedLoginRateLimit, System::nanoTime);
+
+  /** Sets how many logins from one address may fail in a second, 0 for any number. */
+  public void limitFailedLogins(int perSecond) {
+    failedLoginRateLimit = perSecond;
+  }
+
+  @Override
+  public int failedLoginRateLimit() {
+    return failedLoginRateLimit;
+  }
 
   /** The server stops: the log no longer warns of authenticators that leave. */
   public void end() {
@@ -203,7 +218,8 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   private void decide(AuthRequest request, IoLoop loop, Consumer<AuthDecision> then, int attempt) {
     long asked = changes.get();
     long askedAccounts = accountChanges.get();
-    decide(request)
+    boolean throttled = attempt == 1 && isThrottled(request);
+    (throttled ? throttle.decide(request, loop, this::decide) : decide(request))
         .whenComplete(
             (verdict, failure) -> {
               Runnable telling =
@@ -222,6 +238,12 @@ public final class AuthCoordinator implements AuthenticatorSlots {
                 loop.execute(telling);
               }
             });
+  }
+
+  private boolean isThrottled(AuthRequest request) {
+    return failedLoginRateLimit > 0
+        && request.connectionType() != ConnectionType.IN_PROCESS
+        && required(request.peer());
   }
 
   /** Admits or denies a client. The stage completes on any thread and never fails. */

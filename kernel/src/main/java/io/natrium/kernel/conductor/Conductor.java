@@ -168,7 +168,7 @@ public final class Conductor {
     plugins.offer(Handover.class, new LeftBuffers());
     plugins.offer(ServerKeys.class, keys);
     plugins.offer(TlsPolicy.class, () -> current.options().listener().allowNonTls());
-    plugins.offer(ServerProfile.class, new Profile(current, configuration));
+    plugins.offer(ServerProfile.class, new Profile(current, configuration, setup.listening()));
     plugins.offer(ServerControl.class, this::end);
     plugins.offer(SystemEvents.class, system::tell);
   }
@@ -249,6 +249,7 @@ public final class Conductor {
     ServerOptions read = configuration.load();
     setup.options().ifPresent(Conductor::refuseWrong);
     current.apply(setup.options().orElse(read));
+    auth.limitFailedLogins(current.options().limits().failedLoginRateLimit());
     connections.closed().remember(current.options().limits().maxClosedClients());
     configuration.operators().ifPresent(accountControl::operatedBy);
     accountControl.apply(configuration.accounts());
@@ -382,6 +383,7 @@ public final class Conductor {
 
   private void changed(ServerOptions newOptions) {
     current.apply(newOptions);
+    auth.limitFailedLogins(newOptions.limits().failedLoginRateLimit());
     listener.changed(newOptions.listener());
     renewInfo();
     int surplus = connections.count() - newOptions.limits().maxConnections();

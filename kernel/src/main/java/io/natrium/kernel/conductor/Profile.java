@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** What plugins may say of the server. Thread: any. */
-record Profile(CurrentOptions current, Configuration configuration) implements ServerProfile {
+record Profile(CurrentOptions current, Configuration configuration, boolean listening)
+    implements ServerProfile {
 
   @Override
   public String host() {
@@ -38,7 +39,7 @@ record Profile(CurrentOptions current, Configuration configuration) implements S
 
   @Override
   public List<String> connectUrls() {
-    return current.addresses();
+    return listening ? current.addresses() : List.of();
   }
 
   @Override

@@ -166,7 +166,8 @@ public final class MonitorRegistry implements Monitoring {
 
   private static boolean isAboutAll(MonitorRequest request) {
     return request.options().entrySet().stream()
-        .filter(option -> !option.getKey().equals("details"))
+        .filter(
+            option -> !option.getKey().equals("details") && !option.getKey().equals("consumers"))
         .allMatch(option -> option.getValue().equals(false) || option.getValue().equals(""));
   }
 

@@ -11,6 +11,7 @@ package io.natrium.kernel.options;
  * @param maxSubTokens the most tokens of a subscribed subject, up to 255; 0 for no limit
  * @param maxTracedMsgLen how much of a payload a trace shows; 0 for all
  * @param maxClosedClients how many closed connections monitoring remembers
+ * @param failedLoginRateLimit failed logins per second from one address; 0 for no limit
  */
 public record LimitOptions(
     int maxControlLine,
@@ -20,12 +21,37 @@ public record LimitOptions(
     int maxSubscriptions,
     int maxSubTokens,
     int maxTracedMsgLen,
-    int maxClosedClients) {
+    int maxClosedClients,
+    int failedLoginRateLimit) {
+
+  private static final int FAILED_LOGIN_RATE_LIMIT = 5;
 
   public LimitOptions {
     if (maxSubTokens < 0 || maxSubTokens > 255) {
       throw new IllegalArgumentException("max_sub_tokens must be from 0 to 255");
     }
+  }
+
+  /** The same with the default limit of failed logins. */
+  public LimitOptions(
+      int maxControlLine,
+      int maxPayload,
+      long maxPending,
+      int maxConnections,
+      int maxSubscriptions,
+      int maxSubTokens,
+      int maxTracedMsgLen,
+      int maxClosedClients) {
+    this(
+        maxControlLine,
+        maxPayload,
+        maxPending,
+        maxConnections,
+        maxSubscriptions,
+        maxSubTokens,
+        maxTracedMsgLen,
+        maxClosedClients,
+        FAILED_LOGIN_RATE_LIMIT);
   }
 
   /** What a server without configuration uses. */

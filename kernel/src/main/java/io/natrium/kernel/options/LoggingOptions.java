@@ -17,6 +17,7 @@ import java.util.Objects;
  * @param logtime true puts the time before each line
  * @param logtimeUtc true uses UTC for it
  * @param json true writes each line as a JSON object
+ * @param rateLimit lines of one kind per second; 0 for no limit
  */
 public record LoggingOptions(
     String file,
@@ -30,11 +31,44 @@ public record LoggingOptions(
     boolean traceHeaders,
     boolean logtime,
     boolean logtimeUtc,
-    boolean json) {
+    boolean json,
+    int rateLimit) {
+
+  private static final int RATE_LIMIT = 5;
 
   public LoggingOptions {
     Objects.requireNonNull(file, "file");
     Objects.requireNonNull(remoteSyslog, "remoteSyslog");
+  }
+
+  /** The same with the default rate limit. */
+  public LoggingOptions(
+      String file,
+      long sizeLimit,
+      long maxFiles,
+      boolean syslog,
+      String remoteSyslog,
+      boolean debug,
+      boolean trace,
+      boolean traceVerbose,
+      boolean traceHeaders,
+      boolean logtime,
+      boolean logtimeUtc,
+      boolean json) {
+    this(
+        file,
+        sizeLimit,
+        maxFiles,
+        syslog,
+        remoteSyslog,
+        debug,
+        trace,
+        traceVerbose,
+        traceHeaders,
+        logtime,
+        logtimeUtc,
+        json,
+        RATE_LIMIT);
   }
 
   /** What a server without configuration uses. */

@@ -131,7 +131,16 @@ final class ServerOptionsReader {
         fields.count("max_subscriptions", "max_subs").orElse(0),
         maxSubTokens(),
         fields.count("max_traced_msg_len").orElse(0),
-        orWhenZero(fields.count("max_closed_clients"), defaults.maxClosedClients()));
+        orWhenZero(fields.count("max_closed_clients"), defaults.maxClosedClients()),
+        rateLimit("failed_login_rate_limit", defaults.failedLoginRateLimit()));
+  }
+
+  private int rateLimit(String key, int otherwise) {
+    int rate = fields.smallInteger(key).orElse(otherwise);
+    if (rate < 0) {
+      fields.error(key, key + " is a number per second, or 0 for no limit");
+    }
+    return rate;
   }
 
   private long maxPending(LimitOptions defaults) {
@@ -230,7 +239,8 @@ final class ServerOptionsReader {
         headers,
         fields.bool("logtime").orElse(true),
         flag("logtime_utc"),
-        json());
+        json(),
+        rateLimit("log_rate_limit", LoggingOptions.defaults().rateLimit()));
   }
 
   private boolean json() {

@@ -35,7 +35,8 @@ public final class ServerOptionsSection implements ConfigSection<ServerOptions> 
                   + " ping_max write_deadline write_timeout lame_duck_duration lame_duck_grace_period"
                   + " connect_error_reports reconnect_error_reports no_fast_producer_stall"
                   + " no_header_support disable_sublist_cache no_sublist_cache allow_non_tls tls"
-                  + " proxy_protocol feature_flags store_dir storedir")
+                  + " proxy_protocol feature_flags store_dir storedir"
+                  + " failed_login_rate_limit log_rate_limit")
               .split(" "));
 
   private static final Set<String> KNOWN_FEATURE_FLAGS =

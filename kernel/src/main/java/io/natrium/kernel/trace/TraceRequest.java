@@ -119,10 +119,11 @@ public final class TraceRequest {
     return asked || sampled ? new TraceRequest(headers, !asked) : null;
   }
 
-  /** True if the last of four parts, a hexadecimal number up to 7f, is odd. */
+  /** True if the fourth part, a hexadecimal number up to 7f, is odd. Later versions have more. */
   private static boolean isSampled(String parent) {
     String[] parts = parent.split("-", -1);
-    if (parts.length != 4 || parts[3].length() != 2) {
+    boolean mayHaveMore = parts[0].length() == 2 && !parts[0].equals("00");
+    if (parts.length < 4 || (parts.length > 4 && !mayHaveMore) || parts[3].length() != 2) {
       return false;
     }
     int high = Character.digit(parts[3].charAt(0), HEX);

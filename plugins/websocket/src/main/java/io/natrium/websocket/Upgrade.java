@@ -181,7 +181,9 @@ record Upgrade(
       HttpHeaders headers, WebsocketOptions.Cookies names) {
     Map<String, String> attributes = new HashMap<>();
     String forwarded = headers.get("X-Forwarded-For", "");
-    if (NetUtil.isValidIpV4Address(forwarded) || NetUtil.isValidIpV6Address(forwarded)) {
+    // Netty takes any text for the zone of an IPv6 address, and the value goes into the log.
+    if (forwarded.matches("[\\p{XDigit}:.\\[\\]]+")
+        && (NetUtil.isValidIpV4Address(forwarded) || NetUtil.isValidIpV6Address(forwarded))) {
       attributes.put(PeerInfo.FORWARDED_FOR, forwarded);
     }
     if (headers.contains("Cookie")) {

@@ -11,6 +11,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +32,12 @@ public final class ServerLog {
   private final long pid = ProcessHandle.current().pid();
   private final byte[] process = ("[" + pid + "] ").getBytes(StandardCharsets.US_ASCII);
   private final String program;
+  private final LogRateLimit rateLimit =
+      new LogRateLimit(
+          System::nanoTime,
+          report ->
+              CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run).execute(report),
+          (level, text) -> write(level, text, null));
   private volatile boolean used = true;
   private volatile boolean debug = true;
   private volatile boolean trace;
@@ -86,6 +94,7 @@ public final class ServerLog {
         }
       }
       settings = wanted;
+      rateLimit.reset(wanted.rateLimit());
       clock = wanted.logtime() ? new LineClock(wanted.logtimeUtc()) : null;
       debug = wanted.debug();
       trace = wanted.trace();
@@ -127,6 +136,7 @@ public final class ServerLog {
 
   /** Writes what is held back, to standard error if nothing was configured. */
   public void flush() {
+    rateLimit.report();
     synchronized (lock) {
       if (target == null && used) {
         target = new StandardErrorTarget();
@@ -135,6 +145,10 @@ public final class ServerLog {
         release();
       }
     }
+  }
+
+  LogRateLimit rateLimit() {
+    return rateLimit;
   }
 
   boolean debugEnabled() {
@@ -223,7 +237,8 @@ public final class ServerLog {
   private int compose(LogLevel level, Instant time, String text, boolean bare, boolean coloured) {
     boolean json = settings.json();
     byte[] bytes =
-        (json ? JsonLine.of(level, time, pid, text) : text).getBytes(StandardCharsets.UTF_8);
+        (json ? JsonLine.of(level, time, pid, text) : LogText.indented(text))
+            .getBytes(StandardCharsets.UTF_8);
     int needed = bytes.length + 96;
     if (line.length < needed) {
       line = new byte[needed];
@@ -250,10 +265,10 @@ public final class ServerLog {
 
   private String causeOf(Throwable cause) {
     if (!debug) {
-      return ": " + cause;
+      return ": " + LogText.value(cause.toString());
     }
     StringWriter trace = new StringWriter();
     cause.printStackTrace(new PrintWriter(trace));
-    return "\n" + trace;
+    return "\n" + LogText.lines(trace.toString());
   }
 }

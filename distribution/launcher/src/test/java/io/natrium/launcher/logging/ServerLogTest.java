@@ -51,6 +51,39 @@ class ServerLogTest {
   }
 
   @Test
+  void keepsTextOfPeersWithinItsLine() throws Exception {
+    log.configure(settings(0, 0, false, false, false));
+    ours.warn("name {}", "a\u001b[2J\r\n[ERR] b\u202e\u0085ü", new IOException("c\nd"));
+    ours.warn("first\nsecond\u0007");
+    String prefix = "[" + pid + "] [WRN] ";
+    assertEquals(
+        List.of(
+            prefix + "name a\\x1b[2J\\r\\n[ERR] b\\u202e\\u0085ü: java.io.IOException: c\\nd",
+            prefix + "first",
+            "  second\\a"),
+        lines());
+  }
+
+  @Test
+  void limitsEachKindOfLineAndCountsTheRest() throws Exception {
+    log.configure(settings(0, 0, false, false, false));
+    for (int i = 0; i < 5000; i++) {
+      ours.error("{} - {}", "cid:" + i, "maximum connections exceeded");
+    }
+    ours.error("{} - {}", "cid:0", "authentication error");
+    log.flush();
+    List<String> lines = lines();
+    assertTrue(lines.size() < 200, lines.size() + " lines");
+    assertTrue(lines.stream().anyMatch(line -> line.endsWith("authentication error")));
+    long counted =
+        lines.stream()
+            .filter(line -> line.endsWith("exceeded"))
+            .mapToLong(line -> line.contains("Suppressed") ? Long.parseLong(line.split(" ")[3]) : 1)
+            .sum();
+    assertEquals(5000, counted);
+  }
+
+  @Test
   void leavesTheTimeOut() throws Exception {
     log.configure(settings(0, 0, false, false, false));
     ours.info("ü");

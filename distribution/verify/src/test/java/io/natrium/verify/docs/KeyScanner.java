@@ -44,7 +44,7 @@ final class KeyScanner extends TreeScanner<Void, Void> {
       Map.of(
           "text|account|advertise", "text",
           "bool|flag", "boolean",
-          "integer|smallInteger|limit|port", "integer",
+          "integer|smallInteger|count|limit|rateLimit|port", "integer",
           "decimal", "number",
           "size", "size",
           "duration|durationOrSeconds|time", "duration",

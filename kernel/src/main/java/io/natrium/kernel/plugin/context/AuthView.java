@@ -32,6 +32,11 @@ record AuthView(AuthRegistry registry, StartScope scope) implements AuthRegistry
         });
   }
 
+  @Override
+  public int failedLoginRateLimit() {
+    return registry.failedLoginRateLimit();
+  }
+
   /** Fails closed: gives the stricter answer where the plugin has none. */
   private static final class Guarded extends PluginCode<Authenticator>
       implements OwnedAuthenticator {

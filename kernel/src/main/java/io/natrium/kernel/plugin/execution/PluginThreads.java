@@ -121,6 +121,21 @@ public final class PluginThreads implements PluginExecutors {
     return pool;
   }
 
+  @Override
+  public Executor elastic(String name, int maxThreads) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            maxThreads,
+            maxThreads,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            threads(name));
+    pool.allowCoreThreadTimeOut(true);
+    keep(pool);
+    return pool;
+  }
+
   private void keep(ExecutorService executor) {
     synchronized (live) {
       checkOpen();

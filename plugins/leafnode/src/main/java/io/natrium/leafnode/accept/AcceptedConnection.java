@@ -206,7 +206,7 @@ final class AcceptedConnection extends LeafConnection {
           .thenAccept(grant -> resume(() -> judged(connect, grant)));
     } else {
       listener
-          .decide(request)
+          .decide(request, channel().loop())
           .thenAccept(decision -> resume(() -> judged(connect, port().admit(decision, who))));
     }
   }

@@ -7,6 +7,7 @@ import io.natrium.spi.account.UserCheck;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
+import io.natrium.spi.auth.LoginThrottle;
 import io.natrium.spi.config.HostPort;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.json.JsonObject;
@@ -14,6 +15,7 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.link.LeafPort;
 import io.natrium.spi.protocol.ProtocolProvider;
+import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.ListenSpec;
 import io.natrium.spi.transport.Listener;
 import io.natrium.spi.transport.PeerInfo;
@@ -49,6 +51,7 @@ public final class LeafListener implements ProtocolProvider, ClusterGossip.Liste
   private static final int MOST_PENDING = 65 << 20;
 
   private final LocalServer server;
+  private final LoginThrottle throttle;
   private final SecureRandom random = new SecureRandom();
   private final Map<String, List<String>> urlsByServer = new ConcurrentHashMap<>();
 
@@ -65,6 +68,7 @@ public final class LeafListener implements ProtocolProvider, ClusterGossip.Liste
 
   public LeafListener(LocalServer server) {
     this.server = server;
+    throttle = new LoginThrottle(server.context().auth()::failedLoginRateLimit, System::nanoTime);
   }
 
   private ListenerOptions options() {
@@ -140,7 +144,11 @@ public final class LeafListener implements ProtocolProvider, ClusterGossip.Liste
   }
 
   /** Decides by the users of the block {@code authorization}. The stage never fails. */
-  CompletionStage<AuthDecision> decide(AuthRequest request) {
+  CompletionStage<AuthDecision> decide(AuthRequest request, IoLoop loop) {
+    return throttle.decide(request, loop, this::check);
+  }
+
+  private CompletionStage<AuthDecision> check(AuthRequest request) {
     return users
         .map(own -> own.decide(request))
         .orElseGet(
