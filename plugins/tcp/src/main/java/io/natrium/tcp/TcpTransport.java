@@ -45,6 +45,10 @@ final class TcpTransport implements NettyTransport {
 
   private static final String SCHEME = "tcp";
   private static final int RESPONDER_THREADS = 4;
+
+  /** Requests for the status of peers, each of which may wait for its timeout. */
+  private static final int MAX_PEER_FETCHES = 512;
+
   private static final long DRAIN_POLL_MILLIS = 20;
   private static final long PREPARE_SECONDS = 10;
 
@@ -68,7 +72,8 @@ final class TcpTransport implements NettyTransport {
     ScheduledExecutorService responders = executors.pool("ocsp", RESPONDER_THREADS);
     this.stapling = new Stapling(responders, host, ocsp);
     this.answers = new PeerAnswerStore(responders, cache);
-    this.contexts = new TlsContexts(work, responders, stapling, answers, host);
+    Executor fetchers = executors.elastic("ocsp-peer", MAX_PEER_FETCHES);
+    this.contexts = new TlsContexts(work, responders, fetchers, stapling, answers, host);
     this.dialer = new Dialer(loops, contexts, work, SCHEME);
   }
 

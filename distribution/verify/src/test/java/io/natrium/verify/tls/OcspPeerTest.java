@@ -12,13 +12,20 @@ import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.verify.client.Await;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -93,6 +100,53 @@ class OcspPeerTest {
     Authority.Issued stolen = authority.issue("stolen");
     responder.revoke(stolen.certificate());
     assertFalse(admits(stolen));
+  }
+
+  @Test
+  void shouldCountAnAddressThatCannotBeReadAsUnreachable() throws Exception {
+    start("");
+    for (String address :
+        List.of("http://a b/", "http://127.0.0.1:99999", "http:/x", "127.0.0.1")) {
+      assertFalse(admits(authority.answeringAt(address).issue("client")), address);
+    }
+    assertTrue(admits(authority.answeringAt("ldap:///CN=ca").issue("client")));
+  }
+
+  @Test
+  void shouldFollowARedirect() throws Exception {
+    start("");
+    Authority moved = authority.answeringAt(responder.url() + "/moved");
+    assertTrue(admits(moved.issue("good")));
+    assertFalse(admits(authority.answeringAt(responder.url() + "/loop").issue("good")));
+  }
+
+  @Test
+  void shouldAdmitOthersWhileAResponderIsSilent() throws Exception {
+    start("allow_when_ca_unreachable: true");
+    assertTrue(admits(client));
+    ExecutorService clients = Executors.newCachedThreadPool();
+    List<Socket> asking = new ArrayList<>();
+    List<Future<Boolean>> waiting = new ArrayList<>();
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      silent.setSoTimeout(8000);
+      Authority slow =
+          authority.answeringAt("http://" + Authority.loopback() + ':' + silent.getLocalPort());
+      for (int i = 0; i < 8; i++) {
+        Authority.Issued shown = slow.issue("client" + i);
+        waiting.add(clients.submit(() -> admits(shown)));
+        asking.add(silent.accept());
+      }
+      assertTrue(admits(client));
+      assertTrue(waiting.stream().noneMatch(Future::isDone));
+    } finally {
+      for (Socket socket : asking) {
+        socket.close();
+      }
+      clients.shutdown();
+    }
+    for (Future<Boolean> admitted : waiting) {
+      assertTrue(admitted.get());
+    }
   }
 
   @Test

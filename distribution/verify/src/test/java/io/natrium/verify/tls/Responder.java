@@ -55,8 +55,19 @@ final class Responder implements AutoCloseable {
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     Responder responder = new Responder(http);
     http.createContext("/", responder::answer);
+    http.createContext("/moved", exchange -> redirect(exchange, "/moved".length()));
+    http.createContext("/loop", exchange -> redirect(exchange, 0));
     http.start();
     return responder;
+  }
+
+  private static void redirect(HttpExchange exchange, int dropped) throws IOException {
+    try (exchange) {
+      exchange
+          .getResponseHeaders()
+          .add("Location", exchange.getRequestURI().getRawPath().substring(dropped));
+      exchange.sendResponseHeaders(302, -1);
+    }
   }
 
   String url() {

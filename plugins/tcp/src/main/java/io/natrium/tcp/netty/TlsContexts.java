@@ -41,6 +41,7 @@ public final class TlsContexts {
   public TlsContexts(
       Executor executor,
       Executor responders,
+      Executor fetchers,
       Stapling stapling,
       PeerAnswerStore answers,
       OcspHost host) {
@@ -48,7 +49,7 @@ public final class TlsContexts {
     this.responders = responders;
     this.stapling = stapling;
     this.answers = answers;
-    this.revocation = new PeerRevocation(answers, host);
+    this.revocation = new PeerRevocation(answers, host, fetchers);
     this.host = host;
   }
 
@@ -173,22 +174,28 @@ public final class TlsContexts {
     String notValid = (context.isClient() ? "server" : "client") + " not OCSP valid";
     CompletableFuture<TlsInfo> judged = new CompletableFuture<>();
     try {
-      responders.execute(
-          () -> {
-            try {
-              if (revocation.admits(
-                  agreed.peerCertificates(), context.peers().authorities(), options)) {
-                judged.complete(agreed);
-              } else {
-                agreed.peerCertificates().stream()
-                    .findFirst()
-                    .ifPresent(leaf -> host.peerRejected(leaf, notValid));
-                judged.completeExceptionally(new CertificateException(notValid));
-              }
-            } catch (RuntimeException | Error e) {
-              judged.completeExceptionally(e);
-            }
-          });
+      CompletableFuture.supplyAsync(
+              () ->
+                  revocation.admits(
+                      agreed.peerCertificates(), context.peers().authorities(), options),
+              executor)
+          .thenCompose(verdict -> verdict)
+          .thenAccept(
+              admitted -> {
+                if (admitted) {
+                  judged.complete(agreed);
+                } else {
+                  agreed.peerCertificates().stream()
+                      .findFirst()
+                      .ifPresent(leaf -> host.peerRejected(leaf, notValid));
+                  judged.completeExceptionally(new CertificateException(notValid));
+                }
+              })
+          .exceptionally(
+              failure -> {
+                judged.completeExceptionally(failure.getCause());
+                return null;
+              });
     } catch (RejectedExecutionException e) {
       judged.completeExceptionally(e);
     }

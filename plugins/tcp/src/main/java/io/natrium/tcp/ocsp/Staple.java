@@ -1,7 +1,6 @@
 package io.natrium.tcp.ocsp;
 
 import java.io.IOException;
-import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +27,7 @@ public final class Staple {
    * @param responders whom to ask
    * @param endsServer whether the server ends when the certificate is not good
    */
-  record Terms(String file, List<URI> responders, boolean endsServer) {}
+  record Terms(String file, List<String> responders, boolean endsServer) {}
 
   private record Held(byte[] bytes, StatusAnswer answer) {
 
@@ -73,7 +72,7 @@ public final class Staple {
   }
 
   /** Sees to it that there is an answer: the one at hand, the one in the store, or a new one. */
-  synchronized StatusAnswer obtain(List<URI> responders, Duration limit) throws IOException {
+  synchronized StatusAnswer obtain(List<String> responders, Duration limit) throws IOException {
     Held known = held;
     if (known == null || !known.holdsAt(Instant.now())) {
       known = kept().orElse(null);
@@ -108,7 +107,7 @@ public final class Staple {
   }
 
   /** Asks anew and keeps the answer. */
-  synchronized StatusAnswer ask(List<URI> responders, Duration limit) throws IOException {
+  synchronized StatusAnswer ask(List<String> responders, Duration limit) throws IOException {
     if (responders.isEmpty()) {
       throw new IOException(
           "no available ocsp servers: the certificate names none, and \"ocsp\" has no \"urls\"");

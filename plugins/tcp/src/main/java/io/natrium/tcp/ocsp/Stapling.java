@@ -134,8 +134,10 @@ public final class Stapling {
   public Staple obtain(String file, X509Certificate[] chain, List<X509Certificate> authorities)
       throws IOException {
     StaplingOptions options = options();
-    List<URI> responders =
-        options.responders().isEmpty() ? Responders.of(chain[0]) : options.responders();
+    List<String> responders =
+        options.responders().isEmpty()
+            ? Responders.of(chain[0])
+            : options.responders().stream().map(URI::toString).toList();
     Staple.Terms terms = new Staple.Terms(file, responders, options.endsServer());
     Watched one = watched(chain, authorities);
     StatusAnswer answer;

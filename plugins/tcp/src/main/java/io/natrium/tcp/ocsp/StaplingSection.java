@@ -11,7 +11,6 @@ import io.natrium.spi.config.ConfigView;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -122,8 +121,8 @@ public final class StaplingSection implements ConfigSection<StaplingOptions> {
             PREFIX + '"' + field.key() + "\" must hold URLs, not " + value.kind());
       } else if (!text.value().isEmpty()) {
         try {
-          responders.add(Responders.address(text.value()));
-        } catch (URISyntaxException e) {
+          responders.add(Responders.address(text.value()).toUri());
+        } catch (IllegalArgumentException e) {
           problems.error(field.keyPosition(), PREFIX + '"' + text.value() + "\" is no URL of HTTP");
         }
       }
