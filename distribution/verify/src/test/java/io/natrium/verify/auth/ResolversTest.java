@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -184,6 +185,43 @@ class ResolversTest {
         start("'URL(http://a:b@127.0.0.1:" + web.getAddress().getPort() + ")'")) {
       assertEquals("", login(server, ACCOUNT));
       assertEquals(REFUSED, login(server, padded));
+    } finally {
+      web.stop(0);
+    }
+  }
+
+  @Test
+  void shouldStopAskingForAnAddressThatNamesUnknownAccounts() throws Exception {
+    AtomicInteger asked = new AtomicInteger();
+    byte[] token = OPERATOR.accountToken(ACCOUNT, "").getBytes(UTF_8);
+    HttpServer web = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    web.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            String path = exchange.getRequestURI().getPath();
+            asked.incrementAndGet();
+            exchange.sendResponseHeaders(
+                path.equals("/") || path.endsWith(ACCOUNT.name()) ? 200 : 404, 0);
+            exchange.getResponseBody().write(token);
+          }
+        });
+    web.start();
+    String resolver = "'URL(http://127.0.0.1:" + web.getAddress().getPort() + ")'";
+    try (NatsServer server = start(resolver + "\nfailed_login_rate_limit: 1")) {
+      assertEquals("", login(server, ACCOUNT));
+      String stranger = TokenKey.account().userToken(USER, "");
+      for (int i = 0; i < 10; i++) {
+        try (RawClient client = USER.connect(server, stranger)) {
+          assertEquals(REFUSED, client.settle());
+        }
+      }
+      int before;
+      do {
+        before = asked.get();
+        assertEquals(REFUSED, login(server, TokenKey.account()));
+      } while (asked.get() > before);
+      assertEquals("", login(server, ACCOUNT));
     } finally {
       web.stop(0);
     }

@@ -2,6 +2,7 @@ package io.natrium.auth.jwt;
 
 import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.ImportClaim;
+import io.natrium.spi.auth.FailureRate;
 import io.natrium.spi.nkey.PublicNkey;
 import java.time.Clock;
 import java.time.Instant;
@@ -37,7 +38,16 @@ final class AccountLookup {
   /** When the missing exporters of an account may be looked for again. */
   private final Map<String, Instant> retries = new ConcurrentHashMap<>();
 
+  /** Anybody can sign a user's token with a new key, and so make the server ask others for it. */
+  private final FailureRate misses;
+
   AccountLookup(ClaimedAccounts accounts, AccountResolver resolver, Clock clock) {
+    this(accounts, resolver, clock, new FailureRate(() -> 0, System::nanoTime));
+  }
+
+  AccountLookup(
+      ClaimedAccounts accounts, AccountResolver resolver, Clock clock, FailureRate misses) {
+    this.misses = misses;
     this.accounts = accounts;
     this.resolver = resolver;
     this.clock = clock;
@@ -59,6 +69,34 @@ final class AccountLookup {
 
   boolean isSystem(String name) {
     return accounts.isSystem(name);
+  }
+
+  /**
+   * Finds an account for a peer. No other server is asked for a peer whose address has named too
+   * many unknown accounts; those in force and in the directory are still found.
+   */
+  CompletionStage<ClaimedAccount> find(String name, String address) {
+    if (misses.isExceeded(address)
+        && accounts.get(name) == null
+        && PublicNkey.isValid(name, PublicNkey.Kind.ACCOUNT)) {
+      // Not shared with other peers' searches for this account, which it would make fail.
+      return resolver
+          .local()
+          .fetch(name)
+          .thenCompose(
+              token ->
+                  token.isPresent()
+                      ? find(name)
+                      : CompletableFuture.failedStage(
+                          new BadTokenException("too many lookups of unknown accounts")));
+    }
+    return find(name)
+        .whenComplete(
+            (account, failure) -> {
+              if (failure != null) {
+                misses.add(address);
+              }
+            });
   }
 
   /**

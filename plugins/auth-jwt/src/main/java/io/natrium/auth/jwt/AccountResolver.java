@@ -14,6 +14,11 @@ interface AccountResolver {
    */
   CompletionStage<Optional<String>> fetch(String account);
 
+  /** The same resolver, but one that asks no other server. */
+  default AccountResolver local() {
+    return this;
+  }
+
   /** A resolver that knows nothing. */
   static AccountResolver none() {
     return account -> CompletableFuture.completedStage(Optional.empty());

@@ -73,6 +73,11 @@ final class DirectoryResolver implements AccountResolver {
                     : ask(account));
   }
 
+  @Override
+  public AccountResolver local() {
+    return account -> CompletableFuture.supplyAsync(() -> load(account), workers);
+  }
+
   /** Asks servers that keep all tokens for one, and keeps it too. */
   private CompletionStage<Optional<String>> ask(String account) {
     return others

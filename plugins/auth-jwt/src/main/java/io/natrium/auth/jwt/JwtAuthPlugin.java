@@ -5,6 +5,7 @@ import io.natrium.shared.callout.Callout;
 import io.natrium.shared.callout.RequestClaims;
 import io.natrium.shared.jwt.AccountClaims;
 import io.natrium.shared.jwt.BadTokenException;
+import io.natrium.spi.auth.FailureRate;
 import io.natrium.spi.auth.TrustedProxies;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
@@ -32,7 +33,7 @@ public final class JwtAuthPlugin implements ServerPlugin {
   private static final int THREADS = 2;
 
   /** Requests to the web server of a resolver at the same time. */
-  private static final int FETCHES = 16;
+  private static final int FETCHES = 256;
 
   /** Routes are there by then, if the others are. */
   private static final long FIRST_MILLIS = 1000;
@@ -70,7 +71,9 @@ public final class JwtAuthPlugin implements ServerPlugin {
         new ClaimedAccounts(
             options::get, context.accounts(), workers, context.executors().strand(workers), clock);
     AccountResolver resolver = resolver(context, accounts, workers);
-    AccountLookup lookup = new AccountLookup(accounts, resolver, clock);
+    FailureRate misses =
+        new FailureRate(context.auth()::failedLoginRateLimit, context.executors()::nanoTime);
+    AccountLookup lookup = new AccountLookup(accounts, resolver, clock, misses);
     context.accounts().source(lookup::bring);
     new SystemAccount(context.accounts().system(), accounts, lookup, workers)
         .find(read.resolver() instanceof ResolverOptions.Memory);
@@ -114,7 +117,7 @@ public final class JwtAuthPlugin implements ServerPlugin {
     }
     requests(context).serveUpdates((claims, token) -> update(accounts, claims, token), false);
     if (written instanceof ResolverOptions.Url url) {
-      UrlResolver resolver = new UrlResolver(url, context.executors().pool("fetch", FETCHES));
+      UrlResolver resolver = new UrlResolver(url, context.executors().elastic("fetch", FETCHES));
       resolver.probe();
       reload = () -> workers.execute(() -> follow(resolver));
       return resolver;

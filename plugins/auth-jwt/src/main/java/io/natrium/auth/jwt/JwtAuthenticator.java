@@ -123,7 +123,7 @@ final class JwtAuthenticator implements Authenticator {
       UserChecks.checkToken(user, clock.instant());
       checkPinned(user.account(), now.pinned());
       return accounts
-          .find(user.account())
+          .find(user.account(), request.peer().host())
           .handle(
               (account, failure) ->
                   new Judged(account, judged(request, user, proxy, account, failure)))

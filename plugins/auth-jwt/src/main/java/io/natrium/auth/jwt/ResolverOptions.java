@@ -21,9 +21,16 @@ sealed interface ResolverOptions {
   /**
    * From a web server, each at the address followed by the account's key.
    *
+   * @param base without credentials, since it appears in the log
+   * @param login {@code user:password}, empty for none
    * @param tls how it is encrypted, where {@code resolver_tls} says so
    */
-  record Url(URI base, Optional<TlsOptions> tls) implements ResolverOptions {}
+  record Url(URI base, String login, Optional<TlsOptions> tls) implements ResolverOptions {
+    @Override
+    public String toString() {
+      return "Url[" + base + ']';
+    }
+  }
 
   /**
    * From a directory that holds the tokens of all accounts, or of those that were needed.

@@ -6,7 +6,7 @@ import io.natrium.spi.config.ConfigText;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.TlsOptions;
-import java.net.URI;
+import io.natrium.spi.config.Url;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,10 +57,9 @@ record ResolverReader(Problems problems, Optional<TlsOptions> tls) {
   /** The resolver at an address. */
   ResolverOptions url(String text, Position position) {
     try {
-      URI base = URI.create(text.endsWith("/") ? text : text + '/');
-      if (base.getHost() != null
-          && ("http".equals(base.getScheme()) || "https".equals(base.getScheme()))) {
-        return new ResolverOptions.Url(base, tls);
+      Url base = Url.parse(text).below("");
+      if (base.isHttp()) {
+        return new ResolverOptions.Url(base.toUri(), base.decodedCredentials(), tls);
       }
     } catch (IllegalArgumentException malformed) {
       problems.error(position, "error parsing account resolver url [\"" + text + "\"]");

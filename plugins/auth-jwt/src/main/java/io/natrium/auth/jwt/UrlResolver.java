@@ -25,7 +25,7 @@ final class UrlResolver implements AccountResolver {
   private static final int TIMEOUT_MILLIS = (int) ResolverOptions.FETCH_TIMEOUT.toMillis();
   private static final int CHUNK = 8192;
 
-  private record Server(URI base, Optional<ResolverTls> tls) {}
+  private record Server(URI base, String login, Optional<ResolverTls> tls) {}
 
   private final Executor executor;
   private volatile Server server;
@@ -45,6 +45,7 @@ final class UrlResolver implements AccountResolver {
     server =
         new Server(
             options.base(),
+            options.login(),
             tls.isEmpty() ? Optional.empty() : Optional.of(new ResolverTls(tls.get())));
   }
 
@@ -71,17 +72,21 @@ final class UrlResolver implements AccountResolver {
         executor);
   }
 
+  @Override
+  public AccountResolver local() {
+    return AccountResolver.none();
+  }
+
   private String get(String account, long deadline) throws IOException {
     Server asked = server;
-    // Without user and password, since the address appears in the log.
-    String address = asked.base().toString().replaceFirst("//[^/]*@", "//") + account;
+    String address = asked.base() + account;
     HttpURLConnection http = (HttpURLConnection) URI.create(address).toURL().openConnection();
     http.setConnectTimeout(TIMEOUT_MILLIS);
     http.setReadTimeout(TIMEOUT_MILLIS);
     http.setRequestProperty("Accept", "*/*");
     http.setRequestProperty("Connection", "close"); // the JDK's idle connections outlive a plugin
-    if (asked.base().getUserInfo() != null) {
-      byte[] login = asked.base().getUserInfo().getBytes(UTF_8);
+    if (!asked.login().isEmpty()) {
+      byte[] login = asked.login().getBytes(UTF_8);
       http.setRequestProperty(
           "Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
     }
