@@ -53,6 +53,10 @@ public final class JetStreamPlugin implements ServerPlugin {
   private final JournalProvider plainFiles = new FileJournals();
   private List<JournalProvider> offered = List.of();
   private JournalProvider journals = plainFiles;
+  private String journalWarning = "";
+
+  /** Null until JetStream is switched on. */
+  private Path store;
 
   /** Null while JetStream is switched off. */
   private RunningJetStream running;
@@ -116,7 +120,27 @@ public final class JetStreamPlugin implements ServerPlugin {
     return offered.stream()
         .filter(provider -> provider.kind().equals(kind))
         .findFirst()
+        .map(this::safe)
         .or(() -> named ? Optional.empty() : Optional.of(plainFiles));
+  }
+
+  /** Plain files take the place of a default that is unsafe here; a named journal is respected. */
+  private JournalProvider safe(JournalProvider chosen) {
+    Optional<String> flaw = chosen.unsafeIn(store);
+    boolean named = !options.journal().isEmpty();
+    String outcome =
+        named ? "it is used because \"journal\" names it" : "JetStream uses the journal \"file\"";
+    String warning =
+        flaw.map(
+                why ->
+                    "The journal \"%s\" is unsafe in %s: %s; %s"
+                        .formatted(chosen.kind(), store, why, outcome))
+            .orElse("");
+    if (!warning.isEmpty() && !warning.equals(journalWarning)) {
+      LOG.warn("{}", warning);
+    }
+    journalWarning = warning;
+    return named || flaw.isEmpty() ? chosen : plainFiles;
   }
 
   private String missingJournal() {
@@ -157,11 +181,12 @@ public final class JetStreamPlugin implements ServerPlugin {
    */
   private synchronized void follow() throws IOException {
     if (options.enabled() && running == null && !isEnding) {
+      store = directory();
       journals = chosenJournals().orElseThrow(() -> new IOException(missingJournal()));
-      MachineLimits bounded = new MachineLimits(() -> options, directory());
+      MachineLimits bounded = new MachineLimits(() -> options, store);
       running =
           new RunningJetStream(
-              context, () -> profile.orElseThrow(), bounded, directory(), journals, kernel);
+              context, () -> profile.orElseThrow(), bounded, store, journals, kernel);
     } else if (!options.enabled() && running != null && !isEnding) {
       RunningJetStream former = running;
       running = null;

@@ -107,6 +107,7 @@ final class RunningJetStream {
           "The streams of nats-server are not served. To take them over, stop this server and run: natrium import-store {}",
           directory.toAbsolutePath().getParent().getParent());
     }
+    warnOfSmallHeap(options.get().limits().maxMemory());
     if (options.get().encryption().isOn()) {
       LOG.info("Streams in files are encrypted with {}", options.get().encryption());
     }
@@ -189,5 +190,17 @@ final class RunningJetStream {
       closed = close().whenComplete((ended, failure) -> streams.handOver(handover));
     }
     return closed;
+  }
+
+  private void warnOfSmallHeap(long maxMemory) {
+    long heap = Runtime.getRuntime().maxMemory();
+    if (maxMemory > heap / 2) {
+      LOG.warn(
+          "max_memory_store is {} MB, but with a heap of {} MB, memory streams get at most {} MB;"
+              + " raise -Xmx in conf/jvm.options",
+          maxMemory >> 20,
+          heap >> 20,
+          Math.min(heap / 2, streams.heap().limit()) >> 20);
+    }
   }
 }

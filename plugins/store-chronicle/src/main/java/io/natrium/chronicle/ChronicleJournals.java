@@ -4,6 +4,7 @@ import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -26,6 +27,11 @@ public final class ChronicleJournals implements JournalProvider {
   @Override
   public String kind() {
     return "chronicle";
+  }
+
+  @Override
+  public Optional<String> unsafeIn(Path directory) {
+    return FileSystemProbe.flaw(directory);
   }
 
   @Override

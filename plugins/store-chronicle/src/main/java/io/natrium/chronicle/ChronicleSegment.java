@@ -284,6 +284,9 @@ final class ChronicleSegment {
 
   /** Loads what the first segment needs. */
   static void prepare() {
+    if (FileSystemProbe.flaw(Path.of(System.getProperty("java.io.tmpdir"))).isPresent()) {
+      return; // the store may be on another file system
+    }
     try {
       Path folder = Files.createTempDirectory("natrium-chronicle");
       try {

@@ -18,6 +18,8 @@ import java.util.function.Supplier;
 /** Writes consumers as the API shows them. Immutable; any thread. */
 final class ConsumerInfoJson {
 
+  private static final int MAX_BRIEF_DESCRIPTION = 256;
+
   private final ServerIdentity server;
   private final Supplier<JetStreamOptions> options;
   private final Optional<GroupJson> groups;
@@ -63,6 +65,17 @@ final class ConsumerInfoJson {
     write(info, configured ? metadata : null, out);
     out.optional("waits_for", waitsFor(info));
     out.endObject();
+  }
+
+  /** Writes a consumer as an element of a list, with its description for a configuration. */
+  void writeBrief(ConsumerInfo info, JsonOut out) {
+    write(info, null, out.beginObject());
+    String description = info.config().description();
+    if (description.codePointCount(0, description.length()) > MAX_BRIEF_DESCRIPTION) {
+      description =
+          description.substring(0, description.offsetByCodePoints(0, MAX_BRIEF_DESCRIPTION));
+    }
+    out.name("config").beginObject().optional("description", description).endObject().endObject();
   }
 
   /** A consumer without messages needs no reason, and clients compare it with what they created. */

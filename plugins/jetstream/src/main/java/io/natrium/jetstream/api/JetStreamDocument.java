@@ -40,6 +40,11 @@ final class JetStreamDocument implements MonitorEndpoint {
   private static final int ACCOUNTS = 1_024;
   private static final long PATIENCE_SECONDS = 5;
 
+  /**
+   * Asks for only those parts of configurations that metrics show; tenants set the others' size.
+   */
+  private static final String BRIEF = "brief_config";
+
   /** Shown beside {@code sync_always}, as nats-server does. */
   private static final Duration SYNC_INTERVAL = Duration.ofMinutes(2);
 
@@ -286,7 +291,10 @@ final class JetStreamDocument implements MonitorEndpoint {
       groups.ifPresent(
           json -> out.optional("stream_raft_group", json.groupOf(new StreamId(account, name))));
     }
-    if (request.flag("config")) {
+    if (request.flag(BRIEF)) {
+      out.name("config").beginObject().name("max_msgs").value(stream.config().maxMsgs());
+      out.name("max_bytes").value(stream.config().maxBytes()).endObject();
+    } else if (request.flag("config")) {
       StreamConfigJson.write(stream.config(), out.name("config"));
     }
     StreamInfoJson.state(stream.state(), StreamInfoJson.Details.NONE, out);
@@ -311,7 +319,13 @@ final class JetStreamDocument implements MonitorEndpoint {
     List<ConsumerInfo> infos = answer(asked).orElse(List.of());
     if (!infos.isEmpty()) {
       out.name(field).beginArray();
-      infos.forEach(info -> consumers.in(account).writeElement(info, request.flag("config"), out));
+      for (ConsumerInfo info : infos) {
+        if (request.flag(BRIEF)) {
+          consumers.in(account).writeBrief(info, out);
+        } else {
+          consumers.in(account).writeElement(info, request.flag("config"), out);
+        }
+      }
       out.endArray();
     }
   }

@@ -24,6 +24,9 @@ record JetStreamHealth(ApiAccounts accounts, Map<Address, String> troubled) impl
     String account = request.text("account");
     String stream = request.text("stream");
     String consumer = request.text("consumer");
+    if (account.isEmpty() && !request.flag("consumers")) {
+      return Optional.empty(); // a probe, which no tenant may be able to fail
+    }
     return (account.isEmpty() ? Optional.<Problem>empty() : missing(account, stream, consumer))
         .or(
             () ->
