@@ -1,10 +1,13 @@
 package io.natrium.monitoring;
 
+import io.natrium.monitoring.MonitoringOptions.Clients;
 import io.natrium.spi.config.TlsOptions;
+import io.natrium.spi.config.Url;
+import io.natrium.spi.plugin.ServerProfile;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
-import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -13,18 +16,94 @@ import java.util.function.Supplier;
  * credentials are judged later, as those of every client. Thread: any.
  *
  * @param options in force
- * @param tls how clients are encrypted elsewhere, empty for not at all
+ * @param server tells how the client port treats peers
  */
-record ClientAccess(Supplier<MonitoringOptions> options, Supplier<Optional<TlsOptions>> tls) {
+record ClientAccess(Supplier<MonitoringOptions> options, Supplier<Optional<ServerProfile>> server) {
 
-  /** Why a request for a connection is refused; empty if it is not. */
-  Optional<String> refusal(Request request, String peer) {
+  private static final List<String> PROXY_HEADERS =
+      List.of(
+          "Forwarded",
+          "X-Forwarded-For",
+          "X-Forwarded-Host",
+          "X-Forwarded-Proto",
+          "X-Real-IP",
+          "Via");
+
+  /**
+   * The two ends of a connection.
+   *
+   * @param local the address of this machine that the peer has connected to
+   */
+  record Ends(InetAddress peer, InetAddress local) {
+
+    /** The sidecar of a service mesh connects from loopback, but to the address of the pod. */
+    boolean isLoopback() {
+      return peer.isLoopbackAddress() && local.isLoopbackAddress();
+    }
+  }
+
+  /** Whether credentials are judged as on the client port, and not as those of WebSocket. */
+  boolean isAsClientPort() {
+    return options.get().clients() == Clients.AS_CLIENT_PORT;
+  }
+
+  /** Why a request for a connection is refused; empty if it is not. May look up a host name. */
+  Optional<String> refusal(Request request, Ends ends) {
     MonitoringOptions now = options.get();
-    Optional<TlsOptions> required = tls.get();
-    if (!now.clients()) {
+    Optional<ServerProfile> profile = server.get();
+    if (now.clients() == Clients.NONE) {
       return Optional.of("\"clients\" of \"monitoring\" is false in the server's configuration");
     }
-    if (required.isPresent() && !now.encrypted() && !isLocal(peer)) {
+    if (profile.isEmpty()) {
+      return Optional.of("the server is not running");
+    }
+    return ofTls(now, profile.get().tls(), ends)
+        .or(() -> ofOrigin(now, request))
+        .or(
+            () ->
+                now.clients() == Clients.ALL
+                    ? Optional.empty()
+                    : beyondClientPort(now, profile.get(), request, ends)
+                        .map(why -> why + "; set \"clients: true\" in \"monitoring\" to allow it"));
+  }
+
+  /** What could let a peer in here that the client port keeps out. */
+  private static Optional<String> beyondClientPort(
+      MonitoringOptions now, ServerProfile server, Request request, Ends ends) {
+    if (server.connectUrls().isEmpty() || !listensAt(server.listenHost(), ends.local())) {
+      return Optional.of("the server takes no clients at this address");
+    }
+    if (PROXY_HEADERS.stream().anyMatch(request.headers()::contains)) {
+      return Optional.of("the request comes through a proxy, which hides the client's address");
+    }
+    if (server.tls().filter(TlsOptions::verifyAndMap).isPresent()) {
+      return Optional.of("this port does not take the user from the certificate");
+    }
+    // A firewall may guard the client port alone, and the server cannot see that.
+    return ends.isLoopback() || now.login().isAsked() || now.certificates()
+        ? Optional.empty()
+        : Optional.of("monitoring has no login, and the request comes from another machine");
+  }
+
+  private static boolean listensAt(String host, InetAddress local) {
+    try {
+      InetAddress bound = InetAddress.getByName(host);
+      return bound.isAnyLocalAddress()
+          || bound.equals(local)
+          || (isLocalhost(bound) && isLocalhost(local));
+    } catch (UnknownHostException gone) {
+      return false;
+    }
+  }
+
+  /** A browser takes either address for the name localhost. */
+  private static boolean isLocalhost(InetAddress address) {
+    return address.equals(NetUtil.LOCALHOST4) || address.equals(NetUtil.LOCALHOST6);
+  }
+
+  private static Optional<String> ofTls(
+      MonitoringOptions now, Optional<TlsOptions> required, Ends ends) {
+    if (required.isPresent() && !now.encrypted() && !ends.peer().isLoopbackAddress()) {
       return Optional.of("clients of this server are encrypted; use https_port for monitoring");
     }
     if (required.map(TlsOptions::verify).orElse(false) && !now.certificates()) {
@@ -37,6 +116,10 @@ record ClientAccess(Supplier<MonitoringOptions> options, Supplier<Optional<TlsOp
       return Optional.of(
           "this port does not check \"pinned_certs\" and \"ocsp_peer\", as clients need");
     }
+    return Optional.empty();
+  }
+
+  private static Optional<String> ofOrigin(MonitoringOptions now, Request request) {
     String host = request.header("Host");
     if (!isSameOrigin(request.header("Origin"), host)) {
       return Optional.of("the page comes from another site");
@@ -50,7 +133,10 @@ record ClientAccess(Supplier<MonitoringOptions> options, Supplier<Optional<TlsOp
 
   private static boolean isSameOrigin(String origin, String host) {
     try {
-      return !host.isEmpty() && host.equalsIgnoreCase(URI.create(origin).getRawAuthority());
+      Url page = Url.parse(origin);
+      return !page.scheme().isEmpty()
+          && page.credentials().isEmpty()
+          && host.equalsIgnoreCase(page.authority());
     } catch (IllegalArgumentException malformed) {
       return false;
     }
@@ -66,13 +152,5 @@ record ClientAccess(Supplier<MonitoringOptions> options, Supplier<Optional<TlsOp
         || NetUtil.isValidIpV4Address(host)
         || !host.contains(".")
         || host.endsWith(".localhost");
-  }
-
-  private static boolean isLocal(String peer) {
-    try {
-      return InetAddress.getByName(peer).isLoopbackAddress(); // an address, so nothing is looked up
-    } catch (UnknownHostException e) {
-      return false;
-    }
   }
 }

@@ -16,14 +16,17 @@ import io.netty.handler.flow.FlowControlHandler;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Makes the connection of a dashboard one of a client, which speaks the server's own protocol over
  * WebSocket and has the rights of its credentials. Thread: the loop of the connection.
  *
  * @param encrypted whether the listener is
+ * @param asClientPort whether {@code allowed_connection_types} sees a standard client
  */
-record ClientUpgrade(Protocols protocols, TlsContexts contexts, boolean encrypted) {
+record ClientUpgrade(
+    Protocols protocols, TlsContexts contexts, boolean encrypted, BooleanSupplier asClientPort) {
 
   private static final String PROTOCOL = "nats";
   private static final int FRAMING = 64 * 1024;
@@ -59,7 +62,10 @@ record ClientUpgrade(Protocols protocols, TlsContexts contexts, boolean encrypte
       ChannelHandlerContext context, ProtocolProvider protocol, TcpLoop loop, PeerInfo peer) {
     Endpoint endpoint =
         new Endpoint(peer.host(), 0, encrypted, List.of(), Optional.empty(), Optional.empty());
-    PeerInfo client = new PeerInfo("ws", peer.host(), peer.port(), Map.of(), Optional.of(endpoint));
+    Map<String, String> attributes =
+        asClientPort.getAsBoolean() ? Map.of(PeerInfo.STANDARD_CLIENT, "true") : Map.of();
+    PeerInfo client =
+        new PeerInfo("ws", peer.host(), peer.port(), attributes, Optional.of(endpoint));
     ChannelPipeline pipeline = context.pipeline();
     pipeline.addLast(
         new ClientFrames(), NettyStream.framed(loop, client, contexts, protocol::accept));

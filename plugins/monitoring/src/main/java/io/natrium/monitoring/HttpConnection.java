@@ -19,6 +19,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.util.ReferenceCountUtil;
+import java.net.InetSocketAddress;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -96,9 +97,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     FullHttpRequest head = request.replace(Unpooled.EMPTY_BUFFER); // outlives the bytes received
+    ClientAccess.Ends ends =
+        new ClientAccess.Ends(
+            ((InetSocketAddress) context.channel().remoteAddress()).getAddress(),
+            ((InetSocketAddress) context.channel().localAddress()).getAddress());
     service
         .site()
-        .answer(head, peer.host(), context.channel()::isActive)
+        .answer(head, ends, context.channel()::isActive)
         .thenAcceptAsync(written -> answer(context, head, written), loop::execute)
         .exceptionally(
             failure -> {

@@ -142,7 +142,11 @@ final class HttpListener {
             loop,
             peer,
             service,
-            new ClientUpgrade(service.protocols(), tcp.tlsContexts(), encryption != null)));
+            new ClientUpgrade(
+                service.protocols(),
+                tcp.tlsContexts(),
+                encryption != null,
+                service.site()::takesClientsAsClientPort)));
     connections.add(channel);
     channel.closeFuture().addListener(closed -> forget(channel));
     if (closing) {

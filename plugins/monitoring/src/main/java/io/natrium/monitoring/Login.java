@@ -56,6 +56,14 @@ record Login(String user, String password, String token) {
         || !token.isEmpty() && matches(token, guess); // tools that can send nothing but Basic
   }
 
+  /** The user whom a header names; empty for any other, since those can only try the token. */
+  String userOf(String authorization) {
+    boolean named =
+        starts(authorization, BASIC)
+            && decode(authorization.substring(BASIC.length()).strip()).startsWith(user + ':');
+    return named ? user : "";
+  }
+
   private static boolean starts(String text, String beginning) {
     return text.regionMatches(true, 0, beginning, 0, beginning.length());
   }

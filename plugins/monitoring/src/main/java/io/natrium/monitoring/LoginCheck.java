@@ -2,6 +2,7 @@ package io.natrium.monitoring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.spi.auth.LoginThrottle;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -9,7 +10,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -22,18 +24,20 @@ final class LoginCheck {
   private static final int MOST_REMEMBERED = 64;
 
   private final Supplier<Login> login;
-  private final Executor hashing;
+  private final LoginThrottle throttle;
+  private final ScheduledExecutorService hashing;
 
   /** By the digest of a header, the login that admitted it. */
   private final Map<ByteBuffer, Login> admitted = new ConcurrentHashMap<>();
 
-  LoginCheck(Supplier<Login> login, Executor hashing) {
+  LoginCheck(Supplier<Login> login, LoginThrottle throttle, ScheduledExecutorService hashing) {
+    this.throttle = throttle;
     this.login = login;
     this.hashing = hashing;
   }
 
   /** Whether a peer may read; false for one that does not wait any more when its turn comes. */
-  CompletionStage<Boolean> admits(String authorization, BooleanSupplier waits) {
+  CompletionStage<Boolean> admits(String authorization, String address, BooleanSupplier waits) {
     Login now = login.get();
     if (!now.isAsked() || authorization.isEmpty()) {
       return CompletableFuture.completedStage(!now.isAsked());
@@ -42,15 +46,19 @@ final class LoginCheck {
     if (admitted.get(digest) == now) {
       return CompletableFuture.completedStage(true);
     }
-    return CompletableFuture.supplyAsync(
-        () -> {
-          boolean right = waits.getAsBoolean() && now.admits(authorization);
-          if (right) {
-            remember(digest, now);
-          }
-          return right;
-        },
-        hashing);
+    return throttle.admits(
+        new LoginThrottle.Attempt(address, now.userOf(authorization), authorization),
+        task -> hashing.schedule(task, LoginThrottle.DELAY.toMillis(), TimeUnit.MILLISECONDS),
+        () ->
+            CompletableFuture.supplyAsync(
+                () -> {
+                  boolean right = waits.getAsBoolean() && now.admits(authorization);
+                  if (right) {
+                    remember(digest, now);
+                  }
+                  return right;
+                },
+                hashing));
   }
 
   private void remember(ByteBuffer digest, Login judge) {

@@ -11,7 +11,7 @@ import java.util.Objects;
  * @param basePath path of the root page; the other pages are below it
  * @param login who may read
  * @param certificates whether peers show a client certificate, as the block {@code tls} says
- * @param clients whether the dashboard may connect as a client
+ * @param clients who may connect through the dashboard as a client
  */
 record MonitoringOptions(
     String host,
@@ -20,10 +20,18 @@ record MonitoringOptions(
     String basePath,
     Login login,
     boolean certificates,
-    boolean clients) {
+    Clients clients) {
+
+  /** The values of {@code clients}. */
+  enum Clients {
+    /** Not set: only peers that the client port would take as well. */
+    AS_CLIENT_PORT,
+    ALL,
+    NONE
+  }
 
   static final MonitoringOptions NONE =
-      new MonitoringOptions("", 0, 0, "", Login.NONE, false, true);
+      new MonitoringOptions("", 0, 0, "", Login.NONE, false, Clients.AS_CLIENT_PORT);
 
   MonitoringOptions {
     Objects.requireNonNull(host, "host");

@@ -1,5 +1,6 @@
 package io.natrium.monitoring;
 
+import io.natrium.spi.auth.LoginThrottle;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.Monitoring;
@@ -50,11 +51,15 @@ public final class MonitoringPlugin implements ServerPlugin {
     String host = wanted.host().isEmpty() ? server.listenHost() : wanted.host();
     NettyTransport tcp = tcp(context);
     Documents documents = new Documents(context.monitoring());
-    ClientAccess clients = new ClientAccess(options::get, this::tls);
+    ClientAccess clients = new ClientAccess(options::get, () -> profile);
     Site site =
         new Site(
             wanted.basePath(),
-            () -> options.get().login(),
+            new LoginCheck(
+                () -> options.get().login(),
+                new LoginThrottle(
+                    context.auth()::failedLoginRateLimit, context.executors()::nanoTime),
+                context.executors().pool("login", 1)),
             clients,
             documents,
             tcp.loops(),

@@ -1,5 +1,6 @@
 package io.natrium.monitoring;
 
+import io.natrium.monitoring.MonitoringOptions.Clients;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
@@ -61,7 +62,11 @@ final class MonitoringSection implements ConfigSection<MonitoringOptions> {
     Optional<ConfigFields> access = fields.fields("monitoring");
     Login login = access.map(MonitoringSection::login).orElse(Login.NONE);
     boolean certificates = access.flatMap(block -> block.bool("verify")).orElse(false);
-    boolean clients = access.flatMap(block -> block.bool("clients")).orElse(true);
+    Clients clients =
+        access
+            .flatMap(block -> block.bool("clients"))
+            .map(all -> all ? Clients.ALL : Clients.NONE)
+            .orElse(Clients.AS_CLIENT_PORT);
     access.ifPresent(ConfigFields::finish);
     return new MonitoringOptions(
         http.or(() -> https).map(HostPort::host).orElse(""),

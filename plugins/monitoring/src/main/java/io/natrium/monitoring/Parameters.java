@@ -79,6 +79,7 @@ final class Parameters {
                   flag("js-meta-only"),
                   flag("leaf-remotes-connected"),
                   flag("details"),
+                  flag("consumers"),
                   text("account"),
                   text("stream"),
                   text("consumer"))),

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,14 +46,14 @@ final class Site {
   /** Makes a site whose root page is at a path; all others are below it. */
   Site(
       String basePath,
-      Supplier<Login> login,
+      LoginCheck login,
       ClientAccess clients,
       Documents documents,
       Loops loops,
       PluginExecutors threads) {
     this.root = Path.of("/", basePath).normalize().toString().replace('\\', '/');
     this.below = root.equals("/") ? root : root + '/';
-    this.login = new LoginCheck(login, threads.serial("login"));
+    this.login = login;
     this.forLiveness = threads.serial("liveness");
     this.forHealth = threads.serial("health");
     this.forDocuments = threads.serial("documents");
@@ -68,7 +67,8 @@ final class Site {
    *
    * @param waits whether the peer is still there; no page is written for one that has gone
    */
-  CompletionStage<Answer> answer(FullHttpRequest received, String peer, BooleanSupplier waits) {
+  CompletionStage<Answer> answer(
+      FullHttpRequest received, ClientAccess.Ends ends, BooleanSupplier waits) {
     Request request;
     try {
       request = Request.of(received);
@@ -80,16 +80,21 @@ final class Site {
       return CompletableFuture.supplyAsync(new Liveness(loops)::answer, forLiveness);
     }
     return login
-        .admits(request.header("Authorization"), waits)
+        .admits(request.header("Authorization"), ends.peer().getHostAddress(), waits)
         .thenApplyAsync(
             mayRead ->
                 waits.getAsBoolean()
-                    ? answer(request, page, peer, mayRead)
+                    ? answer(request, page, ends, mayRead)
                     : Documents.NOTHING_THERE,
             Documents.isHealth(page) ? forHealth : forDocuments);
   }
 
-  private Answer answer(Request request, String page, String peer, boolean mayRead) {
+  /** Whether a dashboard's credentials are judged as on the client port. */
+  boolean takesClientsAsClientPort() {
+    return clients.isAsClientPort();
+  }
+
+  private Answer answer(Request request, String page, ClientAccess.Ends ends, boolean mayRead) {
     try {
       if (!mayRead) {
         return Documents.isHealth(page)
@@ -101,7 +106,7 @@ final class Site {
         return dashboard.page(below);
       }
       return switch (page) {
-        case Dashboard.FOLDER + Dashboard.CLIENT -> client(request, peer);
+        case Dashboard.FOLDER + Dashboard.CLIENT -> client(request, ends);
         case METRICS -> metrics(request);
         default ->
             page.startsWith(Dashboard.FOLDER)
@@ -127,9 +132,9 @@ final class Site {
   }
 
   /** A page that is refused asks again without an upgrade, to learn the reason. */
-  private Answer client(Request request, String peer) {
+  private Answer client(Request request, ClientAccess.Ends ends) {
     return clients
-        .refusal(request, peer)
+        .refusal(request, ends)
         .map(reason -> Answer.text(FORBIDDEN, reason))
         .orElse(
             request.asksForWebsocket()

@@ -37,7 +37,8 @@ class DashboardTest {
           "port: -1\nhttp: \"127.0.0.1:-1\"\n"
               + "monitoring { user: ops, password: "
               + "\"$2a$04$oEQKlFZAyUTkGVAjbADY3e01exfkmdb8zv6.3tBvGxQCtcU09fSAa\", token: guest }\n"
-              + "authorization { user: app, password: pw, timeout: 30 }\n",
+              + "authorization { timeout: 30, users: [{user: app, password: pw},\n"
+              + "{user: web, password: pw, allowed_connection_types: [WEBSOCKET]}] }\n",
           builder -> builder.plugin("monitoring", new MonitoringPlugin()));
 
   private final URI url = URI.create(SERVER.server().ports().of("monitoring").get(0) + "/");
@@ -139,6 +140,15 @@ class DashboardTest {
             ByteBuffer.wrap("CONNECT {}\r\nPING\r\n".getBytes(StandardCharsets.UTF_8)), true);
     String refusal = stranger.pong.get(10, TimeUnit.SECONDS);
     assertTrue(refusal.contains("-ERR 'Authorization Violation'"), refusal);
+  }
+
+  @Test
+  void shouldRefuseAUserWhomTheClientPortRefuses() throws Exception {
+    Talk talk = new Talk();
+    String login = "CONNECT {\"user\":\"web\",\"pass\":\"pw\"}\r\nPING\r\n";
+    connect("http://" + url.getAuthority(), talk)
+        .sendBinary(StandardCharsets.UTF_8.encode(login), true);
+    assertTrue(talk.pong.get(10, TimeUnit.SECONDS).contains("Authorization Violation"));
   }
 
   @Test

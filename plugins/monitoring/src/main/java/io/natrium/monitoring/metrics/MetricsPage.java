@@ -1,6 +1,7 @@
 package io.natrium.monitoring.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.Metric;
@@ -24,12 +25,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * All metrics of one moment ({@code /metrics}), in the format of Prometheus or of OpenMetrics.
@@ -52,8 +58,11 @@ public final class MetricsPage {
   /** Four more looks at every memory pool. */
   private static final String AFTER_COLLECTION = "jvm_memory_pool_collection_";
 
-  /** A stream with more, such as that of a fleet of MQTT devices, shows them only on request. */
-  private static final long MOST_CONSUMERS = 1024;
+  /** Bytes of JetStream's metrics. A page is on the heap twice while it is written. */
+  private static final long MAX_JETSTREAM_BYTES =
+      Math.min(512 << 20, Runtime.getRuntime().maxMemory() / 10);
+
+  private static final Logger LOG = LoggerFactory.getLogger(MetricsPage.class);
 
   private static final Map<String, Object> CONNECTIONS = Map.of("auth", true);
 
@@ -62,6 +71,11 @@ public final class MetricsPage {
   private final Supplier<List<TcpLoop>> loops;
   private final ExpositionFormats formats = ExpositionFormats.init();
   private final PrometheusRegistry machine = new PrometheusRegistry();
+
+  /** The documents that did not fit into this scrape, and those that the log has named. */
+  private final Set<String> incomplete = new HashSet<>();
+
+  private final Set<String> reported = new HashSet<>();
 
   /**
    * Makes a page.
@@ -108,25 +122,29 @@ public final class MetricsPage {
     if (!PREFIX.matcher(prefix).matches()) {
       throw new BadMonitorRequest("a prefix has up to 64 letters, digits and underscores");
     }
+    incomplete.clear();
     JsonObject varz = read("VARZ", Map.of());
     Gauges core = new Gauges(prefix.isEmpty() ? "gnatsd" : prefix);
     Gauges own = new Gauges("natrium");
     core(core, own, varz, query);
     core.addTo(all);
-    Gauges jetStream = new Gauges(prefix.isEmpty() ? "jetstream" : prefix);
-    String detail = query.text("jsz");
-    if (!detail.equals("none")) {
-      JsonObject jsz = read("JSZ", detail(detail));
-      new JetStreamMetrics(jetStream, varz, jsz).add(jsz);
+    long length = 0;
+    if (!query.text("jsz").equals("none")) {
+      Gauges jetStream =
+          jetStream(
+              prefix.isEmpty() ? "jetstream" : prefix,
+              own,
+              varz,
+              JetStreamDetail.of(query.text("jsz")));
       jetStream.addTo(all);
-      new ReplicaMetrics(own, varz.text("server_id")).add(jsz);
+      length = jetStream.length();
     }
-
     OwnMetrics natrium = new OwnMetrics(own, varz.text("server_id"));
     natrium.plugins(read("PLUGINZ", Map.of()));
     ofPlugins.get().forEach(natrium::add);
     natrium.loops(loops.get());
     natrium.journal(varz.object("journal"));
+    reportIncomplete(own, varz.text("server_id"));
     own.addTo(all);
     machine
         .scrape(name -> !COSTLY.contains(name) && !name.startsWith(AFTER_COLLECTION))
@@ -136,7 +154,7 @@ public final class MetricsPage {
       process.add("open_fds", Labels.EMPTY, Descriptors.open(system));
       process.addTo(all);
     }
-    return text(new MetricSnapshots(all), accept);
+    return text(new MetricSnapshots(all), accept, length + core.length() + own.length());
   }
 
   private void core(Gauges gauges, Gauges own, JsonObject varz, MonitorRequest query) {
@@ -164,41 +182,64 @@ public final class MetricsPage {
     HealthMetrics.add(gauges, read("HEALTHZ", Map.of()), server);
   }
 
-  private static Map<String, Object> detail(String wanted) {
-    long all = Integer.MAX_VALUE;
-    return switch (wanted) {
-      case "account", "accounts" -> Map.of("limit", all, "accounts", true);
-      case "stream", "streams" -> Map.of("limit", all, "streams", true);
-      case "" ->
-          Map.of(
-              "limit",
-              all,
-              "consumer",
-              true,
-              "config",
-              true,
-              "raft",
-              true,
-              "max_consumers",
-              MOST_CONSUMERS);
-      case "all", "consumer", "consumers" ->
-          Map.of("limit", all, "consumer", true, "config", true, "raft", true);
-      default ->
-          throw new BadMonitorRequest("jsz is one of none, accounts, streams, consumers and all");
-    };
+  /** As much of what is wanted as fits, so that no tenant can fail the scrape of all others. */
+  private Gauges jetStream(String prefix, Gauges own, JsonObject varz, JetStreamDetail wanted) {
+    Labels server = Labels.of("server_id", varz.text("server_id"));
+    for (JetStreamDetail detail : wanted.andLess()) {
+      Optional<JsonObject> fitting = readIfFits("JSZ", detail.options());
+      if (fitting.isPresent()) {
+        JsonObject jsz = fitting.get();
+        Gauges gauges = new Gauges(prefix);
+        new JetStreamMetrics(gauges, varz, jsz).add(jsz);
+        if (gauges.length() <= MAX_JETSTREAM_BYTES) {
+          new ReplicaMetrics(own, varz.text("server_id")).add(jsz);
+          own.add("metrics_omitted_streams", server, detail.omittedStreams(jsz, wanted));
+          own.add("metrics_omitted_consumers", server, detail.omittedConsumers(jsz, wanted));
+          return gauges;
+        }
+      }
+      incomplete.add("jsz");
+    }
+    return new Gauges(prefix);
   }
 
+  private void reportIncomplete(Gauges own, String server) {
+    own.add("metrics_incomplete", Labels.of("server_id", server), !incomplete.isEmpty());
+    for (String document : incomplete) {
+      if (reported.add(document)) {
+        LOG.warn(
+            "/metrics leaves out some or all of {}, which is too large for this heap", document);
+      }
+    }
+  }
+
+  /** A document that is too large reads as an empty one. */
   private JsonObject read(String name, Map<String, Object> options) {
-    String text = documents.apply(name, new MonitorRequest(options));
-    return JsonObject.read(text.isEmpty() ? "{}" : text);
+    Optional<JsonObject> document = readIfFits(name, options);
+    if (document.isEmpty()) {
+      incomplete.add(name.toLowerCase(Locale.ROOT));
+    }
+    return document.orElse(new JsonObject(Map.of()));
   }
 
-  private Text text(MetricSnapshots all, String accept) {
+  private Optional<JsonObject> readIfFits(String name, Map<String, Object> options) {
+    String text;
+    try {
+      text = documents.apply(name, new MonitorRequest(options));
+    } catch (JsonException tooLong) {
+      LOG.debug("{} does not fit into /metrics: {}", name, tooLong.getMessage());
+      return Optional.empty();
+    }
+    return Optional.of(JsonObject.read(text.isEmpty() ? "{}" : text));
+  }
+
+  private Text text(MetricSnapshots all, String accept, long length) {
     ExpositionFormatWriter writer =
         formats.getOpenMetricsTextFormatWriter().accepts(accept)
             ? formats.getOpenMetricsTextFormatWriter()
             : formats.getPrometheusTextFormatWriter();
-    ByteArrayOutputStream out = new ByteArrayOutputStream(1 << 16);
+    ByteArrayOutputStream out =
+        new ByteArrayOutputStream((int) Math.min(1 << 30, length + (1 << 16)));
     try {
       writer.write(out, all);
     } catch (IOException e) {

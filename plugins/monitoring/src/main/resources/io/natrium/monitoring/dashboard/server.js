@@ -99,7 +99,7 @@ class Live {
   start() {
     repeat(() => this.#look(), 2000);
     repeat(async () => {
-      this.health = await read('healthz?details=true').catch(() => null);
+      this.health = await read('healthz?details=true&consumers=true').catch(() => null);
       this.#tell();
     }, 6000);
   }
