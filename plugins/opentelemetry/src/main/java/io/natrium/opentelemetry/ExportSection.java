@@ -6,17 +6,22 @@ import io.natrium.spi.config.ConfigView;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
+import io.natrium.spi.config.Url;
 import io.natrium.spi.wire.Quoted;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads {@code plugins.opentelemetry}; {@code onChange} takes the collector of a reload. */
-record ExportSection(Consumer<Collector> onChange) implements ConfigSection<ExportOptions> {
+record ExportSection(Consumer<Collector> onChange, Map<String, String> environment)
+    implements ConfigSection<ExportOptions> {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ExportSection.class);
 
   @Override
   public String name() {
@@ -30,14 +35,34 @@ record ExportSection(Consumer<Collector> onChange) implements ConfigSection<Expo
 
   @Override
   public ExportOptions defaults() {
-    return ExportOptions.OFF;
+    OtelVariables variables = new OtelVariables(environment, warning -> LOG.warn("{}", warning));
+    String endpoint = variables.endpoint();
+    return endpoint.isEmpty()
+        ? ExportOptions.OFF
+        : new ExportOptions(
+            endpoint,
+            variables.headers(),
+            variables.caFile(),
+            variables.resource(),
+            Set.of(),
+            100,
+            variables.timeout().orElse(ExportOptions.TIMEOUT),
+            ExportOptions.MAX_RETRIES);
   }
 
   @Override
   public ExportOptions read(ConfigFields fields, Problems problems) {
     if (fields.map().isEmpty()) {
+      return defaults();
+    }
+    boolean readsVariables = fields.bool("environment").orElse(true);
+    if (!readsVariables && fields.map().entries().size() == 1) {
       return ExportOptions.OFF;
     }
+    OtelVariables variables =
+        new OtelVariables(
+            readsVariables ? environment : Map.of(),
+            warning -> problems.warning(Position.none(), warning));
     long sampling =
         fields
             .value("sampling")
@@ -49,38 +74,46 @@ record ExportSection(Consumer<Collector> onChange) implements ConfigSection<Expo
     Map<String, String> headers = fields.textMap("headers").orElse(Map.of());
     headers.forEach(
         (name, value) -> {
-          if (!name.matches("[\\w.-]+") || !value.matches("[ -~]*")) {
+          if (!Collector.isHeader(name, value)) {
             fields.error(
                 "headers",
                 "header " + Quoted.of(name) + " has a character that HTTP does not allow");
           }
         });
-    String endpoint = endpoint(fields);
+    boolean fromVariables = !fields.has("endpoint") && variables.namesEndpoint();
+    String endpoint = fromVariables ? variables.endpoint() : endpoint(fields);
     if (fields.has("ca_file") && endpoint.startsWith("http:")) {
       fields.error("ca_file", "ca_file needs an endpoint with https");
     }
+    // The secrets for the collector that the variables name are not for another.
+    boolean sameCollector = fromVariables || !variables.namesEndpoint();
+    Duration timeout =
+        fields.duration("timeout").or(variables::timeout).orElse(ExportOptions.TIMEOUT);
+    if (timeout.toMillis() <= 0 || timeout.toMillis() > Integer.MAX_VALUE) {
+      fields.error("timeout", "timeout is a positive duration, such as \"10s\"");
+    }
+    Map<String, String> resource = variables.resource();
+    fields.textMap("resource").ifPresent(resource::putAll);
     return new ExportOptions(
         endpoint,
-        headers,
-        fields.text("ca_file").orElse(""),
-        fields.textMap("resource").orElse(Map.of()),
+        sameCollector && !fields.has("headers") ? variables.headers() : headers,
+        fields.text("ca_file").orElse(sameCollector ? variables.caFile() : ""),
+        resource,
         Set.copyOf(fields.texts("accounts").orElse(List.of())),
-        (int) sampling);
+        (int) sampling,
+        timeout,
+        fields.smallInteger("max_retries").orElse(ExportOptions.MAX_RETRIES));
   }
 
   private static String endpoint(ConfigFields fields) {
-    String advice = "endpoint is a URL without credentials, such as \"http://localhost:4318\"";
-    String text = fields.text("endpoint").orElse("");
     try {
-      URI url = new URI(text);
-      if (text.matches("https?://[^/@]+(/.*)?") && url.getPort() <= 0xffff) {
-        return url.getPath().length() > 1 ? text : url.resolve("/v1/traces").toString();
-      }
-      fields.error("endpoint", advice);
-    } catch (URISyntaxException e) {
-      fields.error("endpoint", e.getReason() + ": " + advice);
+      Url url = Collector.url(fields.text("endpoint").orElse(""));
+      return (url.path().length() > 1 ? url : url.withPath("/v1/traces")).toUri().toString();
+    } catch (IllegalArgumentException malformed) {
+      fields.error(
+          "endpoint", "endpoint is a URL without credentials, such as \"http://localhost:4318\"");
+      return "";
     }
-    return "";
   }
 
   @Override

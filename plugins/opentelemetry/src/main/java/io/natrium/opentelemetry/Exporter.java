@@ -4,21 +4,22 @@ import io.natrium.spi.intercept.TraceObserver;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.ServerIdentity;
+import io.natrium.spi.wire.Quoted;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,38 +34,49 @@ final class Exporter implements TraceObserver {
   private static final long MOST_QUEUED_BYTES = 8 << 20;
   private static final int BATCH_SPANS = 512;
   private static final long TICK_MILLIS = 200;
-  private static final int LONGEST_BACKOFF_TICKS = 32;
-
-  /** The answers after which OTLP lets a client send the same request again. */
-  private static final Set<Integer> RETRYABLE = Set.of(429, 502, 503, 504);
+  private static final long FIRST_BACKOFF_MILLIS = 1000;
+  private static final long MAX_BACKOFF_MILLIS = 8000;
 
   private final ServerIdentity server;
   private final ScheduledExecutorService thread;
-  private final Queue<byte[]> traces = new ConcurrentLinkedQueue<>();
-  private final AtomicLong queuedBytes = new AtomicLong();
+  private final ScheduledExecutorService timeouts;
+  private final TraceQueue traces = new TraceQueue(MOST_QUEUED_BYTES);
   private final LongAdder exportedSpans = new LongAdder();
   private final LongAdder rejectedSpans = new LongAdder();
   private final LongAdder droppedTraces = new LongAdder();
   private final LongAdder failedRequests = new LongAdder();
   private final List<Span> batch = new ArrayList<>();
   private volatile Collector collector = new Collector(ExportOptions.OFF, Optional.empty());
-  private boolean silent;
-  private int backoffTicks;
-  private int ticksToSkip;
+  private volatile Runnable abortRequest = () -> {};
 
-  Exporter(ServerIdentity server, ScheduledExecutorService thread) {
+  /** The last request timed out, or its answer asked for a pause. */
+  private boolean unavailable;
+
+  private boolean rejecting;
+  private long backoffMillis;
+  private long resumeAt = System.nanoTime();
+  private int retries;
+
+  Exporter(
+      ServerIdentity server, ScheduledExecutorService thread, ScheduledExecutorService timeouts) {
     this.server = server;
     this.thread = thread;
+    this.timeouts = timeouts;
     thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   void sendTo(Collector next) {
+    Collector former = collector;
     collector = next;
+    if (next.options().isOn() && !next.options().endpoint().equals(former.options().endpoint())) {
+      thread.execute(() -> resumeAt = System.nanoTime());
+    }
   }
 
-  /** Sends no further request. */
+  /** Sends no further request, and gives up the one in flight. */
   void stop() {
     sendTo(new Collector(ExportOptions.OFF, Optional.empty()));
+    timeouts.execute(abortRequest);
   }
 
   @Override
@@ -74,19 +86,15 @@ final class Exporter implements TraceObserver {
         && TraceParent.parse(traceparent)
             .filter(parent -> parent.isSampled(options.sampling()))
             .isPresent()
-        && hasRoom();
+        && counted(traces.hasRoom(account));
   }
 
   @Override
   public void onTrace(byte[] document) {
-    if (hasRoom()) {
-      queuedBytes.addAndGet(document.length);
-      traces.add(document);
-    }
+    counted(traces.offer(document));
   }
 
-  private boolean hasRoom() {
-    boolean room = queuedBytes.get() < MOST_QUEUED_BYTES;
+  private boolean counted(boolean room) {
     if (!room) {
       droppedTraces.increment();
     }
@@ -97,7 +105,7 @@ final class Exporter implements TraceObserver {
   CompletionStage<Void> flush() {
     return CompletableFuture.runAsync(
         () -> {
-          if (!silent) {
+          if (!unavailable) {
             export();
           }
         },
@@ -105,9 +113,7 @@ final class Exporter implements TraceObserver {
   }
 
   private void tick() {
-    if (ticksToSkip > 0) {
-      ticksToSkip--;
-    } else {
+    if (System.nanoTime() - resumeAt >= 0) {
       export();
     }
   }
@@ -116,18 +122,23 @@ final class Exporter implements TraceObserver {
   private void export() {
     boolean more = true;
     for (Collector to = collector; more && to.options().isOn(); to = collector) {
-      fill(to.options());
-      boolean full = batch.size() >= BATCH_SPANS;
-      more = !batch.isEmpty() && send(to) && full;
+      boolean isRetry = !batch.isEmpty(); // newer spans do not join it, to be dropped with it
+      if (!isRetry) {
+        fill(to.options());
+      }
+      boolean othersWait = isRetry || batch.size() >= BATCH_SPANS;
+      more = !batch.isEmpty() && send(to) && othersWait;
     }
   }
 
   private void fill(ExportOptions options) {
-    while (batch.size() < BATCH_SPANS && !traces.isEmpty()) {
-      byte[] document = traces.remove();
-      queuedBytes.addAndGet(-document.length);
+    while (batch.size() < BATCH_SPANS) {
+      Optional<byte[]> document = traces.poll();
+      if (document.isEmpty()) {
+        return;
+      }
       try {
-        TraceSpans trace = new TraceSpans(document);
+        TraceSpans trace = new TraceSpans(document.get());
         if (options.covers(trace.account())) {
           batch.addAll(trace.spans());
         }
@@ -139,36 +150,92 @@ final class Exporter implements TraceObserver {
   }
 
   private boolean send(Collector to) {
-    int status;
+    ExportResponse response;
+    long began = System.nanoTime();
     try {
-      status = to.post(request(to.options()));
+      response = post(to);
     } catch (IOException | RuntimeException e) { // the timer would end with the exception
-      silent = e instanceof SocketTimeoutException;
-      backOff(to, e.toString());
+      unavailable =
+          e instanceof SocketTimeoutException
+              || System.nanoTime() - began >= to.options().timeout().toNanos();
+      failed(to, unavailable ? "no answer in time" : e.toString(), true, Duration.ZERO);
       return false;
     }
-    silent = false;
-    boolean accepted = status / 100 == 2;
-    if (!RETRYABLE.contains(status)) {
-      (accepted ? exportedSpans : rejectedSpans).add(batch.size());
-      batch.clear();
+    unavailable = response.isRetryable() && !response.retryAfter().isZero();
+    if (response.isAccepted()) {
+      accepted(to, response);
+    } else {
+      String detail = response.message().isEmpty() ? "" : " " + Quoted.of(response.message());
+      failed(
+          to,
+          "HTTP status " + response.status() + detail,
+          response.isRetryable(),
+          response.retryAfter());
     }
-    if (!accepted) {
-      backOff(to, "HTTP status " + status);
-    } else if (backoffTicks > 0) {
-      backoffTicks = 0;
-      LOG.info("OpenTelemetry: {} takes spans again", to.options().endpoint());
-    }
-    return accepted;
+    return response.isAccepted();
   }
 
-  private void backOff(Collector to, String reason) {
+  /** The socket's timeout covers neither a blocked write nor an answer that trickles in. */
+  private ExportResponse post(Collector to) throws IOException {
+    HttpURLConnection http = to.open();
+    abortRequest = http::disconnect;
+    Future<?> timeout =
+        timeouts.schedule(abortRequest, to.options().timeout().toNanos(), TimeUnit.NANOSECONDS);
+    try {
+      return Collector.post(http, request(to.options()));
+    } finally {
+      timeout.cancel(false);
+      abortRequest = () -> {};
+    }
+  }
+
+  private void accepted(Collector to, ExportResponse response) {
+    long rejected = Math.min(batch.size(), response.rejectedSpans());
+    boolean partial = rejected > 0 || !response.message().isEmpty();
+    if (partial && !rejecting) {
+      LOG.warn(
+          "OpenTelemetry: {} rejected {} of {} spans: {}",
+          to.options().endpoint(),
+          rejected,
+          batch.size(),
+          Quoted.of(response.message()));
+    }
+    rejecting = partial;
+    endBatch(rejected);
+    if (backoffMillis > 0) {
+      backoffMillis = 0;
+      LOG.info("OpenTelemetry: {} takes spans again", to.options().endpoint());
+    }
+  }
+
+  private void failed(Collector to, String reason, boolean retryable, Duration retryAfter) {
     failedRequests.increment();
-    if (backoffTicks == 0) {
+    if (backoffMillis == 0) {
       LOG.warn("OpenTelemetry: {} takes no spans: {}", to.options().endpoint(), reason);
     }
-    ticksToSkip = backoffTicks;
-    backoffTicks = Math.min(LONGEST_BACKOFF_TICKS, 2 * backoffTicks + 1);
+    int maxRetries = to.options().maxRetries();
+    if (retryable && (maxRetries < 0 || retries < maxRetries)) {
+      retries++;
+    } else {
+      endBatch(batch.size());
+    }
+    // A collector that refuses one batch may take the next, so that pause does not grow.
+    backoffMillis =
+        retryable
+            ? Math.max(FIRST_BACKOFF_MILLIS, Math.min(MAX_BACKOFF_MILLIS, 2 * backoffMillis))
+            : TICK_MILLIS;
+    // With jitter, so that the servers of a cluster do not come back together.
+    long pause =
+        retryAfter.toMillis()
+            + ThreadLocalRandom.current().nextLong(backoffMillis / 2, backoffMillis);
+    resumeAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pause);
+  }
+
+  private void endBatch(long rejected) {
+    rejectedSpans.add(rejected);
+    exportedSpans.add(batch.size() - rejected);
+    batch.clear();
+    retries = 0;
   }
 
   private byte[] request(ExportOptions options) {
@@ -190,6 +257,6 @@ final class Exporter implements TraceObserver {
     out.name("rejected_spans").value(rejectedSpans.sum());
     out.name("dropped_traces").value(droppedTraces.sum());
     out.name("failed_requests").value(failedRequests.sum());
-    out.name("queued_bytes").value(queuedBytes.get()).endObject();
+    out.name("queued_bytes").value(traces.bytes()).endObject();
   }
 }

@@ -20,14 +20,18 @@ public final class OpenTelemetryPlugin implements ServerPlugin {
 
   @Override
   public void declare(Declaration declaration) {
-    options = declaration.section(new ExportSection(this::follow));
+    options = declaration.section(new ExportSection(this::follow, System.getenv()));
   }
 
   @Override
   public void start(PluginContext started) throws IOException {
     Collector collector = Collector.of(options.get());
     context = started;
-    exporter = new Exporter(context.server(), context.executors().pool("export", 1));
+    exporter =
+        new Exporter(
+            context.server(),
+            context.executors().pool("export", 1),
+            context.executors().pool("timeout", 1));
     context.monitoring().describe("opentelemetry", exporter::describe);
     follow(collector);
   }

@@ -4,6 +4,7 @@ import io.natrium.spi.json.JsonOut;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 
 /** One span, written as OTLP/JSON. Owned by the thread of the exporter. */
@@ -60,12 +61,22 @@ final class Span {
   /** Marks the span as failed, unless the reason is empty. */
   Span fail(String reason) {
     error = reason;
-    return this;
+    return set("error.type", errorType(reason));
+  }
+
+  /** A class of errors; the reason itself may name a subject. */
+  private static String errorType(String reason) {
+    String words = reason.toLowerCase(Locale.ROOT);
+    if (words.contains("permission") || words.contains("denie")) {
+      return "permission_denied";
+    }
+    return words.isEmpty() ? "" : "_OTHER";
   }
 
   void write(JsonOut out) {
     out.beginObject().name("traceId").value(context.traceId());
     out.name("spanId").value(context.spanId()).optional("parentSpanId", parent.spanId());
+    out.optional("traceState", context.state());
     out.name("name").value(name).name("kind").value(kind.ordinal());
     out.name("startTimeUnixNano").value(nanos(start)).name("endTimeUnixNano").value(nanos(end));
     writeAttributes(attributes, out);

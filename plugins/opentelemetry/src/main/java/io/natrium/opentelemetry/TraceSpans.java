@@ -23,6 +23,9 @@ final class TraceSpans {
   private static final String SUBJECT = "messaging.destination.name";
   private static final String ACCOUNT = "nats.account";
 
+  private static final Map<Kind, String> OPERATION_TYPES =
+      Map.of(Kind.PRODUCER, "send", Kind.CONSUMER, "receive");
+
   /** The kinds of other servers by their number in a trace. */
   private static final Map<Long, String> LINKS = Map.of(1L, "route", 2L, "gateway", 4L, "leafnode");
 
@@ -48,12 +51,18 @@ final class TraceSpans {
   }
 
   List<Span> spans() {
-    TraceParent parent = TraceParent.parse(header("traceparent")).orElseGet(TraceParent::newTrace);
+    TraceParent parent =
+        TraceParent.parse(header("traceparent"))
+            .map(context -> context.withState(headers("tracestate")))
+            .orElseGet(TraceParent::newTrace);
     JsonObject last = events.get(events.size() - 1);
     if (last.text("type").equals("co")) {
       return List.of(consumed(parent, last));
     }
-    Span root = span(isLink(ingress) ? "receive" : "publish", Kind.CONSUMER, parent, ingress, last);
+    Span root =
+        isLink(ingress)
+            ? span("receive", Kind.CONSUMER, parent, ingress, last)
+            : span("publish", Kind.PRODUCER, parent, ingress, last);
     peer(root, ingress).fail(ingress.text("error"));
     root.set("messaging.message.envelope.size", request.number("msgsize"));
     root.set("nats.receivers", events.stream().filter(TraceSpans::reachedReceiver).count());
@@ -106,6 +115,7 @@ final class TraceSpans {
             name, kind, parent, Instant.parse(from.text("ts")), Instant.parse(to.text("ts")))
         .set("messaging.system", "nats")
         .set("messaging.operation.name", name)
+        .set("messaging.operation.type", OPERATION_TYPES.getOrDefault(kind, ""))
         .set(SUBJECT, ingress.text("subj"))
         .set(ACCOUNT, account());
   }
@@ -125,8 +135,12 @@ final class TraceSpans {
     return (event.text("type").equals("eg") || event.has("stream")) && !event.has("error");
   }
 
+  private List<String> headers(String name) {
+    return request.object("header").withNamesInLowerCase().texts(name);
+  }
+
   private String header(String name) {
-    List<String> values = request.object("header").withNamesInLowerCase().texts(name);
+    List<String> values = headers(name);
     return values.isEmpty() ? "" : values.get(0);
   }
 }

@@ -144,7 +144,9 @@ class OpenTelemetryTest {
       assertEquals(block(PARENT), a.message().text());
       assertEquals("A", attribute(collector.take(2).get(1), "nats.account"));
       publish(a, "secret", PARENT);
-      assertEquals(2, collector.take(1).get(0).object("status").number("code"));
+      JsonObject refused = collector.take(1).get(0);
+      assertEquals(2, refused.object("status").number("code"));
+      assertEquals("permission_denied", attribute(refused, "error.type"));
     }
   }
 
@@ -166,6 +168,34 @@ class OpenTelemetryTest {
       publish(client, "yes", PARENT);
       assertEquals("yes", attribute(collector.take(1).get(0), SUBJECT));
     }
+  }
+
+  @Test
+  void followsTraceContextAndTheMessagingConventions() throws IOException {
+    try (ServerUnderTest server = server("", "").start();
+        RawClient client = connect(server, "")) {
+      publish(client, "no", PARENT + "-more");
+      publish(client, "yes", PARENT.replace(" 00-", " 01-") + "-more\r\ntracestate: a=1, ?,b=2");
+      JsonObject span = collector.take(1).get(0);
+      assertEquals("yes", attribute(span, SUBJECT));
+      assertEquals(TRACE, span.text("traceId"));
+      assertEquals("a=1,b=2", span.text("traceState"));
+      assertEquals(4, span.number("kind"));
+      assertEquals("send", attribute(span, "messaging.operation.type"));
+    }
+  }
+
+  @Test
+  void dropsABatchAfterItsRetries() throws IOException {
+    try (ServerUnderTest server = server("", "max_retries: 0").start();
+        RawClient client = connect(server, "")) {
+      collector.failOnce(503);
+      publish(client, "first", PARENT);
+      Await.until("the request fails", collector::hasFailed);
+      publish(client, "second", PARENT);
+      client.flush();
+    }
+    assertEquals("second", attribute(collector.take(1).get(0), SUBJECT));
   }
 
   @Test
