@@ -5,6 +5,7 @@ import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.io.IOException;
+import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -13,6 +14,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.Assert;
 
 /**
@@ -42,9 +44,21 @@ public final class NatriumAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean(NatsConnectionDetails.class)
   EmbeddedServer natriumEmbeddedServer(
-      NatriumProperties properties, ObjectProvider<NatsServerCustomizer> customizers)
+      NatriumProperties properties,
+      ObjectProvider<NatsServerCustomizer> customizers,
+      ConfigurableEnvironment environment)
       throws IOException {
     Assert.state(properties.server().enabled(), "natrium.server.enabled is false: set natrium.url");
+    if (!environment.containsProperty("natrium.server.enabled")) {
+      List<String> unknown = UnknownSettings.in(environment);
+      Assert.state(
+          unknown.isEmpty(),
+          () ->
+              "Unknown settings "
+                  + unknown
+                  + ": name a server with natrium.url (NATRIUM_URL), or set"
+                  + " natrium.server.enabled=true to start an embedded one");
+    }
     return new EmbeddedServer(properties.server(), customizers.orderedStream().toList());
   }
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
 import org.springframework.boot.testcontainers.service.connection.ServiceConnectionAutoConfiguration;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 class NatriumAutoConfigurationTest {
   private static final KeyValueConfiguration COLORS =
@@ -55,6 +58,47 @@ class NatriumAutoConfigurationTest {
           assertThat(stores.get(0)).isNotEmptyDirectory();
         });
     assertThat(stores.get(0)).doesNotExist();
+  }
+
+  private ApplicationContextRunner withVariables(Map<String, Object> variables) {
+    String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+    return application.withInitializer(
+        context ->
+            context
+                .getEnvironment()
+                .getPropertySources()
+                .replace(name, new SystemEnvironmentPropertySource(name, variables)));
+  }
+
+  @Test
+  void shouldStartNoServerBesideAMisspelledVariable() {
+    withVariables(
+            Map.of(
+                "NATRIUM_URLS", "nats://127.0.0.1:1",
+                "NATRIUM_SERVER_STORE_DIR", "unused",
+                "NATRIUM_CONNECTIONTIMEOUT", "1s",
+                "NATRIUM_JAVA_OPTS", "",
+                "NATRIUM_SERVICE_HOST", "127.0.0.1",
+                "NATRIUM_PORT", "tcp://127.0.0.1:1"))
+        .withSystemProperties("natrium.uri=nats://127.0.0.1:1", "natrium.docs=any")
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("[NATRIUM_URLS, natrium.uri]"));
+  }
+
+  @Test
+  void shouldStartAServerThatIsAskedForBesideAnyVariable() {
+    withVariables(
+            Map.of(
+                "NATRIUM_OURS",
+                "",
+                "NATRIUM_SERVER_ENABLED",
+                "true",
+                "NATRIUM_SERVER_JETSTREAM",
+                "false"))
+        .run(context -> assertThat(context).hasSingleBean(NatsServer.class));
   }
 
   @Test
