@@ -88,6 +88,7 @@
     <prometheus.version>1.10.0</prometheus.version>
     <maven-api.version>3.9.11</maven-api.version>
     <maven-plugin-tools.version>3.15.2</maven-plugin-tools.version>
+    <asm.version>9.9</asm.version>
     <japicmp.version>0.25.4</japicmp.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.1</archunit.version>
@@ -446,6 +447,60 @@
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.11.0</version>
+        </plugin>
+        <!-- Holds the promises of distribution/docs/reference/spi-compatibility.md, in the modules that name it. -->
+        <plugin>
+          <groupId>com.github.siom79.japicmp</groupId>
+          <artifactId>japicmp-maven-plugin</artifactId>
+          <version>${japicmp.version}</version>
+          <configuration>
+            <parameter>
+              <onlyModified>true</onlyModified>
+              <includeSynthetic>true</includeSynthetic>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+              <skipHtmlReport>true</skipHtmlReport>
+              <skipXmlReport>true</skipXmlReport>
+              <skipMarkdownReport>true</skipMarkdownReport>
+              <overrideCompatibilityChangeParameters>
+                <!-- Compiled callers and implementations both go on working. -->
+                <overrideCompatibilityChangeParameter>
+                  <compatibilityChange>METHOD_ABSTRACT_NOW_DEFAULT</compatibilityChange>
+                  <binaryCompatible>true</binaryCompatible>
+                  <sourceCompatible>true</sourceCompatible>
+                  <semanticVersionLevel>MINOR</semanticVersionLevel>
+                </overrideCompatibilityChangeParameter>
+              </overrideCompatibilityChangeParameters>
+            </parameter>
+          </configuration>
+          <executions>
+            <execution>
+              <id>against-0d16bd5</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/baseline/${project.artifactId}-0d16bd5.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <id>against-cc6915b1</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/baseline/${project.artifactId}-cc6915b1.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -38,5 +38,21 @@
         <filtering>true</filtering>
       </resource>
     </resources>
+    <plugins>
+      <!-- The baselines hold the embedding API alone. -->
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <excludes>
+              <!-- Applications get the host from NatsServer. -->
+              <exclude>io.natrium.kernel.plugin.lifecycle.PluginHost#PluginHost(java.util.concurrent.Executor,io.natrium.kernel.plugin.context.ConfigSections,java.util.List)</exclude>
+              <exclude>io.natrium.kernel.plugin.lifecycle.PluginHost#PluginHost(java.util.concurrent.Executor,io.natrium.kernel.plugin.context.ConfigSections,java.util.List,io.natrium.kernel.plugin.execution.CallDeadlines)</exclude>
+            </excludes>
+          </parameter>
+        </configuration>
+      </plugin>
+    </plugins>
   </build>
 </project>

@@ -13,42 +13,77 @@
 
   <build>
     <plugins>
-      <!-- Holds the promises of distribution/docs/reference/spi-compatibility.md. -->
+      <!-- Adds what Java source cannot declare for programs of SPI 0.1. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <dependencies>
+          <dependency>
+            <groupId>org.ow2.asm</groupId>
+            <artifactId>asm</artifactId>
+            <version>${asm.version}</version>
+          </dependency>
+        </dependencies>
+        <executions>
+          <execution>
+            <id>former-descriptors</id>
+            <phase>compile</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="${java.home}/bin/java" failonerror="true">
+                  <arg value="-cp"/>
+                  <arg pathref="maven.plugin.classpath"/>
+                  <arg file="${project.basedir}/src/build/java/AddFormerDescriptors.java"/>
+                  <arg file="${project.build.outputDirectory}"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <version>${japicmp.version}</version>
-        <configuration>
-          <oldVersion>
-            <file>
-              <path>${project.basedir}/src/baseline/natrium-spi.jar</path>
-            </file>
-          </oldVersion>
-          <parameter>
-            <onlyModified>true</onlyModified>
-            <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-            <skipHtmlReport>true</skipHtmlReport>
-            <skipXmlReport>true</skipXmlReport>
-            <skipMarkdownReport>true</skipMarkdownReport>
-            <excludes>
-              <exclude>@io.natrium.spi.Preview</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
+        <!-- A new abstract method fails only in a plugin that implements the type, so those types are compared again. -->
         <executions>
           <execution>
-            <id>what-plugins-call</id>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-          </execution>
-          <execution>
-            <!-- A new abstract method fails only in a plugin that implements the type. -->
-            <id>what-plugins-implement</id>
+            <id>implementers-of-0d16bd5</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/baseline/natrium-spi-0d16bd5.jar</path>
+                </file>
+              </oldVersion>
+              <parameter>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <excludes>
+                  <exclude>@io.natrium.spi.Preview</exclude>
+                  <exclude>@io.natrium.spi.DoNotImplement</exclude>
+                  <!-- Records whose element types changed; Spi01 converts them for compiled code. -->
+                  <exclude>io.natrium.spi.account.UserSpec</exclude>
+                  <exclude>io.natrium.spi.monitor.MonitorRequest</exclude>
+                  <exclude>io.natrium.spi.transport.ListenSpec</exclude>
+                </excludes>
+              </parameter>
+            </configuration>
+          </execution>
+          <execution>
+            <id>implementers-of-cc6915b1</id>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/baseline/natrium-spi-cc6915b1.jar</path>
+                </file>
+              </oldVersion>
               <parameter>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
                 <excludes>

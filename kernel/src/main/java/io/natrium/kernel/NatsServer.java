@@ -151,6 +151,23 @@ public final class NatsServer implements AutoCloseable {
     return this;
   }
 
+  /**
+   * Sets what runs after each reload, in place of any earlier listener.
+   *
+   * @deprecated use {@link #onLifecycle}
+   */
+  @Deprecated
+  public NatsServer onReloaded(Runnable listener) {
+    Objects.requireNonNull(listener, "listener");
+    return onLifecycle(
+        new LifecycleListener() {
+          @Override
+          public void reloaded() {
+            listener.run();
+          }
+        });
+  }
+
   /** Plugins of the server and their state. */
   public List<PluginHandle> plugins() {
     return conductor.plugins().plugins();

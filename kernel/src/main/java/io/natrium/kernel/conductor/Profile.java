@@ -2,6 +2,7 @@ package io.natrium.kernel.conductor;
 
 import io.natrium.kernel.options.TimingOptions;
 import io.natrium.spi.auth.ConnectionType;
+import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.config.ConfigBoolean;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.TlsOptions;
@@ -84,7 +85,7 @@ record Profile(CurrentOptions current, Configuration configuration, boolean list
     if (mapsIn(root, "leafnodes", "leaf")) {
       types.addAll(EnumSet.of(ConnectionType.LEAFNODE, ConnectionType.LEAFNODE_WS));
     }
-    return types;
+    return Spi01.typesForCaller(types);
   }
 
   private static boolean mapsIn(ConfigMap root, String... names) {

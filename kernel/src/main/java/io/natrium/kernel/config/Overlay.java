@@ -66,6 +66,13 @@ public final class Overlay {
     return plus(new Change(List.of(path.split("\\.")), null, List.of(aliases)));
   }
 
+  /** Lays another overlay over this one; the other wins. */
+  public Overlay then(Overlay other) {
+    List<Change> both = new ArrayList<>(changes);
+    both.addAll(other.changes);
+    return new Overlay(both);
+  }
+
   /** Lays the values over a tree. */
   public ConfigMap apply(ConfigMap root) {
     ConfigMap result = root;

@@ -36,6 +36,6 @@ public record ListenerTls(Optional<TlsOptions> spec, boolean optional, Connectio
   }
 
   boolean verifies() {
-    return spec.isPresent() && spec.get().verify();
+    return spec.isPresent() && (spec.get().verify() || spec.get().verifyAndMap());
   }
 }

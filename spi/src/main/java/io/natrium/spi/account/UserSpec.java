@@ -3,6 +3,7 @@ package io.natrium.spi.account;
 import io.natrium.spi.Stable;
 import io.natrium.spi.auth.ConnectionType;
 import io.natrium.spi.auth.Permissions;
+import io.natrium.spi.compat.Spi01;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +35,13 @@ public record UserSpec(
     Objects.requireNonNull(password, "password");
     Objects.requireNonNull(nkey, "nkey");
     Objects.requireNonNull(permissions, "permissions");
-    connectionTypes = Set.copyOf(connectionTypes);
+    connectionTypes = Spi01.connectionTypes(connectionTypes);
+  }
+
+  /** The ways in which it may connect, empty for all. */
+  @Override
+  public Set<ConnectionType> connectionTypes() {
+    return Spi01.typesForCaller(connectionTypes);
   }
 
   /** The name it is known by: its key, or its user name. */

@@ -1,6 +1,7 @@
 package io.natrium.spi.config;
 
 import io.natrium.spi.Stable;
+import io.natrium.spi.compat.Spi01;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -51,7 +52,7 @@ public record TlsOptions(
 
   /** Checks and copies. */
   public TlsOptions {
-    certificates = List.copyOf(certificates);
+    certificates = Spi01.certificates(certificates);
     Objects.requireNonNull(caFile, "caFile");
     cipherSuites = List.copyOf(cipherSuites);
     curvePreferences = List.copyOf(curvePreferences);
@@ -77,7 +78,7 @@ public record TlsOptions(
 
   /** True if the peer is asked for a certificate, which it may or may not have to show. */
   public boolean asksForCertificate() {
-    return verify || verifyOptional;
+    return verify || verifyAndMap || verifyOptional;
   }
 
   /** The same for connections in which both sides show a certificate. */
@@ -120,5 +121,172 @@ public record TlsOptions(
         connectionRateLimit,
         OcspPeerOptions.NONE,
         false);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the canonical constructor.
+   */
+  @Deprecated
+  public TlsOptions(
+      List<CertificatePair> certificates,
+      String caFile,
+      boolean verify,
+      boolean verifyAndMap,
+      boolean checkKnownUrls,
+      boolean insecure,
+      List<String> cipherSuites,
+      List<String> curvePreferences,
+      String minVersion,
+      Duration timeout,
+      boolean handshakeFirst,
+      Duration handshakeFirstFallback,
+      Set<String> pinnedCerts,
+      long connectionRateLimit,
+      OcspPeerOptions ocspPeer) {
+    this(
+        certificates,
+        caFile,
+        verify,
+        verifyAndMap,
+        checkKnownUrls,
+        insecure,
+        cipherSuites,
+        curvePreferences,
+        minVersion,
+        timeout,
+        handshakeFirst,
+        handshakeFirstFallback,
+        pinnedCerts,
+        connectionRateLimit,
+        ocspPeer,
+        false);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use {@link #read} or the constructor.
+   */
+  @Deprecated
+  public static TlsOptions defaults() {
+    return Spi01.defaultTls();
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withCertificates(List<CertificatePair> certificates) {
+    return Spi01.with(this, "certificates", certificates);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withCaFile(String caFile) {
+    return Spi01.with(this, "caFile", caFile);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withVerify(boolean verify) {
+    return Spi01.with(this, "verify", verify);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withVerifyAndMap(boolean verifyAndMap) {
+    return Spi01.with(this, "verifyAndMap", verifyAndMap);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withCheckKnownUrls(boolean checkKnownUrls) {
+    return Spi01.with(this, "checkKnownUrls", checkKnownUrls);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withInsecure(boolean insecure) {
+    return Spi01.with(this, "insecure", insecure);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withCipherSuites(List<String> cipherSuites) {
+    return Spi01.with(this, "cipherSuites", cipherSuites);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withCurvePreferences(List<String> curvePreferences) {
+    return Spi01.with(this, "curvePreferences", curvePreferences);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withMinVersion(String minVersion) {
+    return Spi01.with(this, "minVersion", minVersion);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withTimeout(Duration timeout) {
+    return Spi01.with(this, "timeout", timeout);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withHandshakeFirst(boolean handshakeFirst) {
+    return Spi01.with(this, "handshakeFirst", handshakeFirst);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withHandshakeFirstFallback(Duration handshakeFirstFallback) {
+    return Spi01.with(this, "handshakeFirstFallback", handshakeFirstFallback);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withPinnedCerts(Set<String> pinnedCerts) {
+    return Spi01.with(this, "pinnedCerts", pinnedCerts);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withConnectionRateLimit(long connectionRateLimit) {
+    return Spi01.with(this, "connectionRateLimit", connectionRateLimit);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use the constructor.
+   */
+  @Deprecated
+  public TlsOptions withOcspPeer(OcspPeerOptions ocspPeer) {
+    return Spi01.with(this, "ocspPeer", ocspPeer);
   }
 }

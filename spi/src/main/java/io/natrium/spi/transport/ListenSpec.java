@@ -1,6 +1,7 @@
 package io.natrium.spi.transport;
 
 import io.natrium.spi.Stable;
+import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.config.TlsOptions;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,7 +21,7 @@ public record ListenSpec(String host, int port, Optional<TlsOptions> tls, boolea
 
   public ListenSpec {
     Objects.requireNonNull(host, "host");
-    Objects.requireNonNull(tls, "tls");
+    tls = Spi01.tlsOptions(Objects.requireNonNull(tls, "tls"));
     if (port < 0 || port > 65_535) {
       throw new IllegalArgumentException("port " + port + " is not in 0..65535");
     }
@@ -29,5 +30,11 @@ public record ListenSpec(String host, int port, Optional<TlsOptions> tls, boolea
   /** A listener whose peers come by themselves. */
   public ListenSpec(String host, int port, Optional<TlsOptions> tls) {
     this(host, port, tls, false);
+  }
+
+  /** The material that {@link StreamChannel#startTls} may ask for. */
+  @Override
+  public Optional<TlsOptions> tls() {
+    return Spi01.tlsForCaller(tls);
   }
 }

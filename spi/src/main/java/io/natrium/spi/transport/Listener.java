@@ -1,6 +1,7 @@
 package io.natrium.spi.transport;
 
 import io.natrium.spi.Stable;
+import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.config.TlsOptions;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -15,12 +16,21 @@ public interface Listener {
 
   /**
    * Reads the files of the options that {@link StreamChannel#startTls} of its channels may be given
-   * from now on, the same object, in addition to those it was opened with. Blocks on files.
+   * from now on, the same object, in addition to those it was opened with. Blocks on files. The
+   * default refuses, as a transport without TLS does.
    *
    * @throws IOException if a file cannot be read or an option cannot be met
    */
   default void prepare(TlsOptions tls) throws IOException {
-    throw new IOException("this transport has no TLS");
+    Spi01.prepareByFormer(this, tls);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use {@link #prepare(TlsOptions)}.
+   */
+  @Deprecated
+  default void prepare(TlsSpec spec) throws IOException {
+    Spi01.prepareByCurrent(this, spec);
   }
 
   /**

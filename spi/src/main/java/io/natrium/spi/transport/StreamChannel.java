@@ -1,6 +1,7 @@
 package io.natrium.spi.transport;
 
 import io.natrium.spi.Stable;
+import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.config.TlsOptions;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -40,7 +41,17 @@ public interface StreamChannel {
    *     with a {@link java.net.ProtocolException} when the peer does not speak TLS, and with other
    *     exceptions when the two sides do not agree or the peer may not come in
    */
-  CompletionStage<TlsInfo> startTls(TlsOptions tls, boolean asClient, byte[] received);
+  default CompletionStage<TlsInfo> startTls(TlsOptions tls, boolean asClient, byte[] received) {
+    return Spi01.startTlsByFormer(this, tls, asClient, received);
+  }
+
+  /**
+   * @deprecated SPI 0.1; use {@link #startTls(TlsOptions, boolean, byte[])}.
+   */
+  @Deprecated
+  default CompletionStage<TlsInfo> startTls(TlsSpec spec, boolean asClient, byte[] received) {
+    return Spi01.startTlsByCurrent(this, spec, asClient, received);
+  }
 
   /**
    * Says that the peer is a proxy, which passes all further bytes to another peer. The channel

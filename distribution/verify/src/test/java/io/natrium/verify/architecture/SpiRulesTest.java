@@ -7,6 +7,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaField;
@@ -78,7 +79,17 @@ class SpiRulesTest {
   }
 
   static ArchRule hasNoPackageCycles(Codebase code) {
-    return slices().matching(code.name("spi") + ".(*)..").should().beFreeOfCycles();
+    return slices()
+        .matching(code.name("spi") + ".(*)..")
+        .should()
+        .beFreeOfCycles()
+        .ignoreDependency(DescribedPredicate.<JavaClass>alwaysTrue(), bridge(code));
+  }
+
+  /** What serves programs of SPI 0.1; its types have to stay in the packages they had. */
+  private static DescribedPredicate<JavaClass> bridge(Codebase code) {
+    return code.in("spi.compat")
+        .or(describe("deprecated", (JavaClass type) -> type.isAnnotatedWith(Deprecated.class)));
   }
 
   static ArchRule vocabularyIsLowest(Codebase code) {
@@ -88,6 +99,7 @@ class SpiRulesTest {
         .dependOnClassesThat(
             code.in("spi")
                 .and(not(code.in(VOCABULARY)))
+                .and(not(bridge(code)))
                 .and(not(describe("status annotations", JavaClass::isAnnotation))));
   }
 
@@ -212,6 +224,7 @@ class SpiRulesTest {
             type.getMethods().stream()
                 .filter(m -> !m.getModifiers().contains(JavaModifier.STATIC))
                 .filter(m -> !m.getModifiers().contains(JavaModifier.SYNTHETIC))
+                .filter(m -> !m.isAnnotatedWith(Deprecated.class))
                 .filter(m -> visible(m.getModifiers()))
                 .peek(
                     m -> {

@@ -2,6 +2,7 @@ package io.natrium.verify.plugins;
 
 import io.natrium.junit.contract.PluginJar;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -30,6 +31,8 @@ public final class SourceJar {
   private final PluginJar jar;
   private final Map<String, String> sources = new TreeMap<>();
 
+  private String classPath = System.getProperty("java.class.path");
+
   private SourceJar(String id) {
     this.id = id;
     jar = PluginJar.of(id, "test." + id + ".Entry");
@@ -51,6 +54,12 @@ public final class SourceJar {
 
   SourceJar source(String className, String text) {
     sources.put(className, text);
+    return this;
+  }
+
+  /** Compiles against these jars in place of the class path of the tests. */
+  SourceJar against(String... jars) {
+    classPath = String.join(File.pathSeparator, jars);
     return this;
   }
 
@@ -104,13 +113,13 @@ public final class SourceJar {
     }
     Map<String, byte[]> classes = new TreeMap<>();
     synchronized (COMPILED) {
-      classes.putAll(COMPILED.computeIfAbsent(all, SourceJar::compileAll));
+      classes.putAll(COMPILED.computeIfAbsent(all, this::compileAll));
     }
     classes.keySet().removeIf(name -> !sources.containsKey(name.replaceFirst("\\$.*", "")));
     return classes;
   }
 
-  private static Map<String, byte[]> compileAll(Map<String, String> texts) {
+  private Map<String, byte[]> compileAll(Map<String, String> texts) {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     DiagnosticCollector<JavaFileObject> messages = new DiagnosticCollector<>();
     Map<String, ByteArrayOutputStream> made = new TreeMap<>();
@@ -125,8 +134,7 @@ public final class SourceJar {
             return new Compiled(className, made);
           }
         };
-    List<String> options =
-        List.of("-proc:none", "-classpath", System.getProperty("java.class.path"));
+    List<String> options = List.of("-proc:none", "-classpath", classPath);
     boolean done = compiler.getTask(null, output, messages, options, null, units).call();
     if (!done) {
       throw new AssertionError("a test plugin does not compile: " + messages.getDiagnostics());

@@ -74,6 +74,12 @@ public record HostedContext(
         scope);
   }
 
+  @Deprecated
+  @Override
+  public String pluginId() {
+    return scope.pluginId();
+  }
+
   @Override
   public <T> Registration publish(Class<T> service, T implementation) {
     if (!declaration.provided().contains(service)) {

@@ -19,6 +19,7 @@ import io.natrium.kernel.plugin.execution.PluginMeter;
 import io.natrium.kernel.plugin.execution.PluginThreads;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PluginUnit;
+import io.natrium.spi.compat.Spi01;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.ServerPlugin;
@@ -68,7 +69,7 @@ final class HostedPlugin {
   private volatile Leave leave = Leave.FOR_NOW;
   private volatile ClassLoader loader;
   private ControlThread control;
-  private ServerPlugin entry;
+  private volatile ServerPlugin entry;
   private HostedDeclaration declaration;
   private volatile StartScope scope;
   private Departures departures = Departures.NONE;
@@ -506,5 +507,11 @@ final class HostedPlugin {
     close();
     unit.discard();
     state = PluginState.UNLOADED;
+  }
+
+  /** Whether it was built for SPI 0.1. Thread: any, once it has an entry object. */
+  boolean targetsSpi01() {
+    ServerPlugin running = entry;
+    return running != null && Spi01.isTargetOf(running.getClass());
   }
 }

@@ -131,7 +131,7 @@ public final class TlsContext {
   }
 
   private static ClientAuth clientAuth(TlsOptions spec) {
-    if (spec.verify()) {
+    if (spec.verify() || spec.verifyAndMap()) {
       return ClientAuth.REQUIRE;
     }
     return spec.verifyOptional() ? ClientAuth.OPTIONAL : ClientAuth.NONE;
@@ -149,7 +149,7 @@ public final class TlsContext {
     if (!spec.ocspPeer().verify()) {
       return new PeerRules(spec.pinnedCerts(), spec.ocspPeer(), List.of());
     }
-    if (!client && !spec.verify()) {
+    if (!client && !spec.verify() && !spec.verifyAndMap()) {
       throw new TlsMaterialException(
           "OCSP peer verification for client connections requires TLS verify (mTLS) to be enabled");
     }
