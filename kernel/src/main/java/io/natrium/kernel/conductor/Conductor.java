@@ -43,6 +43,7 @@ import io.natrium.kernel.transport.TransportRegistry;
 import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.account.ConfiguredUsers;
 import io.natrium.spi.config.Position;
+import io.natrium.spi.config.Problem;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.json.JsonObject;
@@ -218,14 +219,16 @@ public final class Conductor {
     plugins.discover();
     plugins.declare();
     try {
-      ConfigCheck found = configuration.test(plugins::providers);
+      LoadedConfig tested = configuration.test(plugins::providers);
+      configuration.requireOptional(tested, plugins.refused());
       setup.options().ifPresent(Conductor::refuseWrong);
       refuseFailed(plugins.test());
       if (setup.listening()) {
         ClientListener.refuse(plugins.faultOf(ClientListener.SCHEME));
       }
       more.run();
-      return found;
+      return new ConfigCheck(
+          tested.digest(), tested.warnings().stream().map(Problem::toString).toList());
     } finally {
       plugins.close();
     }
@@ -261,6 +264,7 @@ public final class Conductor {
       JsonObject.read("{}"); // a missing parser ends the start, not the first client
       readConfiguration();
       logBeginning();
+      configuration.requireOptional(configuration.current(), plugins.refused());
       current.listensAt(current.options().listener().port());
       startPlugins();
       accountControl.joins(advertisements.current().cluster());

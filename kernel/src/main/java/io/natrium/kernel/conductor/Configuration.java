@@ -1,8 +1,8 @@
 package io.natrium.kernel.conductor;
 
+import io.natrium.kernel.ServerStartException;
 import io.natrium.kernel.account.AccountOptions;
 import io.natrium.kernel.account.AccountsSection;
-import io.natrium.kernel.config.ConfigCheck;
 import io.natrium.kernel.config.ConfigException;
 import io.natrium.kernel.config.ConfigLoader;
 import io.natrium.kernel.config.ConfigOrigin;
@@ -10,6 +10,7 @@ import io.natrium.kernel.config.ConfigParser;
 import io.natrium.kernel.config.ConfigRejectedException;
 import io.natrium.kernel.config.ConfigSource;
 import io.natrium.kernel.config.LoadedConfig;
+import io.natrium.kernel.config.OptionalPlugins;
 import io.natrium.kernel.config.Overlay;
 import io.natrium.kernel.config.Reading;
 import io.natrium.kernel.config.ReloadCoordinator;
@@ -19,12 +20,15 @@ import io.natrium.kernel.options.ListenerOptions;
 import io.natrium.kernel.options.ServerOptions;
 import io.natrium.kernel.options.ServerOptionsSection;
 import io.natrium.kernel.plugin.context.ConfigSections;
+import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.spi.account.OperatorMode;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.config.Problem;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.plugin.ConfigHandle;
+import io.natrium.spi.wire.Quoted;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +38,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +53,7 @@ final class Configuration implements ConfigSections {
   private final ConfigOrigin origin;
   private final ServerOptionsSection kernelSection;
   private final AccountsSection accountsSection;
+  private final OptionalPlugins optionalSection = new OptionalPlugins();
   private final Map<String, List<ConfigSection<?>>> claims = new HashMap<>();
   private final Map<String, ConfigMap> former = new HashMap<>();
   private volatile ReloadCoordinator coordinator;
@@ -72,6 +78,7 @@ final class Configuration implements ConfigSections {
     this.loader = new ConfigLoader(new ConfigParser(ConfigSource.system()), registry, overlay);
     registry.add(KERNEL, kernelSection);
     registry.add(KERNEL, accountsSection);
+    registry.add(KERNEL, optionalSection);
   }
 
   /** Reads everything; gives the kernel's options. */
@@ -91,11 +98,23 @@ final class Configuration implements ConfigSections {
   }
 
   /** Reads everything without starting anything. */
-  ConfigCheck test(Function<Class<?>, Set<String>> providers) {
+  LoadedConfig test(Function<Class<?>, Set<String>> providers) {
     registry.providers(providers);
-    LoadedConfig tested = loader.test(origin);
-    return new ConfigCheck(
-        tested.digest(), tested.warnings().stream().map(Problem::toString).toList());
+    return loader.test(origin);
+  }
+
+  /** Ends a start or a test for a refused plugin jar, which may be the server's only guard. */
+  void requireOptional(LoadedConfig config, List<PluginSource.Refusal> refused) {
+    Set<String> optional = config.value(optionalSection);
+    for (PluginSource.Refusal jar : refused) {
+      String file = String.valueOf(Path.of(jar.source()).getFileName());
+      if (Stream.of(OptionalPlugins.ANY, jar.id(), file).noneMatch(optional::contains)) {
+        throw new ServerStartException(
+            "plugin %s from %s is refused: %s. ".formatted(jar.id(), jar.source(), jar.reason())
+                + "Replace or remove it, or add %s to optional_plugins"
+                    .formatted(Quoted.of(jar.id())));
+      }
+    }
   }
 
   /** The reasons why a server with this configuration could not reload another. */

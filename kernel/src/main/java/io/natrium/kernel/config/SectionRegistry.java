@@ -334,7 +334,7 @@ public final class SectionRegistry {
     for (ConfigMap.Entry entry : root.entries()) {
       String key = ConfigMap.fold(entry.key());
       if (key.equals(PLUGINS)) {
-        reportStrayPlugins(entry, problems);
+        reportStrayPlugins(entry, OptionalPlugins.in(root), problems);
       } else if (!byKey.containsKey(key)) {
         Optional<String> owner = KnownKeys.ownerOf(key);
         if (owner.isPresent()) {
@@ -348,7 +348,8 @@ public final class SectionRegistry {
     }
   }
 
-  private void reportStrayPlugins(ConfigMap.Entry plugins, Problems problems) {
+  private void reportStrayPlugins(
+      ConfigMap.Entry plugins, Set<String> optional, Problems problems) {
     if (!(plugins.value() instanceof ConfigMap blocks)) {
       problems.error(
           plugins.keyPosition(),
@@ -357,7 +358,8 @@ public final class SectionRegistry {
     }
     for (ConfigMap.Entry block : blocks.entries()) {
       if (!byKey.containsKey(PLUGIN_PREFIX + ConfigMap.fold(block.key()))) {
-        if (!block.usedAsVariable()) {
+        boolean excused = optional.contains(block.key()) && faults.apply(block.key()).isPresent();
+        if (!block.usedAsVariable() && !excused) {
           problems.error(
               block.keyPosition(),
               "options for the plugin \""

@@ -145,4 +145,50 @@ class RefusedPluginTest {
       assertEquals(0, server.pluginHost().refused().size());
     }
   }
+
+  private void assertEndsStartAndTest(String configuration, String reason) {
+    try (NatsServer server = server(configuration).build()) {
+      String message = assertThrows(ServerStartException.class, server::start).getMessage();
+      assertTrue(message.contains(reason) && message.contains("optional_plugins"), message);
+      assertEquals(
+          message,
+          assertThrows(ServerStartException.class, server(configuration)::test).getMessage());
+    }
+  }
+
+  private void assertStarts(String configuration, int refused) {
+    server(configuration).test();
+    try (NatsServer server = server(configuration).build().start()) {
+      assertEquals(refused, server.pluginHost().refused().size());
+    }
+  }
+
+  @Test
+  void shouldNotStartWithARefusedJarUnlessItIsOptional() throws IOException {
+    PluginJar.of("guard").manifest("Plugin-Requires", ">=9.0.0").write(directory, "a.jar");
+
+    assertEndsStartAndTest("", "it needs SPI >=9.0.0");
+    assertEndsStartAndTest("optional_plugins: [other]", "it needs SPI >=9.0.0");
+    assertStarts("optional_plugins: [guard], plugins { guard { users: 3 } }", 1);
+    assertStarts("optional_plugins: \"a.jar\"", 1);
+    assertStarts("optional_plugins: \"*\"", 1);
+  }
+
+  @Test
+  void shouldNotStartWithADamagedJarOrASecondOneOfAnId() throws IOException {
+    Files.write(directory.resolve("cut.jar"), new byte[] {'P', 'K'});
+    assertEndsStartAndTest("", "damaged");
+
+    PluginJar.of("twice", "").write(directory, "one.jar");
+    PluginJar.of("twice", "").write(directory, "two.jar");
+    assertEndsStartAndTest("optional_plugins: [\"cut.jar\"]", "its id is taken");
+    assertStarts("optional_plugins: [\"cut.jar\", \"two.jar\"]", 2);
+  }
+
+  @Test
+  void shouldNotIgnoreTheUsersOfAnOptionalPlugin() throws IOException {
+    auth().manifest("Natrium-Java", "99").write(directory, "a.jar");
+
+    assertTrue(refusal(SECURED + ", optional_plugins: [auth-basic]").contains("Java 99"));
+  }
 }
