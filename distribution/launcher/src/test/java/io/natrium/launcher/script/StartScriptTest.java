@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,6 +71,29 @@ class StartScriptTest {
     environment.put("JAVA_HOME", root.resolve("jdk-17").toString());
     environment.put("NATRIUM_JAVA_DIRS", root + "/jdk-*");
     assertEquals(newest + "/bin/java", run().lines().get(0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LANG,''", "LANG,C", "LC_ALL,POSIX", "LANG,xx_XX.UTF-8", "LC_CTYPE,UTF-8"})
+  void givesJavaAUtf8Locale(String variable, String value) throws Exception {
+    Path jdk = jdk("jdk-17", "17.0.9");
+    Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\nlocale charmap\necho \"set:$LC_ALL\"\n");
+    environment.put("NATRIUM_JAVA", jdk.toString());
+    environment.put(variable, value);
+    assertEquals("UTF-8", run().lines().get(0));
+    environment.put("NATRIUM_LOCALE", "keep");
+    assertTrue(run().has("set:" + environment.getOrDefault("LC_ALL", "")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void readsOptionsWithAByteOrderMark(String charset) throws Exception {
+    useJdk("25.0.3");
+    Path options = Files.createDirectories(home.resolve("conf")).resolve("jvm.options");
+    Files.writeString(options, "\uFEFF# heap\r\n-Xmx99m\r\n-Da=b", Charset.forName(charset));
+    Result result = run();
+    assertTrue(result.has("-Xmx99m") && result.has("-Da=b"), result.toString());
+    assertFalse(result.has("@" + options) || result.has("heap"), result.toString());
   }
 
   @Test
