@@ -266,7 +266,7 @@ final class StreamEndpoints {
       SubjectPage page = subjects.get();
       new Page<>(page.total(), page.offset(), page.limit(), List.of()).write(out);
       StreamInfoJson own = json.in(call.account().name());
-      own.write(info, new Details(page.counts(), deleted), out);
+      own.write(info, new Details(page, deleted), out);
       own.alternates(call, out);
     };
   }

@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.StreamSource;
 import io.natrium.jetstream.config.Versions;
+import io.natrium.jetstream.index.SubjectPage;
 import io.natrium.jetstream.messages.SourceInfo;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.meta.StreamId;
@@ -24,9 +25,9 @@ final class StreamInfoJson {
    * @param subjects how many messages each has
    * @param deleted sequences that are gone
    */
-  record Details(Map<String, Long> subjects, long[] deleted) {
+  record Details(SubjectPage subjects, long[] deleted) {
 
-    static final Details NONE = new Details(Map.of(), new long[0]);
+    static final Details NONE = new Details(SubjectPage.EMPTY, new long[0]);
   }
 
   private final ServerIdentity server;
@@ -156,7 +157,7 @@ final class StreamInfoJson {
     out.name("last_seq").value(state.lastSeq());
     out.name("last_ts").value(time(state.lastTime()));
     out.optional("num_subjects", state.subjects());
-    if (!details.subjects().isEmpty()) {
+    if (details.subjects().size() > 0) {
       out.name("subjects").beginObject();
       details.subjects().forEach((subject, count) -> out.name(subject).value(count));
       out.endObject();

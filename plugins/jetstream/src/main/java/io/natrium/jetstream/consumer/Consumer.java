@@ -217,7 +217,7 @@ final class Consumer {
       if (turn == Turn.SENT) {
         sent++;
       } else if (turn == Turn.SEARCHING) {
-        return Outcome.MORE;
+        return loader.loadIndex() ? Outcome.MORE : Outcome.BLOCKED;
       } else if (turn == Turn.NO_MESSAGE) {
         receivers.onEnd(now);
         return receivers.isReady() ? Outcome.HUNGRY : Outcome.BLOCKED;

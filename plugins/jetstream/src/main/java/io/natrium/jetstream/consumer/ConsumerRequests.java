@@ -67,12 +67,20 @@ public final class ConsumerRequests implements AccountConsumers {
       Predicate<StreamConsumers> count,
       Function<ConsumerDirectory.Place, T> body,
       int round) {
-    return at(
+    boolean[] isCounted = {false};
+    BiPredicate<StoredMessages, Runnable> countSome =
+        (messages, whenLoaded) -> {
+          ConsumerDirectory.Place place = place(messages);
+          isCounted[0] =
+              round >= MAX_COUNTING_ROUNDS || !place.isRunning() || count.test(place.consumers());
+          return isCounted[0] || messages.loadIndex(whenLoaded);
+        };
+    return streams
+        .read(
             stream,
-            place ->
-                round < MAX_COUNTING_ROUNDS && place.isRunning() && !count.test(place.consumers())
-                    ? Optional.<T>empty()
-                    : Optional.of(body.apply(place)))
+            countSome,
+            messages ->
+                isCounted[0] ? Optional.of(body.apply(place(messages))) : Optional.<T>empty())
         .thenCompose(
             result ->
                 result.isPresent()

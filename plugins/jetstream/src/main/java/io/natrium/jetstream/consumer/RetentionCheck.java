@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.Retention;
+import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
 import java.util.ArrayDeque;
@@ -38,6 +39,7 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
   private final Record record = new Record();
   private final Deque<Sweep> sweeps = new ArrayDeque<>(1);
   private final ConsumerSchedule schedule;
+  private final MessageLoader loader;
   private Retention retention;
 
   RetentionCheck(
@@ -49,6 +51,13 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
     this.messages = messages;
     this.index = index;
     this.retention = retention;
+    loader = new MessageLoader(messages, this::loaded);
+  }
+
+  private void loaded() {
+    if (!sweeps.isEmpty()) {
+      schedule.wake(this);
+    }
   }
 
   /** Takes another retention. Whoever does it looks at all messages if there are any. */
@@ -68,7 +77,7 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
   /** Ends what the sweeps have begun, so that a new consumer does not get a part of it. */
   void finishSweeps() {
     while (retention == Retention.INTEREST && !sweeps.isEmpty()) {
-      sweepSome();
+      sweepSome(true);
     }
   }
 
@@ -132,7 +141,7 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
     }
     sweeps.add(new Sweep(filter, Math.min(end, neededFrom(filter))));
     if (sweeps.size() == 1) {
-      sweepSome();
+      sweepSome(false);
     }
   }
 
@@ -165,21 +174,26 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
   @Override
   void run(long now) {
     if (!sweeps.isEmpty()) {
-      sweepSome();
+      sweepSome(false);
     }
   }
 
-  private void sweepSome() {
+  private void sweepSome(boolean mayWait) {
     Sweep sweep = sweeps.element();
     long limit = messages.searchSteps() + ConsumerSchedule.ROUND_STEPS;
     int swept = 0;
     while (sweep.next < sweep.end && swept < SWEPT_AT_ONCE && messages.searchSteps() < limit) {
-      long found = messages.seek(sweep.next, sweep.filter, limit - messages.searchSteps());
+      long found =
+          messages.seek(
+              sweep.next, sweep.filter, mayWait ? Long.MAX_VALUE : limit - messages.searchSteps());
       if (found > 0 && found < sweep.end && !isNeeded(found, retention == Retention.WORKQUEUE)) {
         messages.settled(found);
       }
       sweep.next = found == 0 ? sweep.end : found < 0 ? -found : found + 1;
       swept++;
+      if (found < 0 && sweep.next < sweep.end && !loader.loadIndex()) {
+        return;
+      }
     }
     if (sweep.next >= sweep.end) {
       sweeps.remove(sweep);

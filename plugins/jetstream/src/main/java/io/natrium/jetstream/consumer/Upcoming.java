@@ -194,6 +194,9 @@ final class Upcoming {
       return true;
     }
     MessageCount count = counting == null ? beginCount(maxSteps) : counting;
+    if (count == null) {
+      return false;
+    }
     if (!count.advance(maxSteps)) {
       if (counting == null) {
         counting = count;
@@ -207,7 +210,7 @@ final class Upcoming {
     return true;
   }
 
-  private MessageCount beginCount(long maxSteps) {
+  private @Nullable MessageCount beginCount(long maxSteps) {
     countingEnd = group.stored();
     if (state.resume() == 0) {
       return messages.beginCount(state.next(), group.filter(), Math.max(maxSteps, TURN_STEPS));

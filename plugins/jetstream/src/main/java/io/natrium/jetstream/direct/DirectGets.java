@@ -38,6 +38,9 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   /** Messages that are sent before others have their turn. */
   private static final int AT_ONCE = 500;
 
+  /** Steps that a search takes before others have their turn. */
+  private static final long SEARCH_STEPS = 1 << 20;
+
   private static final String NOT_FOUND = "404 Message Not Found";
 
   /** Not 404 and not 503, which clients take for "no such message" and "no such stream". */
@@ -234,15 +237,51 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     }
     boolean isNext = !request.nextOf().isEmpty();
     StoredMessages.Filter filter = messages.choice(isNext ? List.of(request.nextOf()) : List.of());
-    if (request.batch() == 0) {
-      return send(isNext ? messages.next(from, filter) : from, message, request, lane);
+    if (request.batch() == 0 && !isNext) {
+      return send(from, message, request, lane);
     }
-    long first = messages.next(from, filter);
+    return search(from, filter, message, request, lane);
+  }
+
+  /** Searches, in several turns if that takes long or needs the disk, and begins to answer. */
+  private Rest search(
+      long from, StoredMessages.Filter filter, Message message, DirectRequest request, Lane lane) {
+    long first = messages.seek(from, filter, SEARCH_STEPS);
+    if (first < 0) {
+      awaitSearch(lane);
+    }
+    if (first < 0 || first > 0 && !messages.load(first, lane.wake)) {
+      Message copy = message.copy();
+      return later -> searchOn(Math.abs(first), filter, copy, request, later);
+    }
+    if (first > 0 && request.batch() == 0) {
+      return send(first, message, request, lane);
+    }
     if (first == 0) {
       return status(message, NOT_FOUND);
     }
     byte[] reply = DirectAnswer.reply(message);
     return new Batch(request, reply, filter, first, messages.count(from, filter)).resume(lane);
+  }
+
+  private Rest searchOn(
+      long from, StoredMessages.Filter filter, Message message, DirectRequest request, Lane lane) {
+    if (!mayAnswer()) {
+      stream.replica().turnAway(message);
+      return null;
+    }
+    try {
+      return search(from, filter, message, request, lane);
+    } catch (ApiException unreadable) {
+      return status(message, UNREADABLE);
+    }
+  }
+
+  /** Has a lane woken when the search that has just stopped can go on. */
+  private void awaitSearch(Lane lane) {
+    if (messages.loadIndex(lane.wake)) {
+      lane.wakeSoon();
+    }
   }
 
   private Rest send(long sequence, Message message, DirectRequest request, Lane lane) {
@@ -274,7 +313,10 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     private final DirectRequest request;
     private final byte[] reply;
     private final StoredMessages.Filter filter;
+
+    /** The next message, or minus the sequence from which to search for it. */
     private long next;
+
     private long pending;
     private long last;
     private long bytes;
@@ -303,6 +345,14 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
           lane.wakeSoon();
           return this;
         }
+        next = next < 0 ? messages.seek(-next, filter, SEARCH_STEPS) : next;
+        if (next == 0) {
+          break;
+        }
+        if (next < 0) {
+          awaitSearch(lane);
+          return this;
+        }
         if (!messages.load(next, lane.wake)) {
           return this;
         }
@@ -312,7 +362,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
         } else if (read == ReadResult.FAILED || messages.awaitsRepair()) {
           return abort(reply);
         }
-        next = messages.next(next + 1, filter);
+        next = -(next + 1);
       }
       String end = "204 EOB\r\nNats-Num-Pending: " + pending + "\r\nNats-Last-Sequence: " + last;
       reply(answer.status(reply, end));

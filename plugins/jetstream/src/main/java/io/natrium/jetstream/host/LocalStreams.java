@@ -281,16 +281,19 @@ final class LocalStreams implements AccountStreams {
   private void nextBatch(
       Place place, RemovalPlan plan, Change last, long removed, CompletableFuture<Long> result) {
     Stream stream = place.stream();
-    LongStream.Builder batch = LongStream.builder();
     boolean[] isLast = {false};
-    with(
+    withLoads(
             stream.name(),
-            current -> {
+            (current, whenLoaded) -> {
               ErrorCode.STREAM_NOT_FOUND.when(current.stream() != stream || stream.isEnding());
+              LongStream.Builder batch = LongStream.builder();
               isLast[0] = !plan.next(batch);
+              long[] sequences = batch.build().toArray();
+              if (!isLast[0] && sequences.length == 0 && !stream.messages().loadIndex(whenLoaded)) {
+                return null;
+              }
               Change remove =
-                  (same, ticket, now) ->
-                      stream.changes().remove(batch.build().toArray(), ticket, now);
+                  (same, ticket, now) -> stream.changes().remove(sequences, ticket, now);
               return write(current, isLast[0] ? last : remove);
             })
         .whenComplete(
@@ -357,15 +360,19 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public CompletionStage<Void> deleteMessage(String name, long sequence, boolean erase) {
-    return with(
+    Change delete =
+        (stream, ticket, now) -> stream.changes().deleteMessage(sequence, erase, ticket, now);
+    return withLoads(
             name,
-            place ->
-                place.stream().messages().contains(sequence)
-                    ? write(
-                        place,
-                        (stream, ticket, now) ->
-                            stream.changes().deleteMessage(sequence, erase, ticket, now))
-                    : CompletableFuture.<Long>failedStage(notThere(place.stream(), sequence)))
+            (place, whenLoaded) -> {
+              StreamMessages messages = place.stream().messages();
+              if (!messages.pages().isResident(sequence) && !messages.loadIndex(whenLoaded)) {
+                return null;
+              }
+              return messages.contains(sequence)
+                  ? write(place, delete)
+                  : CompletableFuture.<Long>failedStage(notThere(place.stream(), sequence));
+            })
         .thenAccept(
             count -> {
               if (count == 0) {
@@ -424,6 +431,7 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public <T> CompletionStage<T> get(String name, Get get, Function<Record, T> reader) {
+    long[] searched = {0};
     return withLoads(
         name,
         (place, whenLoaded) -> {
@@ -432,7 +440,7 @@ final class LocalStreams implements AccountStreams {
           }
           Record record = new Record();
           StreamMessages messages = place.stream().messages();
-          long sequence = find(messages, get, whenLoaded);
+          long sequence = find(messages, get, searched, whenLoaded);
           if (sequence == StoredMessages.LOADING || !messages.load(sequence, whenLoaded)) {
             return null;
           }
@@ -451,7 +459,8 @@ final class LocalStreams implements AccountStreams {
         });
   }
 
-  private static long find(StreamMessages messages, Get get, Runnable whenLoaded) {
+  /** Finds a message. {@code searched} keeps how far the attempts before have come. */
+  private static long find(StreamMessages messages, Get get, long[] searched, Runnable whenLoaded) {
     if (!get.lastOf().isEmpty()) {
       return messages.last(get.lastOf());
     }
@@ -459,9 +468,16 @@ final class LocalStreams implements AccountStreams {
     if (get.nextOf().isEmpty() || from == StoredMessages.LOADING) {
       return from;
     }
-    return get.since() > 0 && from == 0
-        ? 0
-        : messages.next(from, messages.choice(List.of(get.nextOf())));
+    if (get.since() > 0 && from == 0) {
+      return 0;
+    }
+    StoredMessages.Filter filter = messages.choice(List.of(get.nextOf()));
+    long found;
+    do {
+      found = messages.seek(Math.max(from, searched[0]), filter, Integer.MAX_VALUE);
+      searched[0] = Math.abs(found);
+    } while (found < 0 && messages.loadIndex(whenLoaded));
+    return found < 0 ? StoredMessages.LOADING : found;
   }
 
   @Override

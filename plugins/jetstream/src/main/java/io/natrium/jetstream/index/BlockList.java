@@ -25,6 +25,9 @@ final class BlockList {
 
   private int paged;
 
+  /** The last result of {@link #find}. Deliveries, moves and removals mostly go in order. */
+  private int found;
+
   /** The block whose messages are moving, null if there is none. */
   private Block moved;
 
@@ -128,6 +131,12 @@ final class BlockList {
     if (start == end || open.count() > 0 && sequence >= open.sequence(0)) {
       return end;
     }
+    if (found >= start
+        && found < end
+        && firsts[found] <= sequence
+        && (found + 1 == end || sequence < firsts[found + 1])) {
+      return found;
+    }
     int low = start;
     int high = end;
     while (low < high) { // the first one that begins behind the sequence
@@ -138,7 +147,8 @@ final class BlockList {
         high = middle;
       }
     }
-    return Math.max(start, low - 1);
+    found = Math.max(start, low - 1);
+    return found;
   }
 
   /** Whether a block and all behind it begin after a sequence. */

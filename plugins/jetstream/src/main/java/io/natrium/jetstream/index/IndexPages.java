@@ -17,8 +17,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves the entries of a stream's sealed messages between its {@link MessageIndex} and the footers
- * of their chunks. Readers ask ahead with {@link #load}, and scans are read ahead of. Anything else
- * that touches a paged block waits for the disk. Owner: the shard.
+ * of their chunks. Readers ask ahead with {@link #load}; searches and removals learn what they lack
+ * and {@linkplain #loadWanted load that}. Anything else that touches a paged block, such as a
+ * follower that applies a removal, waits for the disk. Owner: the shard.
  */
 public final class IndexPages {
 
@@ -39,6 +40,10 @@ public final class IndexPages {
   private final SubjectIndex subjects;
   private IndexCache cache = new IndexCache(Long.MAX_VALUE, Long.MAX_VALUE);
   private BooleanSupplier isPaged = () -> false;
+  private boolean mayWait = true;
+
+  /** A sequence of the entries that the last lookup has lacked, 0 for none. */
+  private long wanted;
 
   /** Makes the pages of an index, which keeps all entries until {@link #use}. */
   public IndexPages(MessageIndex index, SubjectIndex subjects) {
@@ -167,6 +172,57 @@ public final class IndexPages {
     return index;
   }
 
+  /** Whether any entries are only on disk. */
+  public boolean hasPaged() {
+    return blocks.hasPaged();
+  }
+
+  /** While this is false, a lookup that needs the disk throws {@link PagedOut}. */
+  public void mayWait(boolean newMayWait) {
+    mayWait = newMayWait;
+    wanted = mayWait ? wanted : 0;
+  }
+
+  /** Whether a sequence can be looked up without the disk. If not, it is wanted next. */
+  public boolean isResident(long sequence) {
+    PagedBlock paged = paged(sequence);
+    return paged == null || takeIfLoaded(paged);
+  }
+
+  private boolean takeIfLoaded(PagedBlock paged) {
+    boolean isTaken = paged.chunk.isLoaded() && tryRequire(paged);
+    wanted = isTaken ? 0 : paged.first();
+    return isTaken;
+  }
+
+  /** Where the first message from a sequence on may be, if it is paged out; else 0. */
+  public long nextIfPaged(long from) {
+    long at = !hasPaged() || isPagedOut(from) ? from : index.next(from);
+    return isPagedOut(at) ? at : 0;
+  }
+
+  /**
+   * Loads the entries that the last lookup has lacked.
+   *
+   * @param whenLoaded runs once if this returns false; after a pause if the read has failed
+   * @return true if there is nothing to wait for
+   */
+  public boolean loadWanted(Runnable whenLoaded) {
+    PagedBlock paged = paged(wanted);
+    wanted = 0;
+    if (paged == null) {
+      return true;
+    }
+    if (!paged.chunk.load(whenLoaded)) {
+      return false;
+    }
+    boolean isTaken = tryRequire(paged);
+    if (!isTaken) {
+      paged.chunk.retryLater(whenLoaded);
+    }
+    return isTaken;
+  }
+
   /** Whether looking a sequence up may wait for the disk. */
   public boolean isPagedOut(long sequence) {
     return paged(sequence) != null;
@@ -202,8 +258,14 @@ public final class IndexPages {
     }
   }
 
-  /** Pages a block in, however long that takes. */
+  /** Pages a block in, however long that takes if it {@link #mayWait}. */
   void require(PagedBlock paged) {
+    if (!mayWait) {
+      if (takeIfLoaded(paged)) {
+        return;
+      }
+      throw new PagedOut(paged.first());
+    }
     long deadline = System.nanoTime() + MAX_WAIT;
     while (true) {
       try {

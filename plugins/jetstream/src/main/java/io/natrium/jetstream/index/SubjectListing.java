@@ -4,8 +4,6 @@ import static io.natrium.jetstream.index.SubjectBlocks.slot;
 import static io.natrium.jetstream.index.SubjectTexts.SLOT_BITS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -48,19 +46,20 @@ public final class SubjectListing {
     return texts[numbers[at] >>> SLOT_BITS].length(slot(numbers[at]));
   }
 
-  /**
-   * The subjects from one rank to before another in the order of their bytes, with their counts.
-   */
-  public Map<String, Long> range(int from, int to) {
+  /** Brings the subjects from one rank to before another into the order of their bytes. */
+  void sort(int from, int to) {
     sort(0, size, from, to);
-    Map<String, Long> range = new LinkedHashMap<>((to - from) / 3 * 4 + 4);
-    for (int at = from; at < to; at++) {
-      int[] own = counts[numbers[at] >>> SLOT_BITS];
-      long count = own.length == 0 ? 1 : Math.max(1, own[slot(numbers[at])]);
-      int length = load(at);
-      range.put(new String(pivot, 0, length, UTF_8), count);
-    }
-    return range;
+  }
+
+  String subject(int at) {
+    int length = load(at);
+    return new String(pivot, 0, length, UTF_8);
+  }
+
+  /** How many messages a subject has. */
+  long count(int at) {
+    int[] own = counts[numbers[at] >>> SLOT_BITS];
+    return own.length == 0 ? 1 : Math.max(1, own[slot(numbers[at])]);
   }
 
   private int load(int at) {

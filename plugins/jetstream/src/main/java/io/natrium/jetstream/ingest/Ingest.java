@@ -107,6 +107,9 @@ public final class Ingest {
       clean = transform(clean);
       headers.read(clean);
     }
+    if (!publishing.check().loadDisplaced(clean, headers)) {
+      return false;
+    }
     Message asked = FastReply.isIn(message) ? message : withOriginalReply(message);
     if (FastReply.isIn(asked)) {
       return fast.take(message, asked, clean, headers, now, answers);

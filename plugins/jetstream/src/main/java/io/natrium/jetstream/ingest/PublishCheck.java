@@ -123,6 +123,12 @@ public final class PublishCheck {
     return loads >= MAX_LOADS || loader.load(sequence);
   }
 
+  /** Loads what the limits will remove for a publish; false if it has to wait for that. */
+  public boolean loadDisplaced(Message message, PublishHeaders headers) {
+    return Displaced.areResident(messages, inFlight, config, message, headers)
+        || loader.loadIndex();
+  }
+
   public Counters counters() {
     return counters;
   }
@@ -486,7 +492,9 @@ public final class PublishCheck {
     long bytes = messages.bytes() + inFlight.bytes() + batch.bytes();
     if (config.maxBytes() > 0 && bytes + size > config.maxBytes()) {
       boolean fits =
-          replaces && inFlight.count() + batch.count() == 0 && messages.oldestSize(subject) >= size;
+          replaces
+              && inFlight.count() + batch.count() == 0
+              && messages.limits().oldestSize(subject) >= size;
       return fits ? "" : "maximum bytes exceeded";
     }
     return "";

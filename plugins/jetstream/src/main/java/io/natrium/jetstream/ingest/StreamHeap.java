@@ -87,7 +87,7 @@ public final class StreamHeap {
         && !headers.has(PublishHeader.MSG_ID)
         && (isOverwrite
                 && replaces(config, subject, headers)
-                && (!isInMemory || size <= messages.oldestSize(subject))
+                && (!isInMemory || size <= messages.limits().oldestSize(subject))
             || displaces && (!isInMemory || isAtMaxBytes(config, size)))) {
       return true;
     }

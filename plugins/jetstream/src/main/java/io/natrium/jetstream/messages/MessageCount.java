@@ -6,7 +6,10 @@ package io.natrium.jetstream.messages;
  */
 public interface MessageCount {
 
-  /** Counts for about so many steps; true once {@link #value} is known. */
+  /**
+   * Counts for about so many steps; true once {@link #value} is known. It may stop early for {@link
+   * StoredMessages#loadIndex}.
+   */
   boolean advance(long maxSteps);
 
   /** Tells an unfinished count of any chosen message that is removed. */

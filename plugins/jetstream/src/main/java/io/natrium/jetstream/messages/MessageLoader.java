@@ -26,6 +26,12 @@ public final class MessageLoader {
     return !isWaiting;
   }
 
+  /** Returns true if a search that has stopped need not wait for a disk to go on. */
+  public boolean loadIndex() {
+    isWaiting = isWaiting || !messages.loadIndex(whenLoaded);
+    return !isWaiting;
+  }
+
   /** Whether a load has begun and not ended. */
   public boolean isWaiting() {
     return isWaiting;

@@ -3,6 +3,7 @@ package io.natrium.jetstream.messages;
 import io.natrium.jetstream.index.IndexPages;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Entry;
+import io.natrium.jetstream.index.PagedOut;
 import io.natrium.shared.log.CorruptRecordException;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -146,6 +147,19 @@ public final class MessageReader {
    * @param whenLoaded null to wait for the disk
    */
   long firstSince(long since, long last, Runnable whenLoaded) {
+    pages.mayWait(whenLoaded == null);
+    try {
+      return searchSince(since, last, whenLoaded);
+    } catch (PagedOut stopped) {
+      return pages.loadWanted(whenLoaded)
+          ? firstSince(since, last, whenLoaded)
+          : StoredMessages.LOADING;
+    } finally {
+      pages.mayWait(true);
+    }
+  }
+
+  private long searchSince(long since, long last, Runnable whenLoaded) {
     if (!index.since(since, entry)) {
       return 0;
     }

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.messages;
 
+import io.natrium.jetstream.index.IndexPages;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Choice;
 import io.natrium.jetstream.index.MessageIndex.Entry;
@@ -22,19 +23,25 @@ final class MessageSearch {
 
   private final SubjectIndex subjects;
   private final MessageIndex index;
+  private final IndexPages pages;
   private final SelectionCache selections = new SelectionCache();
   private final Entry entry = new Entry();
   private long[] sequences = new long[1];
   private long steps;
   private int epoch;
 
-  MessageSearch(SubjectIndex subjects, MessageIndex index) {
+  MessageSearch(SubjectIndex subjects, MessageIndex index, IndexPages pages) {
+    this.pages = pages;
     this.subjects = subjects;
     this.index = index;
   }
 
   SubjectIndex subjects() {
     return subjects;
+  }
+
+  IndexPages pages() {
+    return pages;
   }
 
   SelectionCache selections() {

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.messages;
 
+import io.natrium.jetstream.index.PagedOut;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.SubjectSet;
 
@@ -45,13 +46,23 @@ final class ScanningCount implements MessageCount {
   @Override
   public boolean advance(long maxSteps) {
     if (next <= last && maxSteps > 0) {
-      long to = next + Math.min(last - next, maxSteps);
-      long found = search.count(next, to, subjects);
-      value += subtracts ? -found : found;
-      long behind = to == last ? 0 : search.next(to + 1); // a gap of any length takes one step
-      next = behind == 0 ? last + 1 : behind;
+      search.pages().mayWait(maxSteps == Long.MAX_VALUE);
+      try {
+        scanTo(next + Math.min(last - next, maxSteps));
+      } catch (PagedOut stopped) {
+        return false;
+      } finally {
+        search.pages().mayWait(true);
+      }
     }
     return next > last;
+  }
+
+  private void scanTo(long to) {
+    long found = search.count(next, to, subjects);
+    long behind = to == last ? 0 : search.next(to + 1); // a gap of any length takes one step
+    value += subtracts ? -found : found;
+    next = behind == 0 ? last + 1 : behind;
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.shared.log.Record;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of one stream as its consumers see them. Only messages in effect are visible. Owner:
@@ -47,11 +48,22 @@ public interface StoredMessages {
 
   /**
    * Searches like {@link #next}, but stops after about so many {@linkplain #searchSteps steps}.
+   * Unless those are {@link Long#MAX_VALUE}, it also stops where it needs {@link #loadIndex}.
    *
    * @return if it has stopped, minus the sequence from which to go on
    */
   default long seek(long from, Filter filter, long maxSteps) {
     return next(from, filter);
+  }
+
+  /**
+   * Loads the index entries for which the last search or count has stopped, if it has.
+   *
+   * @param whenLoaded see {@link #load}
+   * @return true if there is nothing to wait for
+   */
+  default boolean loadIndex(Runnable whenLoaded) {
+    return true;
   }
 
   /** The work of all searches so far. A step takes a few nanoseconds. */
@@ -77,8 +89,10 @@ public interface StoredMessages {
   /**
    * Begins to count likewise. The count is finished unless that takes more than so many steps. A
    * purge makes it wrong.
+   *
+   * @return null if it has stopped for {@link #loadIndex}
    */
-  default MessageCount beginCount(long from, Filter filter, long maxSteps) {
+  default @Nullable MessageCount beginCount(long from, Filter filter, long maxSteps) {
     return MessageCount.of(count(from, filter));
   }
 

@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.index.IndexPages;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Entry;
+import io.natrium.jetstream.index.PagedOut;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.jetstream.index.SubjectPattern;
@@ -14,10 +15,10 @@ import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.SealedChunk;
 import io.natrium.shared.log.chunk.ChunkSubjects;
 import io.natrium.spi.session.Message;
-import io.natrium.spi.subject.Subjects;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** The messages of a stream that are in effect. Owner: the shard. */
 public final class StreamMessages implements StoredMessages {
@@ -35,7 +36,8 @@ public final class StreamMessages implements StoredMessages {
   private final SubjectIndex subjects = new SubjectIndex();
   private final MessageIndex index = new MessageIndex();
   private final IndexPages pages = new IndexPages(index, subjects);
-  private final MessageSearch search = new MessageSearch(subjects, index);
+  private final MessageSearch search = new MessageSearch(subjects, index, pages);
+  private final MessageLimits limits = new MessageLimits(this, search);
   private final Entry entry = new Entry();
   private final Entry removed = new Entry();
   private final Record told = new Record();
@@ -302,46 +304,8 @@ public final class StreamMessages implements StoredMessages {
     remove(first, false);
   }
 
-  /** Removes the oldest messages while there is more than a limit that is positive. */
-  public void keepWithin(long mostMessages, long mostBytes) {
-    while (mostMessages > 0 && count > mostMessages || mostBytes > 0 && bytes > mostBytes) {
-      removeFirst();
-    }
-  }
-
-  /** Removes the oldest messages of each subject, so that some are left. */
-  public void keepOfEach(long most) {
-    for (int subject = 0; subject < subjects.end(); subject++) {
-      keep(subject, most);
-    }
-  }
-
-  /** Removes the oldest messages of a subject, so that some are left. */
-  public long keep(int subject, long most) {
-    return keep(subject, most, Long.MAX_VALUE);
-  }
-
-  /** Removes the oldest messages of a subject that are before a sequence, so that some are left. */
-  long keep(int subject, long most, long before) {
-    long gone = 0;
-    while (subjects.has(subject) && subjects.count(subject) > most) {
-      long oldest = search.first(subject);
-      if (oldest >= before) {
-        break;
-      }
-      remove(oldest, false);
-      gone++;
-    }
-    return gone;
-  }
-
-  /** Clients purge the keys that a wildcard stands for by a message on the subject with it. */
-  public void rollUp(Message message, int subject) {
-    if (Subjects.hasWildcard(message.buffer(), message.subjectOffset(), message.subjectLength())) {
-      purge(choice(List.of(message.subject())), Long.MAX_VALUE, 1);
-    } else {
-      keep(subject, 1);
-    }
+  public MessageLimits limits() {
+    return limits;
   }
 
   /** Removes all messages before a sequence. */
@@ -383,11 +347,6 @@ public final class StreamMessages implements StoredMessages {
     isPurging = false;
     listener.onPurged();
     return gone;
-  }
-
-  /** What the oldest message of a subject counts for the limits, 0 if there is none. */
-  public long oldestSize(int subject) {
-    return subjects.has(subject) && index.get(search.first(subject), entry) ? entry.size : 0;
   }
 
   /** Moves a message within the log. */
@@ -438,11 +397,24 @@ public final class StreamMessages implements StoredMessages {
   @Override
   public long seek(long from, Filter filter, long maxSteps) {
     SubjectFilter chosen = (SubjectFilter) filter;
-    long found = chosen.seek(Math.max(from, first), last, maxSteps);
-    while (chosen.isOfConsumer() && withheld.contains(found)) {
-      found = chosen.seek(found + 1, last, maxSteps);
+    boolean mayWait = maxSteps == Long.MAX_VALUE;
+    pages.mayWait(mayWait);
+    try {
+      long found = chosen.seek(Math.max(from, first), last, maxSteps);
+      while (chosen.isOfConsumer() && withheld.contains(found)) {
+        found = chosen.seek(found + 1, last, maxSteps);
+      }
+      return found <= 0 || mayWait || pages.isResident(found) ? found : -found;
+    } catch (PagedOut stopped) {
+      return -Math.max(from, stopped.first());
+    } finally {
+      pages.mayWait(true);
     }
-    return found;
+  }
+
+  @Override
+  public boolean loadIndex(Runnable whenLoaded) {
+    return pages.loadWanted(whenLoaded);
   }
 
   @Override
@@ -473,11 +445,21 @@ public final class StreamMessages implements StoredMessages {
   }
 
   @Override
-  public MessageCount beginCount(long from, Filter filter, long maxSteps) {
+  public @Nullable MessageCount beginCount(long from, Filter filter, long maxSteps) {
     SubjectFilter chosen = (SubjectFilter) filter;
-    return chosen.isAll() || from <= first || !withheld.isEmpty()
-        ? MessageCount.of(count(from, filter))
-        : chosen.beginCount(from, last, count, maxSteps);
+    if (!withheld.isEmpty()) {
+      return MessageCount.of(count(from, filter));
+    }
+    pages.mayWait(maxSteps == Long.MAX_VALUE);
+    try {
+      return chosen.isAll() || from <= first
+          ? MessageCount.of(count(from, filter))
+          : chosen.beginCount(from, last, count, maxSteps);
+    } catch (PagedOut stopped) {
+      return null;
+    } finally {
+      pages.mayWait(true);
+    }
   }
 
   @Override

@@ -75,7 +75,10 @@ public final class Copying implements CopyingStream {
   @Override
   public Copied mirror(Message message, long sequence, long time, long now) {
     Message copy = ingest.transform(message);
-    Outcome outcome = publishing.check().checkCopy(copy, headers.read(copy), now, answer);
+    if (!publishing.check().loadDisplaced(copy, headers.read(copy))) {
+      return result(Outcome.WAIT);
+    }
+    Outcome outcome = publishing.check().checkCopy(copy, headers, now, answer);
     if (outcome == Outcome.STORE) {
       // What is skipped is in the log before the message, and only with it.
       if (sequence > next()) {
@@ -127,6 +130,9 @@ public final class Copying implements CopyingStream {
     if (check.duplicate(headers.read(copy), now) != 0) {
       return Copied
           .STORED; // only if the stream was given a duplicate window; it has none by default
+    }
+    if (!check.loadDisplaced(copy, headers)) {
+      return result(Outcome.WAIT);
     }
     Outcome outcome = check.checkSourced(copy, headers, now, answer);
     if (outcome == Outcome.STORE) {

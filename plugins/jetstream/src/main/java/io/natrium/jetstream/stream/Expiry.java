@@ -174,7 +174,9 @@ public final class Expiry {
     int left = EXPIRED_AT_ONCE;
     while (dueByTtl() <= now && left > 0 && !loader.isWaiting()) {
       long sequence = expiries.poll();
-      if (messages.find(sequence, entry)) {
+      if (!isResident(sequence)) {
+        expiries.add(sequence, now);
+      } else if (messages.find(sequence, entry)) {
         if (leave(sequence, entry.subject, now)) {
           expired.add(sequence);
         } else {
@@ -189,7 +191,7 @@ public final class Expiry {
   private boolean expireByAge(long now, LongStream.Builder expired) {
     int left = EXPIRED_AT_ONCE;
     aged = Math.max(aged, messages.firstSequence());
-    while (maxAge > 0 && left > 0 && messages.next(aged, entry) && isOlder(entry, now - maxAge)) {
+    while (maxAge > 0 && left > 0 && findOlder(now - maxAge)) {
       long sequence = entry.sequence;
       if (!config.allowMsgTtl() || !lasting.contains(sequence)) {
         if (!leave(sequence, entry.subject, now)) {
@@ -202,6 +204,20 @@ public final class Expiry {
       aged = sequence + 1;
     }
     return left == 0;
+  }
+
+  private boolean isResident(long sequence) {
+    return messages.pages().isResident(sequence) || loader.loadIndex();
+  }
+
+  /** Looks the next message up if it is older than a time. */
+  private boolean findOlder(long than) {
+    long paged = messages.pages().nextIfPaged(aged);
+    if (paged != 0
+        && (messages.pages().firstTime(paged) + MILLISECOND > than || !isResident(paged))) {
+      return false;
+    }
+    return messages.next(aged, entry) && isOlder(entry, than);
   }
 
   private long retryTime(long now) {
@@ -266,8 +282,11 @@ public final class Expiry {
   /** When something is too old, in ns since 1970. */
   long due() {
     long due = dueByTtl();
-    if (maxAge > 0 && messages.next(Math.max(aged, messages.firstSequence()), entry)) {
-      due = Math.min(due, Math.max(retryAt, entry.time() + MILLISECOND + maxAge));
+    long from = Math.max(aged, messages.firstSequence());
+    long paged = maxAge > 0 ? messages.pages().nextIfPaged(from) : 0;
+    if (paged != 0 || maxAge > 0 && messages.next(from, entry)) {
+      long time = paged != 0 ? messages.pages().firstTime(paged) : entry.time();
+      due = Math.min(due, Math.max(retryAt, time + MILLISECOND + maxAge));
     }
     if (ids.count() > 0) {
       due = Math.min(due, ids.oldest() + 2 * window);

@@ -32,6 +32,7 @@ public final class LimitPlan implements RemovalPlan {
 
   private long next;
   private long excess;
+  private boolean lacksIndex;
 
   /** The last message that was published meanwhile, and the bytes of all those. */
   private long newest;
@@ -58,7 +59,10 @@ public final class LimitPlan implements RemovalPlan {
 
   /** Whether the record of the configuration has little to remove. */
   public boolean isQuick() {
-    return excess <= BATCH && collectOldest(sequence -> {}) < BATCH;
+    return excess <= BATCH
+        && (excess == 0 || !messages.pages().hasPaged())
+        && collectOldest(sequence -> {}) < BATCH
+        && !lacksIndex;
   }
 
   @Override
@@ -67,13 +71,22 @@ public final class LimitPlan implements RemovalPlan {
       collectCrowded(batch);
       return true;
     }
-    return collectOldest(batch) > 0;
+    return collectOldest(batch) > 0 || lacksIndex;
+  }
+
+  /** Whether the first message from a sequence on can be looked up without the disk. */
+  private boolean isResident(long from) {
+    lacksIndex = !messages.pages().isResident(messages.pages().nextIfPaged(from));
+    return !lacksIndex;
   }
 
   private void collectCrowded(LongConsumer batch) {
     Map<Integer, Integer> taken = new HashMap<>();
     int left = BATCH;
     for (int visited = 0; visited < MAX_VISITED && left > 0 && excess > 0; visited++) {
+      if (!isResident(next)) {
+        return;
+      }
       if (!messages.next(next, entry) || entry.sequence > last) {
         next = last + 1;
         return;
@@ -96,6 +109,7 @@ public final class LimitPlan implements RemovalPlan {
 
   /** Passes the oldest messages that are over the limits of the stream, and counts them. */
   private int collectOldest(LongConsumer batch) {
+    lacksIndex = false;
     if (config.discard() != Discard.OLD) {
       return 0;
     }
@@ -111,6 +125,7 @@ public final class LimitPlan implements RemovalPlan {
     for (long from = messages.firstSequence();
         count < BATCH
             && (count < extraMessages || extraBytes > 0)
+            && isResident(from)
             && messages.next(from, entry)
             && entry.sequence <= last;
         from = entry.sequence + 1) {

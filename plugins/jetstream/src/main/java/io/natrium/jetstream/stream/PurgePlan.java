@@ -44,7 +44,7 @@ public final class PurgePlan implements RemovalPlan {
     boolean isWhole =
         PurgeRecord.isAll(purge.subject())
             && (purge.before() == 0 ? purge.keep() == 0 : purge.before() > stream.lastGiven());
-    if (isWhole || stream.messages().count() <= BATCH) {
+    if (isWhole || stream.messages().count() <= BATCH && !stream.messages().pages().hasPaged()) {
       return true;
     }
     PurgePlan trial = new PurgePlan(stream, purge);
@@ -89,6 +89,9 @@ public final class PurgePlan implements RemovalPlan {
         left--;
       }
       next = found == 0 ? end : Math.min(end, found < 0 ? -found : found + 1);
+      if (found < 0) {
+        return;
+      }
     }
   }
 

@@ -13,7 +13,7 @@ public interface RemovalPlan {
 
   /**
    * Passes the sequences of the next batch, ascending. The batch before it must be in effect. A
-   * batch may be empty while the search goes on.
+   * batch may be empty while the search goes on, or has stopped for the stream's {@code loadIndex}.
    *
    * @return false if there are no more, and none were passed
    */

@@ -134,7 +134,7 @@ final class Schedules {
     }
     String next = of.text(PublishHeader.SCHEDULE_NEXT);
     if (next.equals(ScheduleCheck.PURGE)) {
-      messages.keep(subject, 0);
+      messages.limits().keep(subject, 0);
       return;
     }
     // A schedule rolls its subject up, so it is the first one where others have sent copies.

@@ -424,10 +424,10 @@ public final class Stream implements PublishTarget {
       lastId = new byte[0];
     }
     if (config.maxMsgsPerSubject() > 0) {
-      messages.keep(subject, config.maxMsgsPerSubject());
+      messages.limits().keep(subject, config.maxMsgsPerSubject());
     }
     if (config.discard() == Discard.OLD) {
-      messages.keepWithin(config.maxMsgs(), config.maxBytes());
+      messages.limits().keepWithin(config.maxMsgs(), config.maxBytes());
     }
     expiry.noteAge(stored.time());
   }
@@ -444,7 +444,7 @@ public final class Stream implements PublishTarget {
     expiry.noteLife(stored, headers);
     if (headers.has(PublishHeader.ROLLUP) && config.allowRollupHdrs() && !config.denyPurge()) {
       if (headers.rollsUpSubject()) {
-        messages.rollUp(stored.message(), subject);
+        messages.limits().rollUp(stored.message(), subject);
       } else {
         messages.removeBefore(stored.sequence());
       }
@@ -509,10 +509,10 @@ public final class Stream implements PublishTarget {
     expiry.configure(changed);
     schedules.configure(changed);
     if (isTighter && changed.maxMsgsPerSubject() > 0) {
-      messages.keepOfEach(changed.maxMsgsPerSubject());
+      messages.limits().keepOfEach(changed.maxMsgsPerSubject());
     }
     if (changed.discard() == Discard.OLD) {
-      messages.keepWithin(changed.maxMsgs(), changed.maxBytes());
+      messages.limits().keepWithin(changed.maxMsgs(), changed.maxBytes());
     }
   }
 

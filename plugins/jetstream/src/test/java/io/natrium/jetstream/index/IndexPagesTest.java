@@ -128,6 +128,16 @@ class IndexPagesTest {
     }
 
     @Override
+    public boolean isLoaded() {
+      return isLoaded;
+    }
+
+    @Override
+    public void retryLater(Runnable task) {
+      loads.add(task);
+    }
+
+    @Override
     public ChunkIndex pageIn() throws IOException {
       if (failures > 0) {
         failures--;
@@ -306,5 +316,35 @@ class IndexPagesTest {
 
     assertThrows(IOException.class, () -> pages.pageIn(5));
     assertFound(Optional.of(model.get(5L)), index.remove(5, entry));
+  }
+
+  @Test
+  void stopsALookupThatMayNotWaitAndLoadsWhatItLacks() throws IOException {
+    restore(make(1000, false));
+    restore(make(1000, false));
+    pages.mayWait(false);
+    assertEquals(1001, assertThrows(PagedOut.class, () -> index.get(1500, entry)).first());
+    int[] wakes = {0};
+    assertFalse(pages.loadWanted(() -> wakes[0]++));
+    assertEquals(List.of(0, 0), List.of(pageIns, wakes[0]));
+    assertTrue(pages.loadWanted(() -> wakes[0]++), "nothing else is wanted");
+
+    finishLoads();
+    assertEquals(1, wakes[0]);
+    assertFound(Optional.of(model.get(1500L)), index.get(1500, entry));
+    assertFalse(pages.isResident(1000));
+    assertEquals(List.of(700L, 0L), List.of(pages.nextIfPaged(700), pages.nextIfPaged(1001)));
+  }
+
+  @Test
+  void retriesAFailedLoadLater() throws IOException {
+    restore(make(1000, false)).isLoaded = true;
+    failures = 2;
+    assertFalse(pages.isResident(1));
+    int[] wakes = {0};
+    assertFalse(pages.loadWanted(() -> wakes[0]++));
+    finishLoads();
+    assertEquals(1, wakes[0]);
+    assertTrue(pages.isResident(1));
   }
 }

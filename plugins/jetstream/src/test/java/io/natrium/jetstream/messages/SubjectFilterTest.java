@@ -137,7 +137,7 @@ class SubjectFilterTest {
     List<Long> own = bySubject.computeIfAbsent(subject, key -> new ArrayList<>());
     own.add(messages.lastSequence());
     if (history > 0) {
-      messages.keep(number, history);
+      messages.limits().keep(number, history);
       own.retainAll(model.keySet());
       while (own.size() > history) {
         model.remove(own.remove(0));
@@ -216,7 +216,7 @@ class SubjectFilterTest {
   void shouldFindTheOldestValueOfAKeyWithoutASearch() {
     messages.subjects().maxPerSubject(3);
     for (int i = 0; i < 6000; i++) {
-      messages.keep(add("k." + i % 1000), 3);
+      messages.limits().keep(add("k." + i % 1000), 3);
     }
 
     assertEquals(3001, messages.firstSequence());

@@ -9,6 +9,7 @@ import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.jetstream.index.SubjectPage;
 import io.natrium.jetstream.index.SubjectPattern;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -46,7 +47,7 @@ class SubjectPageTest {
       SubjectPage page = page(offset, maxBytes);
       assertEquals(
           List.of(model.size(), offset, limit), List.of(page.total(), page.offset(), page.limit()));
-      listed.addAll(page.counts().entrySet());
+      listed.addAll(counts(page).entrySet());
     }
     assertEquals(List.copyOf(model.entrySet()), listed);
   }
@@ -56,7 +57,7 @@ class SubjectPageTest {
     add(5500);
 
     assertPagesEqualTheModel(Long.MAX_VALUE);
-    assertEquals(Map.of(), page(Integer.MAX_VALUE, Long.MAX_VALUE).counts());
+    assertEquals(Map.of(), counts(page(Integer.MAX_VALUE, Long.MAX_VALUE)));
   }
 
   @Test
@@ -72,7 +73,7 @@ class SubjectPageTest {
 
     assertEquals(
         List.copyOf(before.entrySet()),
-        List.copyOf(SubjectPage.of(listing, 0, 1000, Long.MAX_VALUE).counts().entrySet()));
+        List.copyOf(counts(SubjectPage.of(listing, 0, 1000, Long.MAX_VALUE)).entrySet()));
   }
 
   @Test
@@ -100,5 +101,11 @@ class SubjectPageTest {
       assertTrue(subjects.memory() < full);
       assertPagesEqualTheModel(Long.MAX_VALUE);
     }
+  }
+
+  private static Map<String, Long> counts(SubjectPage page) {
+    Map<String, Long> counts = new LinkedHashMap<>();
+    page.forEach(counts::put);
+    return counts;
   }
 }

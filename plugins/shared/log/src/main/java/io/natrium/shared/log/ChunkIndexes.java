@@ -102,7 +102,7 @@ final class ChunkIndexes {
 
     @Override
     public boolean load(Runnable whenLoaded) {
-      if (loaded != null || chunk.movingIndex != null) {
+      if (isLoaded()) {
         return true;
       }
       long bytes = (long) ENTRY_BYTES * chunk.descriptor.count();
@@ -118,6 +118,16 @@ final class ChunkIndexes {
             };
           };
       return loads.await(chunk, INDEX, bytes, read, whenLoaded);
+    }
+
+    @Override
+    public boolean isLoaded() {
+      return loaded != null || chunk.movingIndex != null;
+    }
+
+    @Override
+    public void retryLater(Runnable task) {
+      loads.retryLater(task);
     }
 
     private ChunkIndex read() throws IOException {

@@ -22,6 +22,8 @@ final class Loads {
   /** Older failures are not reported any more: their readers have gone. */
   private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final long RETRY_MILLIS = 250;
+
   /** A part of a segment or chunk. */
   private record Key(Object source, int part) {}
 
@@ -63,6 +65,10 @@ final class Loads {
     }
     loads.get(key).waiting().add(whenLoaded);
     return false;
+  }
+
+  void retryLater(Runnable task) {
+    timers.later(RETRY_MILLIS, task);
   }
 
   boolean isLoading(Object source, int part) {

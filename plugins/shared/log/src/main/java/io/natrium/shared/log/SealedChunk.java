@@ -36,6 +36,12 @@ public interface SealedChunk {
   /** Prepares {@link #pageIn}, as {@link RecordLog#load} prepares a read. */
   boolean load(Runnable whenLoaded);
 
+  /** Whether {@link #pageIn} needs no disk. */
+  boolean isLoaded();
+
+  /** Runs a task on the owner's thread when it is time to repeat a load that has failed. */
+  void retryLater(Runnable task);
+
   /**
    * Gives the index back. Blocks unless it is loaded.
    *
