@@ -1,8 +1,6 @@
 package io.natrium.tcp;
 
-import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
-import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.SystemEvents;
 import io.natrium.spi.plugin.ConfigHandle;
@@ -66,11 +64,7 @@ public final class TcpPlugin implements ServerPlugin {
     stapling =
         declaration.section(
             new StaplingSection(
-                (from, to) -> planStapling(to),
-                this::abandonStapling,
-                (tls, problems) ->
-                    TlsContexts.test(
-                        TlsOptions.read(tls, new Problems(), false), tls.keyPosition(), problems)));
+                (from, to) -> planStapling(to), this::abandonStapling, TlsContexts::test));
     cache = declaration.section(new CacheSection(this::planCache));
     declaration.uses(ServerProfile.class, false);
     declaration.uses(ServerControl.class, false);

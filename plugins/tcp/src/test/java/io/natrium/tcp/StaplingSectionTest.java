@@ -32,7 +32,7 @@ class StaplingSectionTest {
   private StaplingOptions read(ConfigValue value) {
     ConfigMap owned = ConfigMap.builder(HERE).put("ocsp", HERE, value).build();
     return new StaplingSection(
-            (from, to) -> ReloadPlan.unchanged(), () -> {}, (tls, problems) -> {})
+            (from, to) -> ReloadPlan.unchanged(), () -> {}, (tls, position, problems) -> {})
         .read(ConfigFields.of(owned, problems), problems);
   }
 

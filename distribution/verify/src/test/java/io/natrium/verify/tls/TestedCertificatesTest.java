@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.cluster.ClusterPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.config.ConfigRejectedException;
 import io.natrium.tcp.TcpPlugin;
@@ -58,6 +59,17 @@ class TestedCertificatesTest {
   void shouldTakeThoseThatFit() {
     String tls = tls("ec-cert.pem", "ec-key.pem", "");
     assertDoesNotThrow(() -> test("port: -1\n" + tls + "\nwebsocket { port: -1, " + tls + " }"));
+  }
+
+  @Test
+  void shouldKnowThatRoutesAlwaysVerify() {
+    String tls = tls("ec-cert.pem", "ec-key.pem", ", ocsp_peer: true");
+    NatsServer.Builder server =
+        NatsServer.builder()
+            .configText("port: -1\ncluster { name: a, port: -1, " + tls + " }")
+            .plugin("tcp", new TcpPlugin())
+            .plugin("cluster", new ClusterPlugin());
+    assertDoesNotThrow(server::test);
   }
 
   @Test

@@ -8,17 +8,23 @@ import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.config.ConfigText;
 import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.config.ConfigView;
+import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
+import io.natrium.spi.config.TlsOptions;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /** Reads {@code ocsp}. Thread: whoever reads the configuration. */
 public final class StaplingSection implements ConfigSection<StaplingOptions> {
+
+  /** Tells what would keep a listener from opening with a {@code tls} block. */
+  public interface ListenerTest {
+    void test(TlsOptions tls, Position position, Problems problems);
+  }
 
   private static final String KEY = "ocsp";
   private static final String PREFIX = "error parsing ocsp config: ";
@@ -26,12 +32,12 @@ public final class StaplingSection implements ConfigSection<StaplingOptions> {
 
   private final BiFunction<StaplingOptions, StaplingOptions, ReloadPlan> planning;
   private final Runnable abandoning;
-  private final BiConsumer<ConfigMap.Entry, Problems> testing;
+  private final ListenerTest testing;
 
   public StaplingSection(
       BiFunction<StaplingOptions, StaplingOptions, ReloadPlan> planning,
       Runnable abandoning,
-      BiConsumer<ConfigMap.Entry, Problems> testing) {
+      ListenerTest testing) {
     this.testing = testing;
     this.planning = planning;
     this.abandoning = abandoning;
@@ -43,13 +49,19 @@ public final class StaplingSection implements ConfigSection<StaplingOptions> {
    */
   @Override
   public void test(StaplingOptions own, ConfigView all, Problems problems) {
-    all.root().find("tls").ifPresent(block -> testing.accept(block, problems));
+    all.root()
+        .find("tls")
+        .ifPresent(block -> testing.test(read(block), block.keyPosition(), problems));
     ConfigFields root = ConfigFields.of(all.root(), new Problems());
     for (String link : List.of("cluster", "gateway")) {
       root.fields(link)
           .flatMap(block -> block.entry("tls"))
-          .ifPresent(block -> testing.accept(block, problems));
+          .ifPresent(block -> testing.test(read(block).mutual(), block.keyPosition(), problems));
     }
+  }
+
+  private static TlsOptions read(ConfigMap.Entry tls) {
+    return TlsOptions.read(tls, new Problems(), false);
   }
 
   @Override
