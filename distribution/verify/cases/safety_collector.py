@@ -62,7 +62,9 @@ variables = {
     "OTEL_SERVICE_NAME": "orders",
 }
 
-with Server(f'listen: "127.0.0.1:@PORT@"\nhttp_port: {HTTP}\n', env=variables) as server:
+CONFIG = f'listen: "127.0.0.1:@PORT@"\nhttp_port: {HTTP}\nplugins {{ opentelemetry {{}} }}\n'
+
+with Server(CONFIG, env=variables) as server:
     js = Js(server)
     js.post("slow", "", PARENT)
     check("a slow collector gets a span once", until(lambda: count("exported_spans"), 1, 20) == 1 == len(times("slow")))

@@ -14,14 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads {@code plugins.opentelemetry}; {@code onChange} takes the collector of a reload. */
 record ExportSection(Consumer<Collector> onChange, Map<String, String> environment)
     implements ConfigSection<ExportOptions> {
-
-  private static final Logger LOG = LoggerFactory.getLogger(ExportSection.class);
 
   @Override
   public String name() {
@@ -35,7 +31,11 @@ record ExportSection(Consumer<Collector> onChange, Map<String, String> environme
 
   @Override
   public ExportOptions defaults() {
-    OtelVariables variables = new OtelVariables(environment, warning -> LOG.warn("{}", warning));
+    return ExportOptions.OFF;
+  }
+
+  /** The options of an empty block. */
+  private static ExportOptions of(OtelVariables variables) {
     String endpoint = variables.endpoint();
     return endpoint.isEmpty()
         ? ExportOptions.OFF
@@ -52,9 +52,6 @@ record ExportSection(Consumer<Collector> onChange, Map<String, String> environme
 
   @Override
   public ExportOptions read(ConfigFields fields, Problems problems) {
-    if (fields.map().isEmpty()) {
-      return defaults();
-    }
     boolean readsVariables = fields.bool("environment").orElse(true);
     if (!readsVariables && fields.map().entries().size() == 1) {
       return ExportOptions.OFF;
@@ -63,6 +60,9 @@ record ExportSection(Consumer<Collector> onChange, Map<String, String> environme
         new OtelVariables(
             readsVariables ? environment : Map.of(),
             warning -> problems.warning(Position.none(), warning));
+    if (fields.map().isEmpty()) {
+      return of(variables);
+    }
     long sampling =
         fields
             .value("sampling")

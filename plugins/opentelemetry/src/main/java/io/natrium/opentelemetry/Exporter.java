@@ -34,6 +34,7 @@ final class Exporter implements TraceObserver {
   private static final long MOST_QUEUED_BYTES = 8 << 20;
   private static final int BATCH_SPANS = 512;
   private static final long TICK_MILLIS = 200;
+  private static final long FLUSH_MILLIS = 3000;
   private static final long FIRST_BACKOFF_MILLIS = 1000;
   private static final long MAX_BACKOFF_MILLIS = 8000;
 
@@ -103,13 +104,17 @@ final class Exporter implements TraceObserver {
 
   /** Tries once to send all that is queued. A collector that hangs must not hold up a shutdown. */
   CompletionStage<Void> flush() {
-    return CompletableFuture.runAsync(
-        () -> {
-          if (!unavailable) {
-            export();
-          }
-        },
-        thread);
+    CompletableFuture<Void> flushed =
+        CompletableFuture.runAsync(
+            () -> {
+              if (!unavailable) {
+                export();
+              }
+            },
+            thread);
+    CompletableFuture<Void> inTime = flushed.copy();
+    timeouts.schedule(() -> inTime.complete(null), FLUSH_MILLIS, TimeUnit.MILLISECONDS);
+    return inTime;
   }
 
   private void tick() {
