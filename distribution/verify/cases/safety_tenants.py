@@ -14,6 +14,9 @@ from peer import Client, Server, check, done, free_port
 HTTP = free_port("127.0.0.2")
 MONITORED = f'{SINGLE}http: "127.0.0.2:{HTTP}"\npid_file: "@DIR@/pid"\n'
 USERS = "authorization { timeout: 10, users: [{user: a, password: right, permissions: {publish: allowed}}] }\n"
+ROUTES = free_port()
+CLUSTER = f'cluster {{ name: c, listen: "127.0.0.1:{ROUTES}", authorization {{ user: r, password: right, timeout: 10 }} }}\n'
+CORE = MONITORED.replace(SINGLE, 'listen: "127.0.0.1:@PORT@"\n') + USERS + CLUSTER
 
 
 def get(path: str) -> tuple[int, str]:
@@ -35,9 +38,9 @@ def logs_in(port: int, password: str) -> bool:
         return lines.readline() == b"PONG\r\n"
 
 
-with Server(MONITORED + USERS) as server:
+with Server(CORE) as server:
     check("the dashboard takes no client where the client port is not", get("/dashboard/client")[0] == 403)
-    server.write("server.conf", MONITORED + USERS + "monitoring { clients: true }")
+    server.write("server.conf", CORE + "monitoring { clients: true }")
     check("unless it is told to", server.reload() and get("/dashboard/client")[0] == 426)
 
     with ThreadPoolExecutor(16) as pool:
@@ -53,6 +56,13 @@ with Server(MONITORED + USERS) as server:
     check("each refused publish is answered", len(client.flush()) == 5000)
     check("the log counts them", server.wait_for("lines like this one: 127.0.0.1"))
     check("and has few lines", server.log().count("Publish Violation") < 200, server.log().count("Publish Violation"))
+
+    began = time.time()
+    for n in range(70):
+        with socket.create_connection(("127.0.0.1", ROUTES), timeout=20) as route, route.makefile("rb") as answer:
+            route.sendall(f'CONNECT {{"user":"r","pass":"guess{n}","name":"N{n}","cluster":"c"}}\r\n'.encode())
+            refused = b"Authorization Violation" in answer.read()
+    check("guessing at the route port is slowed down", refused and time.time() - began > 1.5, time.time() - began)
 
     subprocess.run([sys.argv[1], f"-sl=ldm={server.dir}/pid"], env={"NATRIUM_JAVA": "/none"}, check=False)
     check("the preStop hook needs no JVM", server.wait_for("Entering lame duck mode"))

@@ -92,7 +92,10 @@ public final class ClusterPlugin implements ServerPlugin {
             () -> profile,
             name,
             ownInfo,
-            new LinkLogin(() -> hashes, context.executors().pool("passwords", 1)),
+            new LinkLogin(
+                () -> hashes,
+                context.executors().pool("passwords", 1),
+                context.auth()::failedLoginRateLimit),
             executor);
     LOG.info("Cluster name is {}", name.current());
     if (name.isDynamic()) {

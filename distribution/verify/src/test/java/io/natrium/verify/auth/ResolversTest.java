@@ -209,17 +209,11 @@ class ResolversTest {
     web.start();
     String resolver = "'URL(http://127.0.0.1:" + web.getAddress().getPort() + ")'";
     try (NatsServer server = start(resolver + "\nfailed_login_rate_limit: 1")) {
-      assertEquals("", login(server, ACCOUNT));
-      String stranger = TokenKey.account().userToken(USER, "");
-      for (int i = 0; i < 10; i++) {
-        try (RawClient client = USER.connect(server, stranger)) {
-          assertEquals(REFUSED, client.settle());
-        }
-      }
+      TokenKey stranger = TokenKey.account();
       int before;
       do {
         before = asked.get();
-        assertEquals(REFUSED, login(server, TokenKey.account()));
+        assertEquals(REFUSED, login(server, stranger));
       } while (asked.get() > before);
       assertEquals("", login(server, ACCOUNT));
     } finally {

@@ -2,7 +2,6 @@ package io.natrium.auth.jwt;
 
 import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.ImportClaim;
-import io.natrium.spi.auth.FailureRate;
 import io.natrium.spi.nkey.PublicNkey;
 import java.time.Clock;
 import java.time.Instant;
@@ -30,6 +29,7 @@ final class AccountLookup {
   private final ClaimedAccounts accounts;
   private final AccountResolver resolver;
   private final Clock clock;
+  private final LookupLimit limit;
   private final Map<String, CompletableFuture<ClaimedAccount>> wanted = new ConcurrentHashMap<>();
 
   /** Accounts whose exporters are being looked for. Their users wait, or would miss imports. */
@@ -38,16 +38,18 @@ final class AccountLookup {
   /** When the missing exporters of an account may be looked for again. */
   private final Map<String, Instant> retries = new ConcurrentHashMap<>();
 
-  /** Anybody can sign a user's token with a new key, and so make the server ask others for it. */
-  private final FailureRate misses;
-
+  /** Makes one that looks for any number of unknown accounts. */
   AccountLookup(ClaimedAccounts accounts, AccountResolver resolver, Clock clock) {
-    this(accounts, resolver, clock, new FailureRate(() -> 0, System::nanoTime));
+    this(
+        accounts,
+        resolver,
+        clock,
+        new LookupLimit(() -> 0, System::nanoTime, (task, nanos) -> task.run()));
   }
 
   AccountLookup(
-      ClaimedAccounts accounts, AccountResolver resolver, Clock clock, FailureRate misses) {
-    this.misses = misses;
+      ClaimedAccounts accounts, AccountResolver resolver, Clock clock, LookupLimit limit) {
+    this.limit = limit;
     this.accounts = accounts;
     this.resolver = resolver;
     this.clock = clock;
@@ -71,30 +73,33 @@ final class AccountLookup {
     return accounts.isSystem(name);
   }
 
-  /**
-   * Finds an account for a peer. No other server is asked for a peer whose address has named too
-   * many unknown accounts; those in force and in the directory are still found.
-   */
+  /** Finds an account for a peer. The limit spares those in force and in the directory. */
   CompletionStage<ClaimedAccount> find(String name, String address) {
-    if (misses.isExceeded(address)
-        && accounts.get(name) == null
-        && PublicNkey.isValid(name, PublicNkey.Kind.ACCOUNT)) {
-      // Not shared with other peers' searches for this account, which it would make fail.
-      return resolver
-          .local()
-          .fetch(name)
-          .thenCompose(
-              token ->
-                  token.isPresent()
-                      ? find(name)
-                      : CompletableFuture.failedStage(
-                          new BadTokenException("too many lookups of unknown accounts")));
+    if (accounts.get(name) != null || !PublicNkey.isValid(name, PublicNkey.Kind.ACCOUNT)) {
+      return find(name);
     }
+    if (!limit.isExceededBy(address)) {
+      return findAndCount(name, address);
+    }
+    return resolver
+        .local()
+        .fetch(name)
+        .thenCompose(
+            token -> token.isPresent() ? CompletableFuture.completedStage(true) : limit.turn(name))
+        .thenCompose(
+            allowed ->
+                allowed
+                    ? findAndCount(name, address)
+                    : CompletableFuture.failedStage(
+                        new BadTokenException("too many lookups of unknown accounts")));
+  }
+
+  private CompletionStage<ClaimedAccount> findAndCount(String name, String address) {
     return find(name)
         .whenComplete(
             (account, failure) -> {
               if (failure != null) {
-                misses.add(address);
+                limit.missed(name, address);
               }
             });
   }

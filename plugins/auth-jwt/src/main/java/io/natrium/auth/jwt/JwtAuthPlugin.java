@@ -5,7 +5,6 @@ import io.natrium.shared.callout.Callout;
 import io.natrium.shared.callout.RequestClaims;
 import io.natrium.shared.jwt.AccountClaims;
 import io.natrium.shared.jwt.BadTokenException;
-import io.natrium.spi.auth.FailureRate;
 import io.natrium.spi.auth.TrustedProxies;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
@@ -71,9 +70,12 @@ public final class JwtAuthPlugin implements ServerPlugin {
         new ClaimedAccounts(
             options::get, context.accounts(), workers, context.executors().strand(workers), clock);
     AccountResolver resolver = resolver(context, accounts, workers);
-    FailureRate misses =
-        new FailureRate(context.auth()::failedLoginRateLimit, context.executors()::nanoTime);
-    AccountLookup lookup = new AccountLookup(accounts, resolver, clock, misses);
+    LookupLimit limit =
+        new LookupLimit(
+            context.auth()::failedLoginRateLimit,
+            context.executors()::nanoTime,
+            (task, nanos) -> workers.schedule(task, nanos, TimeUnit.NANOSECONDS));
+    AccountLookup lookup = new AccountLookup(accounts, resolver, clock, limit);
     context.accounts().source(lookup::bring);
     new SystemAccount(context.accounts().system(), accounts, lookup, workers)
         .find(read.resolver() instanceof ResolverOptions.Memory);

@@ -15,7 +15,7 @@ import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.link.Links;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerProfile;
-import io.natrium.spi.transport.TlsInfo;
+import io.natrium.spi.transport.StreamChannel;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -235,8 +235,8 @@ public final class ClusterMesh implements Mesh {
 
   @Override
   public void authenticate(
-      String user, String password, Optional<TlsInfo> tls, Consumer<Boolean> then) {
-    login.judge(options.get().terms(), user, password, tls, then);
+      String user, String password, StreamChannel channel, Consumer<Boolean> then) {
+    login.judgeInTurn(options.get().terms(), user, password, channel, then);
   }
 
   /** Excludes {@link #left}, or a server that is back on another loop could be forgotten. */

@@ -3,8 +3,7 @@ package io.natrium.cluster.route;
 import io.natrium.cluster.config.ClusterOptions;
 import io.natrium.shared.link.config.PingRule;
 import io.natrium.spi.link.Links;
-import io.natrium.spi.transport.TlsInfo;
-import java.util.Optional;
+import io.natrium.spi.transport.StreamChannel;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -53,7 +52,7 @@ public interface Mesh {
    *
    * @param then told whether it may come in, on any thread
    */
-  void authenticate(String user, String password, Optional<TlsInfo> tls, Consumer<Boolean> then);
+  void authenticate(String user, String password, StreamChannel channel, Consumer<Boolean> then);
 
   /** Finds a place for a connection. */
   Admission enter(RouteConnection route);

@@ -180,10 +180,7 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
     }
     hold();
     mesh.authenticate(
-        shown.user(),
-        shown.password(),
-        channel().tls(),
-        allowed -> resume(() -> judged(shown, allowed)));
+        shown.user(), shown.password(), channel(), allowed -> resume(() -> judged(shown, allowed)));
   }
 
   private void judged(RouteConnect shown, boolean allowed) {

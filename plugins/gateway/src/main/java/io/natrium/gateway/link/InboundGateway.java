@@ -73,11 +73,11 @@ final class InboundGateway extends GatewayConnection {
     hold();
     supercluster
         .login()
-        .judge(
+        .judgeInTurn(
             supercluster.options().terms(),
             shown.text("user"),
             shown.text("pass"),
-            channel().tls(),
+            channel(),
             allowed -> resume(() -> judged(cluster, allowed)));
   }
 

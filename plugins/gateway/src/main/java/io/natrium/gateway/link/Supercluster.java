@@ -51,7 +51,11 @@ public final class Supercluster {
     this.context = context;
     this.options = options;
     this.thread = new DialThread(executor, context.transports());
-    this.login = new LinkLogin(() -> hashes, context.executors().pool("passwords", 1));
+    this.login =
+        new LinkLogin(
+            () -> hashes,
+            context.executors().pool("passwords", 1),
+            context.auth()::failedLoginRateLimit);
     this.own = new OwnCluster(this, context.server());
     context.whenAvailable(ServerProfile.class, found -> profile = found);
     context.whenAvailable(PasswordCheck.class, found -> hashes = found);

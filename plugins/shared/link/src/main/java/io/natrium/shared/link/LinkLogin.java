@@ -4,16 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.shared.link.config.LinkAccess;
 import io.natrium.shared.link.config.LinkUrl;
+import io.natrium.spi.auth.LoginThrottle;
 import io.natrium.spi.auth.PasswordCheck;
 import io.natrium.spi.config.TlsOptions;
+import io.natrium.spi.transport.StreamChannel;
 import io.natrium.spi.transport.TlsInfo;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +46,7 @@ public final class LinkLogin {
   private final Semaphore places = new Semaphore(MOST_WAITING);
   private final Supplier<Optional<PasswordCheck>> hashes;
   private final Executor executor;
+  private final LoginThrottle throttle;
 
   /** Spares further connections the comparison, so that they get in while strangers wait. */
   private volatile Match last = new Match("", "");
@@ -52,8 +58,43 @@ public final class LinkLogin {
    * @param executor for comparisons that take long
    */
   public LinkLogin(Supplier<Optional<PasswordCheck>> hashes, Executor executor) {
+    this(hashes, executor, () -> 0);
+  }
+
+  /** The same with a limit of failed logins per second and address, 0 for none. */
+  public LinkLogin(
+      Supplier<Optional<PasswordCheck>> hashes,
+      Executor executor,
+      IntSupplier failedLoginRateLimit) {
+    this.throttle = new LoginThrottle(failedLoginRateLimit, System::nanoTime);
     this.hashes = hashes;
     this.executor = executor;
+  }
+
+  /** Judges the server on a channel, after a delay if too many logins from its address fail. */
+  public void judgeInTurn(
+      Terms now, String user, String password, StreamChannel channel, Consumer<Boolean> then) {
+    Optional<TlsInfo> tls = channel.tls();
+    int certificates = tls.map(shown -> shown.peerCertificates().hashCode()).orElse(0);
+    throttle
+        .admits(
+            new LoginThrottle.Attempt(channel.peer().host(), certificates + " " + user, password),
+            task ->
+                channel
+                    .loop()
+                    .schedule(task, LoginThrottle.DELAY.toMillis(), TimeUnit.MILLISECONDS),
+            () -> {
+              CompletableFuture<Boolean> verdict = new CompletableFuture<>();
+              judge(now, user, password, tls, verdict::complete);
+              return verdict;
+            })
+        .whenComplete(
+            (allowed, failure) -> {
+              if (failure != null) {
+                LOG.error("The login of a server could not be checked", failure);
+              }
+              then.accept(failure == null && allowed);
+            });
   }
 
   /** Tells {@code then}, on any thread, whether a server may come in. */
