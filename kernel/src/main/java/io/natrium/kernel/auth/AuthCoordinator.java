@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,18 +53,23 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   private final AtomicLong accountChanges = new AtomicLong();
   private long numbers;
   private volatile boolean ending;
-  private volatile int failedLoginRateLimit;
-  private final LoginThrottle throttle =
-      new LoginThrottle(() -> failedLoginRateLimit, System::nanoTime);
+  private final IntSupplier failedLoginRateLimit;
+  private final LoginThrottle throttle;
 
-  /** Sets how many logins from one address may fail in a second, 0 for any number. */
-  public void limitFailedLogins(int perSecond) {
-    failedLoginRateLimit = perSecond;
+  /** Makes one that lets any number of logins fail. */
+  public AuthCoordinator() {
+    this(() -> 0);
+  }
+
+  /** Makes one that lets so many logins from one address fail in a second, 0 for any number. */
+  public AuthCoordinator(IntSupplier failedLoginRateLimit) {
+    this.failedLoginRateLimit = failedLoginRateLimit;
+    throttle = new LoginThrottle(failedLoginRateLimit, System::nanoTime);
   }
 
   @Override
   public int failedLoginRateLimit() {
-    return failedLoginRateLimit;
+    return failedLoginRateLimit.getAsInt();
   }
 
   /** The server stops: the log no longer warns of authenticators that leave. */
@@ -241,7 +247,7 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   }
 
   private boolean isThrottled(AuthRequest request) {
-    return failedLoginRateLimit > 0
+    return failedLoginRateLimit() > 0
         && request.connectionType() != ConnectionType.IN_PROCESS
         && required(request.peer());
   }

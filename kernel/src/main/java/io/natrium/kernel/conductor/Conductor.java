@@ -95,7 +95,7 @@ public final class Conductor {
   private final ConductorThread thread = new ConductorThread("natrium-conductor");
   private final Configuration configuration;
   private final Accounts accounts = new Accounts();
-  private final AuthCoordinator auth = new AuthCoordinator();
+  private final AuthCoordinator auth = new AuthCoordinator(() -> this.current.loginLimit());
   private final Connections connections = new Connections();
   private final PendingLogins pendingLogins = new PendingLogins();
   private final Traffic traffic = new Traffic();
@@ -252,7 +252,6 @@ public final class Conductor {
     ServerOptions read = configuration.load();
     setup.options().ifPresent(Conductor::refuseWrong);
     current.apply(setup.options().orElse(read));
-    auth.limitFailedLogins(current.options().limits().failedLoginRateLimit());
     connections.closed().remember(current.options().limits().maxClosedClients());
     configuration.operators().ifPresent(accountControl::operatedBy);
     accountControl.apply(configuration.accounts());
@@ -387,7 +386,6 @@ public final class Conductor {
 
   private void changed(ServerOptions newOptions) {
     current.apply(newOptions);
-    auth.limitFailedLogins(newOptions.limits().failedLoginRateLimit());
     listener.changed(newOptions.listener());
     renewInfo();
     int surplus = connections.count() - newOptions.limits().maxConnections();

@@ -82,6 +82,11 @@ final class CurrentOptions {
     return options;
   }
 
+  /** {@code failed_login_rate_limit}. */
+  int loginLimit() {
+    return options.limits().failedLoginRateLimit();
+  }
+
   SessionLimits limits() {
     return limits;
   }
