@@ -1,0 +1,40 @@
+package io.natrium.leafnode.solicit;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.leafnode.config.RemoteOptions;
+import io.natrium.spi.json.JsonOut;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class UserKeyTest {
+
+  /** The seed is that of 32 zero bytes. */
+  private static final String CREDENTIALS =
+      """
+      -----BEGIN NATS USER JWT-----
+      eyJ0.eyJ1.c2ln
+      ------END NATS USER JWT------
+
+      -----BEGIN USER NKEY SEED-----
+      SUAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAEQ
+      ------END USER NKEY SEED------
+      """;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void readsCredentialsWithAByteOrderMark(String charset, @TempDir Path folder) throws Exception {
+    String saved = '\uFEFF' + CREDENTIALS.replace("\n", "\r\n");
+    Path file = Files.writeString(folder.resolve("user.creds"), saved, Charset.forName(charset));
+    RemoteOptions.Name remote = new RemoteOptions.Name(List.of(), "", file.toString(), "");
+    JsonOut connect = new JsonOut().beginObject();
+    UserKey.of(remote, Assertions::fail).orElseThrow().prove("nonce", connect);
+    assertTrue(connect.endObject().text().contains("\"jwt\":\"eyJ0.eyJ1.c2ln\""));
+  }
+}
