@@ -29,6 +29,7 @@ import io.natrium.spi.subject.Subjects;
 import io.natrium.spi.transport.CloseCause;
 import io.natrium.spi.transport.Endpoint;
 import io.natrium.spi.transport.Outbound;
+import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,8 @@ import org.slf4j.LoggerFactory;
 final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline.Peer {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProtocolSession.class);
+
+  private static final int MAX_LOGGED_NAME = 128;
 
   private final SessionEnvironment environment;
   private final String protocol;
@@ -99,7 +102,8 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
             session.id(), client.name(), client.language(), client.version(), client.protocol());
     session.authorization().tls(session.channel().tls(), false);
     session.authorization().client(described);
-    session.labelWithName(client.name());
+    String name = client.name().substring(0, Math.min(client.name().length(), MAX_LOGGED_NAME));
+    session.label(name.isEmpty() ? "" : " - " + Quoted.of(name));
     AuthRequest request =
         new AuthRequest(
             protocol,

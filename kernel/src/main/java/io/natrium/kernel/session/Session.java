@@ -24,7 +24,6 @@ import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.transport.CloseCause;
 import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.StreamChannel;
-import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class Session implements SubscriptionOwner, Publisher {
 
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
-  private static final int MAX_SHOWN_NAME = 128;
+
   private static final byte[] PING = "PING\r\n".getBytes(US_ASCII);
 
   private final SessionEnvironment environment;
@@ -160,15 +159,9 @@ public final class Session implements SubscriptionOwner, Publisher {
     return host + (isLeafNode() ? " - lid:" : client) + id;
   }
 
-  /** Adds to the label the name that the peer of a plugin's protocol has given. */
-  void labelWithName(String name) {
-    String shown = name.substring(0, Math.min(name.length(), MAX_SHOWN_NAME));
-    label = shown.isEmpty() ? address() : address() + " - " + Quoted.of(shown);
-  }
-
   /** Adds to the label what CONNECT said of the client, and its user. */
   public void label(String suffix) {
-    String user = authorization.suffix(account().name());
+    String user = account() == null ? "" : authorization.suffix(account().name());
     label = address() + suffix + user;
   }
 
