@@ -149,7 +149,7 @@ def watchers():
 for way in (deep_subscriptions, many_subscriptions, long_subjects_with_many_receivers, closed_connections, idle_connections,
             large_requests, large_messages_in_many_streams, long_subjects, memory_stream, overwritten_memory_keys, message_ids,
             messages_that_never_expire, schedules, unacknowledged_deliveries, waiting_pulls, watchers):
-    if os.environ.get("ONLY", way.__name__) != way.__name__:
+    if way.__name__ not in os.environ.get("ONLY", way.__name__).split(","):
         continue
     try:
         connections = way()

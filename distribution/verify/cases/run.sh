@@ -1,6 +1,6 @@
 #!/bin/bash
 # run.sh SERVER [CASE...]: runs the named cases, or all, against a server executable.
-# Prints one line for each case, and the output of those that fail.
+# Prints one line for each case, and the output of those that fail. CASE_SECONDS limits each case.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 server=${1:?usage: run.sh SERVER [CASE...]}
@@ -11,7 +11,7 @@ for case in "$@"; do
   name=$(basename "$case" .py)
   [[ $name == *_lib ]] && continue
   start=$SECONDS
-  if output=$(timeout --kill-after=10 300 python3 -B "$here/$name.py" "$server" 2>&1); then
+  if output=$(timeout --kill-after=10 "${CASE_SECONDS:-300}" python3 -B "$here/$name.py" "$server" 2>&1); then
     passed=$((passed + 1))
     echo "ok     $name ($((SECONDS - start)) s)"
   else

@@ -1,10 +1,11 @@
 package io.natrium.jetstream.ingest;
 
-import java.lang.ref.SoftReference;
+import java.lang.ref.WeakReference;
 
 /**
- * An array in which a stream assembles one message at a time. A large one is held softly: any
- * number of streams may have seen a large message once. Belongs to one thread.
+ * An array in which a stream assembles one message at a time. A large one is held weakly: any
+ * number of streams may have seen a large message once, and soft references would fill the heap.
+ * Belongs to one thread.
  */
 public final class ScratchBuffer {
 
@@ -14,7 +15,7 @@ public final class ScratchBuffer {
   private static final int SMALL = 8 << 10;
 
   private byte[] small = NONE;
-  private SoftReference<byte[]> large = new SoftReference<>(NONE);
+  private WeakReference<byte[]> large = new WeakReference<>(NONE);
 
   /** An array of at least a length, with any content. The caller must not keep it. */
   public byte[] of(int length) {
@@ -25,7 +26,7 @@ public final class ScratchBuffer {
     byte[] bytes = large.get();
     if (bytes == null || bytes.length < length) {
       bytes = new byte[length + length / 4];
-      large = new SoftReference<>(bytes);
+      large = new WeakReference<>(bytes);
     }
     return bytes;
   }
