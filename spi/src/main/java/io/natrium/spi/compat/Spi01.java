@@ -5,8 +5,10 @@ import io.natrium.spi.auth.ConnectionType;
 import io.natrium.spi.config.CertificatePair;
 import io.natrium.spi.config.OcspPeerOptions;
 import io.natrium.spi.config.TlsOptions;
+import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorEndpoint;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.transport.CloseNotice;
@@ -228,19 +230,23 @@ public final class Spi01 {
   public static void answerByFormer(
       MonitorEndpoint endpoint, MonitorRequest request, io.natrium.spi.monitor.JsonOut out) {
     ANSWER.requireOf(endpoint);
-    endpoint.answer(request, out);
+    try {
+      endpoint.answer(request, out);
+    } catch (BadMonitorRequest bad) { // SPI 0.1 promised code 400 on system subjects too
+      throw (JsonException) new JsonException(bad.getMessage()).initCause(bad);
+    }
   }
 
   /** Default of {@link MonitorEndpoint#answer(MonitorRequest, io.natrium.spi.monitor.JsonOut)}. */
   public static void answerByCurrent(
       MonitorEndpoint endpoint, MonitorRequest request, io.natrium.spi.monitor.JsonOut out) {
-    if (out instanceof JsonOut current) {
-      endpoint.answer(request, current);
-      return;
+    JsonOut document = out instanceof JsonOut current ? current : new JsonOut();
+    try {
+      endpoint.answer(request, document);
+    } catch (JsonException bad) {
+      throw (BadMonitorRequest) new BadMonitorRequest(bad.getMessage()).initCause(bad);
     }
-    JsonOut document = new JsonOut(); // the caller has a writer of its own
-    endpoint.answer(request, document);
-    if (!document.isEmpty()) {
+    if (!(out instanceof JsonOut) && !document.isEmpty()) { // the caller has a writer of its own
       replay(JsonObject.read("{\"value\":" + document.text() + '}').members().get("value"), out);
     }
   }

@@ -151,6 +151,9 @@ class Spi01PluginsTest {
               "[beginObject, status, ok, status_code, 200, endObject]"),
           ask(system, "PROBEZ", "{\"a\":1,\"b\":true,\"c\":\"x\",\"d\":[]}").members());
       assertTrue(JsonObject.read(event.get(30, TimeUnit.SECONDS)).flag("told"));
+      assertEquals(
+          Map.of("code", 400L, "description", "not that"),
+          ask(system, "PROBEZ", "{\"bad\":1}").members());
       JsonObject varz = ask(system, "VARZ", "");
       assertEquals(Map.of("n", 3L, "on", true, "unit", "PT0S"), varz.object("probe").members());
       assertFalse(varz.has("silent"));
@@ -169,8 +172,7 @@ class Spi01PluginsTest {
             .get()
             .payload();
     JsonObject whole = JsonObject.read(new String(answer, UTF_8));
-    assertFalse(whole.has("error"), whole::toString);
-    return whole.object("data");
+    return whole.object(whole.has("error") ? "error" : "data");
   }
 
   private static SourceJar probe() throws IOException {
