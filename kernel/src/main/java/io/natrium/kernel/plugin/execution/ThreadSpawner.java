@@ -1,7 +1,9 @@
 package io.natrium.kernel.plugin.execution;
 
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,8 +23,10 @@ import java.util.concurrent.TimeUnit;
 public final class ThreadSpawner implements AutoCloseable {
 
   private static final int FIRST_RELEASE_WITHOUT_CONTEXT = 24;
+  private static final long END_MILLIS = 5000;
 
   private final ExecutorService spawner;
+  private final Queue<Thread> ownThreads = new ConcurrentLinkedQueue<>();
   private volatile Thread thread;
 
   public ThreadSpawner() {
@@ -82,6 +86,8 @@ public final class ThreadSpawner implements AutoCloseable {
             body -> {
               Thread made = make(name, ThreadSpawner.class.getClassLoader(), body);
               made.setPriority(priority);
+              ownThreads.removeIf(known -> known.getState() == Thread.State.TERMINATED);
+              ownThreads.add(made);
               return made;
             });
     timer.setKeepAliveTime(1, TimeUnit.SECONDS);
@@ -116,14 +122,17 @@ public final class ThreadSpawner implements AutoCloseable {
     }
   }
 
+  /** Waits for its own thread, and for those of the timers, which their owners have shut down. */
   @Override
   public void close() {
-    if (spawner == null) {
-      return;
+    if (spawner != null) {
+      spawner.shutdown();
+      ownThreads.add(thread);
     }
-    spawner.shutdown();
     try {
-      thread.join();
+      for (Thread ending : ownThreads) {
+        ending.join(END_MILLIS); // an executor is terminated before its thread is
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
