@@ -1,7 +1,9 @@
 package io.natrium.launcher.cache;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +22,8 @@ import org.slf4j.LoggerFactory;
 public final class ClassCache {
   /** A child that takes longer was killed or is stuck. */
   private static final Duration LOCK_LIFE = Duration.ofMinutes(3);
+
+  private static final Duration LOCK_POLL = Duration.ofMillis(100);
 
   /** The check of an archive reads every plugin jar, so it waits for the first clients. */
   private static final Duration FIRST_CLIENTS = Duration.ofSeconds(3);
@@ -44,16 +48,18 @@ public final class ClassCache {
   }
 
   /**
-   * Makes the archive unless it is up to date. Blocks for some seconds.
+   * Makes the archive unless it is up to date. Blocks for some seconds, also while another process
+   * makes it.
    *
    * @return the file of the archive
    * @throws IOException if there is no archive afterwards
    */
   public Path make() throws IOException {
+    awaitUnlocked(lockOf(cache));
     refresh().ifPresent(child -> child.onExit().join());
+    awaitUnlocked(lockOf(cache)); // the child of a starting server may have been faster
     if (!isCurrent(CacheKey.of(home))) {
-      throw new IOException(
-          cache + " was not made: another process makes it, or memory or disk is short");
+      throw new IOException(cache + " was not made: memory or disk is short");
     }
     return cache;
   }
@@ -124,6 +130,20 @@ public final class ClassCache {
     return Files.exists(cache)
         && Files.exists(keyFile)
         && Files.readString(keyFile).strip().equals(key + " " + Files.size(cache));
+  }
+
+  /** Waits until no child holds the lock, or it is stale. */
+  static void awaitUnlocked(Path lock) throws IOException {
+    try {
+      while (Files.exists(lock) && !isStale(lock)) {
+        Thread.sleep(LOCK_POLL.toMillis());
+      }
+    } catch (NoSuchFileException released) {
+      LOG.trace("{} went while it was looked at", lock);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for " + lock);
+    }
   }
 
   /** Removes the lock of a child that is gone. */
