@@ -106,6 +106,9 @@ public final class NatsServerExtension
   }
 
   private static void addPlugins(ServerUnderTest server, NatsServerTest wanted) {
+    if (wanted.jetstream()) {
+      server.withJetStream();
+    }
     for (UsePlugin plugin : wanted.plugins()) {
       server.plugin(plugin.id(), () -> make(plugin.type()));
     }

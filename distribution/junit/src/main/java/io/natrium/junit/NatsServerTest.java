@@ -49,6 +49,12 @@ public @interface NatsServerTest {
    */
   int cluster() default 1;
 
+  /**
+   * Whether the server has JetStream; a {@code jetstream} block in the configuration may set its
+   * options. Without a {@code store_dir}, each server stores in its own directory.
+   */
+  boolean jetstream() default false;
+
   /** Plugins beside {@code tcp} and {@code auth-basic}. */
   UsePlugin[] plugins() default {};
 

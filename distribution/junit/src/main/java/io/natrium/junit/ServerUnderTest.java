@@ -1,8 +1,12 @@
 package io.natrium.junit;
 
 import io.natrium.auth.basic.BasicAuthPlugin;
+import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.NatsServer;
+import io.natrium.kernel.config.ConfigParser;
+import io.natrium.kernel.config.ConfigSource;
 import io.natrium.kernel.config.Overlay;
+import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.tcp.TcpPlugin;
 import java.io.IOException;
@@ -39,6 +43,7 @@ public final class ServerUnderTest implements AutoCloseable {
   private final String config;
   private final Map<String, Supplier<? extends ServerPlugin>> plugins = new LinkedHashMap<>();
   private boolean listening = true;
+  private boolean jetStream;
   private int port = ANY_PORT;
   private Path directory;
   private NatsServer server;
@@ -80,6 +85,12 @@ public final class ServerUnderTest implements AutoCloseable {
     return directory().resolve("plugins");
   }
 
+  /** Adds JetStream, and enables it unless the configuration has a {@code jetstream} key. */
+  public ServerUnderTest withJetStream() {
+    jetStream = true;
+    return plugin("jetstream", JetStreamPlugin::new);
+  }
+
   /** Opens no listener and needs no transport. */
   public ServerUnderTest withoutListener() {
     listening = false;
@@ -99,10 +110,7 @@ public final class ServerUnderTest implements AutoCloseable {
     if (listening && port == ANY_PORT) {
       port = ReservedPorts.next();
     }
-    NatsServer.Builder builder =
-        NatsServer.builder()
-            .configText(text())
-            .overlay(Overlay.none().text("host", LOOPBACK, "net").integer("port", port));
+    NatsServer.Builder builder = NatsServer.builder().configText(text()).overlay(overlay());
     plugins.forEach((id, plugin) -> builder.plugin(id, plugin.get()));
     if (directory != null && Files.isDirectory(pluginsDirectory())) {
       builder.pluginsDirectory(pluginsDirectory()).watchPlugins(true);
@@ -119,6 +127,24 @@ public final class ServerUnderTest implements AutoCloseable {
     }
     server = made;
     return this;
+  }
+
+  private Overlay overlay() {
+    Overlay overlay = Overlay.none().text("host", LOOPBACK, "net").integer("port", port);
+    ConfigMap root = new ConfigParser(ConfigSource.system()).parseText(text());
+    boolean configured = root.find("jetstream").isPresent();
+    if (jetStream && !configured) {
+      overlay = overlay.bool("jetstream", true);
+    }
+    boolean namesStore =
+        root.findLast("store_dir", "storedir").isPresent()
+            || root.block("jetstream")
+                .flatMap(block -> block.findLast("store", "store_dir", "storedir"))
+                .isPresent();
+    // The server's default store outlives it, and is that of other tests and of "nats-server -js".
+    return (jetStream || configured) && !namesStore
+        ? overlay.text("store_dir", directory().toString())
+        : overlay;
   }
 
   private String text() {
