@@ -223,6 +223,7 @@ public final class Conductor {
       configuration.requireOptional(tested, plugins.refused());
       setup.options().ifPresent(Conductor::refuseWrong);
       refuseFailed(plugins.test());
+      refuseFailed(plugins.checkEnvironment(tested.reading()::configures));
       if (setup.listening()) {
         ClientListener.refuse(plugins.faultOf(ClientListener.SCHEME));
       }

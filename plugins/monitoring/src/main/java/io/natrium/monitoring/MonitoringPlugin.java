@@ -40,6 +40,11 @@ public final class MonitoringPlugin implements ServerPlugin {
   }
 
   @Override
+  public void checkEnvironment() {
+    NettyTransport.requireHttpCodec("io.netty.handler.codec.http");
+  }
+
+  @Override
   public void start(PluginContext context) throws IOException {
     context.whenAvailable(ServerProfile.class, found -> profile = found);
     if (!options.get().listens()) {
@@ -49,6 +54,7 @@ public final class MonitoringPlugin implements ServerPlugin {
     MonitoringOptions wanted = options.get();
     ServerProfile server = profile.orElseThrow();
     String host = wanted.host().isEmpty() ? server.listenHost() : wanted.host();
+    checkEnvironment();
     NettyTransport tcp = tcp(context);
     Documents documents = new Documents(context.monitoring());
     ClientAccess clients = new ClientAccess(options::get, () -> profile);

@@ -18,12 +18,17 @@ public final class ChroniclePlugin implements ServerPlugin {
   }
 
   @Override
-  public void start(PluginContext context) throws IOException {
+  public void checkEnvironment() {
     if (!isOpen("java.lang.reflect") || !isOpen("sun.nio.ch")) {
       throw new IllegalStateException(
           "the server was started without the JVM options of this plugin; restart it, or remove"
               + " the plugin: JetStream then uses plain files");
     }
+  }
+
+  @Override
+  public void start(PluginContext context) throws IOException {
+    checkEnvironment();
     context.publish(
         JournalProvider.class,
         KeptClasses.journals(task -> context.executors().serial("prepare").execute(task)));

@@ -52,6 +52,11 @@ public final class WebsocketPlugin implements ServerPlugin {
   }
 
   @Override
+  public void checkEnvironment() {
+    NettyTransport.requireHttpCodec("io.netty.handler.codec.http");
+  }
+
+  @Override
   public void start(PluginContext started) throws IOException {
     synchronized (lock) {
       context = started;

@@ -24,6 +24,15 @@ public interface ServerPlugin {
   default void declare(Declaration declaration) {}
 
   /**
+   * Checks that this JVM has what {@link #start} needs, such as libraries and JVM options. Called
+   * by {@code -t} after {@link #declare}, if the configuration would start the plugin. It changes
+   * nothing, and cannot read configuration handles. Does nothing by default.
+   *
+   * @throws Exception if the plugin could not start; its message is shown to operators
+   */
+  default void checkEnvironment() throws Exception {}
+
+  /**
    * Registers everything and returns when it is usable. Configuration handles are readable from
    * here on.
    *

@@ -142,6 +142,11 @@ public final class HostedDeclaration implements Declaration {
     return handles.stream().anyMatch(ConfigHandle::configured);
   }
 
+  /** Whether one of its keys is written where sections are configured in this way. */
+  public boolean configuredBy(Predicate<ConfigSection<?>> configured) {
+    return claimed.stream().anyMatch(configured);
+  }
+
   /** Whether peers must not be let in without it where sections are configured in this way. */
   public boolean authenticatesBy(Predicate<ConfigSection<?>> configured) {
     return authenticates && (claimed.isEmpty() || claimed.stream().anyMatch(configured));

@@ -247,6 +247,26 @@ final class HostedPlugin {
     }
   }
 
+  /** Fails it if it would start with such a configuration and says that it cannot run here. */
+  void checkEnvironment(Predicate<ConfigSection<?>> configured) {
+    if (!is(PluginState.DECLARED)
+        || (unit.manifest().startWhenConfigured() && !declaration.configuredBy(configured))) {
+      return;
+    }
+    try {
+      await(
+          control.begin(
+              "checkEnvironment",
+              () -> {
+                entry.checkEnvironment();
+                return null;
+              }),
+          environment.deadlines().start());
+    } catch (PluginCallFailed e) {
+      fail(e.getMessage());
+    }
+  }
+
   /** Says where it finds its options when it reads them next. */
   void readOptionsFrom(ConfigSections.Source source) {
     options = source;

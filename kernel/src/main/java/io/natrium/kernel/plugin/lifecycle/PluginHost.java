@@ -172,6 +172,11 @@ public final class PluginHost implements AutoCloseable {
     return phase(() -> phases.resolve(table.all(), plugin -> true));
   }
 
+  /** Fails the plugins that such a configuration would start and that cannot run in this JVM. */
+  public List<PluginHandle> checkEnvironment(Predicate<ConfigSection<?>> configured) {
+    return phase(() -> table.all().forEach(plugin -> plugin.checkEnvironment(configured)));
+  }
+
   /** Starts the plugins in order. Called once, after the configuration was read. */
   public List<PluginHandle> startAll(KernelServices kernel) {
     return phase(

@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.lifecycle;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,6 +11,8 @@ import io.natrium.kernel.ReloadException;
 import io.natrium.kernel.ServerStartException;
 import io.natrium.kernel.config.ConfigRejectedException;
 import io.natrium.kernel.plugin.PluginResult;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerPlugin;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -190,5 +193,26 @@ class RefusedPluginTest {
     auth().manifest("Natrium-Java", "99").write(directory, "a.jar");
 
     assertTrue(refusal(SECURED + ", optional_plugins: [auth-basic]").contains("Java 99"));
+  }
+
+  @Test
+  void shouldFailATestForAPluginThatWouldStartAndCannotRunHere() {
+    ServerPlugin needy =
+        new ServerPlugin() {
+          @Override
+          public void checkEnvironment() {
+            throw new NoClassDefFoundError("some/Library");
+          }
+
+          @Override
+          public void start(PluginContext context) {}
+        };
+
+    String message =
+        assertThrows(ServerStartException.class, server("").plugin("needy", needy)::test)
+            .getMessage();
+
+    assertTrue(message.contains("needy") && message.contains("some/Library"), message);
+    assertDoesNotThrow(server("").pluginWhenConfigured("needy", needy)::test);
   }
 }

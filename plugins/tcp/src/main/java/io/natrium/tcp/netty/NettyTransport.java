@@ -15,4 +15,24 @@ public interface NettyTransport extends TransportProvider {
 
   /** The TLS contexts, made once per spec. Thread: any. */
   TlsContexts tlsContexts();
+
+  /**
+   * Checks that a plugin which builds on this one finds the same Netty, with its HTTP codec.
+   *
+   * @param httpPackage the codec's package as that plugin names it; relocation rewrites such texts
+   * @throws IllegalStateException if it does not
+   */
+  static void requireHttpCodec(String httpPackage) {
+    String own = "io.netty.handler.codec.http";
+    if (!own.equals(httpPackage)) {
+      throw new IllegalStateException(
+          "natrium-embedded contains this plugin, built for its private Netty; remove the plugin's own jar from the class path");
+    }
+    try {
+      Class.forName(own + ".HttpRequestDecoder", false, NettyTransport.class.getClassLoader());
+    } catch (ClassNotFoundException missing) {
+      throw new IllegalStateException(
+          "it needs io.netty:netty-codec-http beside the plugin tcp", missing);
+    }
+  }
 }
