@@ -21,13 +21,6 @@
     <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-tcp</artifactId>
-      <exclusions>
-        <!-- for websocket only -->
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-codec-http</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
@@ -40,6 +33,15 @@
     <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-jetstream</artifactId>
+    </dependency>
+    <!-- So that they are built first; the archive takes the jars that contain their libraries. -->
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-monitoring</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-mqtt</artifactId>
     </dependency>
   </dependencies>
 

@@ -68,6 +68,18 @@
       <outputDirectory>.</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>../../plugins/monitoring/target/natrium-plugin-monitoring-${project.version}-plugin.jar</source>
+      <outputDirectory>lib</outputDirectory>
+      <destName>natrium-plugin-monitoring-${project.version}.jar</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>../../plugins/mqtt/target/natrium-plugin-mqtt-${project.version}-plugin.jar</source>
+      <outputDirectory>optional</outputDirectory>
+      <destName>natrium-plugin-mqtt-${project.version}.jar</destName>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <dependencySets>
     <dependencySet>

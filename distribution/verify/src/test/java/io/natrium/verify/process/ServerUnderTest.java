@@ -31,8 +31,14 @@ public final class ServerUnderTest implements AutoCloseable {
   /** With options for its JVM, separated by blanks. */
   public ServerUnderTest(Path directory, String options, List<String> arguments)
       throws IOException {
+    this(script(), directory, options, arguments);
+  }
+
+  /** A process of another installation. */
+  ServerUnderTest(Path script, Path directory, String options, List<String> arguments)
+      throws IOException {
     List<String> command = new ArrayList<>();
-    command.add(script().toString());
+    command.add(script.toString());
     command.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.directory(directory.toFile());
