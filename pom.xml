@@ -59,6 +59,7 @@
     <module>distribution/edge</module>
     <module>distribution/bom</module>
     <module>distribution/embedded</module>
+    <module>distribution/embedded-jetstream</module>
     <module>distribution/testcontainers</module>
     <module>distribution/spring-boot</module>
     <module>distribution/junit</module>
@@ -234,6 +235,11 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-embedded-jetstream</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

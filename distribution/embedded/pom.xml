@@ -10,7 +10,7 @@
   </parent>
   <artifactId>natrium-embedded</artifactId>
   <name>Natrium embedded</name>
-  <description>A server for applications: the kernel, and the TCP and WebSocket listeners with a Netty of their own</description>
+  <description>A server for applications: the kernel, and the TCP, WebSocket and monitoring listeners with a Netty of their own</description>
 
   <properties>
     <!-- That of Spring Boot 3, to test beside. -->
@@ -36,6 +36,12 @@
       <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-websocket</artifactId>
     </dependency>
+    <!-- In the jar too, with its libraries. Optional, so that the modules of this build get it from there alone. -->
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-monitoring</artifactId>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>
@@ -55,6 +61,10 @@
           <classpathDependencyExcludes>
             <classpathDependencyExclude>io.natrium:natrium-plugin-tcp</classpathDependencyExclude>
             <classpathDependencyExclude>io.natrium:natrium-plugin-websocket</classpathDependencyExclude>
+            <classpathDependencyExclude>io.natrium:natrium-plugin-monitoring</classpathDependencyExclude>
+            <classpathDependencyExclude>io.prometheus:*</classpathDependencyExclude>
+            <classpathDependencyExclude>at.favre.lib:*</classpathDependencyExclude>
+            <classpathDependencyExclude>org.webjars.npm:*</classpathDependencyExclude>
             <classpathDependencyExclude>io.netty:*</classpathDependencyExclude>
           </classpathDependencyExcludes>
           <additionalClasspathDependencies>
@@ -87,6 +97,16 @@
                   <Natrium-Start>configured</Natrium-Start>
                 </manifestEntries>
               </manifestSection>
+              <manifestSection>
+                <name>io/natrium/monitoring/</name>
+                <manifestEntries>
+                  <Plugin-Id>monitoring</Plugin-Id>
+                  <Plugin-Version>${project.version}</Plugin-Version>
+                  <Plugin-Class>io.natrium.monitoring.MonitoringPlugin</Plugin-Class>
+                  <Plugin-Dependencies>tcp</Plugin-Dependencies>
+                  <Natrium-Start>configured</Natrium-Start>
+                </manifestEntries>
+              </manifestSection>
             </manifestSections>
           </archive>
         </configuration>
@@ -108,7 +128,11 @@
                 <includes>
                   <include>io.natrium:natrium-plugin-tcp</include>
                   <include>io.natrium:natrium-plugin-websocket</include>
+                  <include>io.natrium:natrium-plugin-monitoring</include>
                   <include>io.netty:*</include>
+                  <include>io.prometheus:*</include>
+                  <include>at.favre.lib:*</include>
+                  <include>org.webjars.npm:*</include>
                 </includes>
               </artifactSet>
               <relocations>
@@ -121,12 +145,28 @@
                   <pattern>META-INF/native/libnetty_</pattern>
                   <shadedPattern>META-INF/native/libio_natrium_embedded_netty_</shadedPattern>
                 </relocation>
+                <!-- An application may have other versions of these, and a web framework would serve the webjars. -->
+                <relocation>
+                  <pattern>io.prometheus</pattern>
+                  <shadedPattern>io.natrium.embedded.io.prometheus</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>at.favre</pattern>
+                  <shadedPattern>io.natrium.embedded.at.favre</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>META-INF/resources/webjars</pattern>
+                  <shadedPattern>io/natrium/embedded/webjars</shadedPattern>
+                </relocation>
               </relocations>
               <filters>
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>META-INF/INDEX.LIST</exclude>
+                    <exclude>META-INF/*.SF</exclude>
+                    <exclude>META-INF/*.RSA</exclude>
+                    <exclude>META-INF/*.DSA</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
@@ -146,6 +186,28 @@
                   <excludes>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                   </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.prometheus:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>at.favre.lib:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>org.webjars.npm:*</artifact>
+                  <includes>
+                    <include>**/LICENSE</include>
+                    <include>**/preact.min.umd.js</include>
+                    <include>**/hooks.umd.js</include>
+                    <include>**/uPlot.iife.min.js</include>
+                    <include>**/uPlot.min.css</include>
+                  </includes>
                 </filter>
               </filters>
               <transformers>

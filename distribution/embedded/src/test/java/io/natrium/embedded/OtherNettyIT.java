@@ -11,8 +11,11 @@ import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +53,32 @@ class OtherNettyIT {
         assertEquals("MSG a 1 5", in.readLine());
       }
       assertTrue(greeting(server.ports().of("websocket").get(0)).startsWith("INFO "));
+    }
+  }
+
+  @Test
+  void servesHealthMetricsAndTheDashboard() throws Exception {
+    NatsServer.Builder builder =
+        NatsServer.builder().configText(CONFIG + ", http_port: -1").classPathPlugins();
+    try (NatsServer server = builder.build().start()) {
+      URI root = URI.create(server.ports().of("monitoring").get(0) + '/');
+      HttpClient http = HttpClient.newHttpClient();
+      for (var page :
+          Map.of(
+                  "healthz",
+                  "\"ok\"",
+                  "metrics",
+                  "jvm_memory_used_bytes",
+                  "dashboard/uplot.css",
+                  ".uplot")
+              .entrySet()) {
+        String body =
+            http.send(
+                    HttpRequest.newBuilder(root.resolve(page.getKey())).build(),
+                    HttpResponse.BodyHandlers.ofString())
+                .body();
+        assertTrue(body.contains(page.getValue()), body);
+      }
     }
   }
 

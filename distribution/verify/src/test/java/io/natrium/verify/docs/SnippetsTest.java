@@ -19,6 +19,7 @@ import io.natrium.opentelemetry.OpenTelemetryPlugin;
 import io.natrium.quotas.QuotasPlugin;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.websocket.WebsocketPlugin;
+import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -53,13 +54,17 @@ class SnippetsTest {
           "io.natrium.spi",
           "io.natrium.tcp",
           "io.natrium.jetstream",
+          "io.natrium.embedded.jetstream",
           "io.natrium.junit",
           "io.natrium.junit.contract",
           "org.junit.jupiter.api",
           "com.example.hello",
           "static java.nio.charset.StandardCharsets",
           "static org.junit.jupiter.api.Assertions");
-  private static final String TEMPLATE = "../examples/hello-plugin/src/main/java";
+  private static final String SOURCES =
+      "../examples/hello-plugin/src/main/java"
+          + File.pathSeparator
+          + "../embedded-jetstream/src/main/java";
   private static final String CLIENT =
       "import io.nats.client.Connection; import io.nats.client.Nats; import io.nats.client.api.*;";
 
@@ -100,8 +105,7 @@ class SnippetsTest {
     JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
     StringWriter errors = new StringWriter();
     try (StandardJavaFileManager files = javac.getStandardFileManager(null, null, UTF_8)) {
-      List<String> options =
-          List.of("-proc:none", "-sourcepath", TEMPLATE, "-d", folder.toString());
+      List<String> options = List.of("-proc:none", "-sourcepath", SOURCES, "-d", folder.toString());
       var units = files.getJavaFileObjectsFromPaths(sources);
       assertTrue(javac.getTask(errors, files, null, options, null, units).call(), errors::toString);
     }
@@ -147,7 +151,7 @@ class SnippetsTest {
             .map(file -> "io.natrium.spi." + file.getParent().getFileName());
     return Stream.concat(PACKAGES.stream(), spi)
         .map(name -> "import " + name + ".*;")
-        .collect(joining());
+        .collect(joining("", "import io.natrium.spi.json.JsonOut;", ""));
   }
 
   private static String asClass(String name, String java) {
