@@ -11,7 +11,6 @@ import io.natrium.kernel.account.Traffic;
 import io.natrium.kernel.auth.AuthCoordinator;
 import io.natrium.kernel.config.ConfigCheck;
 import io.natrium.kernel.config.ConfigOrigin;
-import io.natrium.kernel.config.ConfigRejectedException;
 import io.natrium.kernel.config.LoadedConfig;
 import io.natrium.kernel.config.ReloadOutcome;
 import io.natrium.kernel.inproc.InProcessConnection;
@@ -42,9 +41,7 @@ import io.natrium.kernel.session.SessionEnvironment;
 import io.natrium.kernel.transport.TransportRegistry;
 import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.account.ConfiguredUsers;
-import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problem;
-import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.monitor.SystemEvents;
@@ -221,7 +218,7 @@ public final class Conductor {
     try {
       LoadedConfig tested = configuration.test(plugins::providers);
       configuration.requireOptional(tested, plugins.refused());
-      setup.options().ifPresent(Conductor::refuseWrong);
+      setup.options().ifPresent(Configuration::refuseWrong);
       refuseFailed(plugins.test());
       refuseFailed(plugins.checkEnvironment(tested.reading()::configures));
       if (setup.listening()) {
@@ -251,7 +248,7 @@ public final class Conductor {
     plugins.discover();
     plugins.declare();
     ServerOptions read = configuration.load();
-    setup.options().ifPresent(Conductor::refuseWrong);
+    setup.options().ifPresent(Configuration::refuseWrong);
     current.apply(setup.options().orElse(read));
     connections.closed().remember(current.options().limits().maxClosedClients());
     configuration.operators().ifPresent(accountControl::operatedBy);
@@ -337,15 +334,6 @@ public final class Conductor {
             monitoring,
             new LeavingSessions(connections));
     refuseFailed(plugins.startAll(services));
-  }
-
-  /** Refuses options in Java that a configuration file could not contain either. */
-  private static void refuseWrong(ServerOptions given) {
-    Problems problems = new Problems();
-    given.validate().forEach(wrong -> problems.error(Position.none(), wrong));
-    if (problems.hasErrors()) {
-      throw new ConfigRejectedException(problems);
-    }
   }
 
   private static void refuseFailed(List<PluginHandle> all) {

@@ -24,7 +24,9 @@ import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.spi.account.OperatorMode;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
+import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problem;
+import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.wire.Quoted;
@@ -101,6 +103,15 @@ final class Configuration implements ConfigSections {
   LoadedConfig test(Function<Class<?>, Set<String>> providers) {
     registry.providers(providers);
     return loader.test(origin);
+  }
+
+  /** Refuses options in Java that a configuration file could not contain either. */
+  static void refuseWrong(ServerOptions given) {
+    Problems problems = new Problems();
+    given.validate().forEach(wrong -> problems.error(Position.none(), wrong));
+    if (problems.hasErrors()) {
+      throw new ConfigRejectedException(problems);
+    }
   }
 
   /** Ends a start or a test for a refused plugin jar, which may be the server's only guard. */
