@@ -1,15 +1,16 @@
-"""Responders with an underscore in their name, and behind a proxy, are asked. Needs openssl."""
+"""Responders with an underscore in their name, and behind a proxy, are asked; certificates guard the dashboard too. Needs openssl."""
 
 import base64
 import ssl
 import subprocess
 import tempfile
 import threading
+from http.client import HTTPSConnection
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from urllib.parse import unquote
 
-from peer import Client, Server, check, done
+from peer import Client, Server, check, done, free_port
 
 folder = Path(tempfile.mkdtemp(prefix="case-"))
 asked: list[tuple[str, str]] = []
@@ -39,12 +40,16 @@ class Responder(BaseHTTPRequestHandler):
         pass
 
 
-def admits(port: int, name: str) -> bool:
+def showing(name: str) -> ssl.SSLContext:
     tls = ssl.create_default_context(cafile=folder / "ca.pem")
     tls.verify_flags &= ~ssl.VERIFY_X509_STRICT
     tls.load_cert_chain(folder / f"{name}.pem", folder / f"{name}.key")
+    return tls
+
+
+def admits(port: int, name: str) -> bool:
     try:
-        Client(port, tls=tls, timeout=20).flush()
+        Client(port, tls=showing(name), timeout=20).flush()
     except (OSError, EOFError):
         return False
     return True
@@ -77,4 +82,13 @@ for way, proxy in (("directly", ""), ("through a proxy", f"a:b@my_proxy:{web.ser
         check(f"{way}: a revoked one does not", not admits(server.port, "revoked"))
         seen = [(path.startswith(responder), login) for path, login in asked]
         check(f"{way}: both are asked for", seen == [(True, "Basic YTpi") if proxy else (False, "")] * 2, seen)
+
+MAPPED = CONFIG.replace("verify: true, timeout", "verify_and_map: true, timeout").replace("verify: true, ca_", "verify: false, ca_")
+(folder / "log").unlink()
+HTTPS = free_port()
+USERS = 'authorization { users: [{user: "CN=good"}] }\n'
+with Server(f"{MAPPED}{USERS}https_port: {HTTPS}\nmonitoring {{ verify: true }}", folder=str(folder)):
+    dashboard = HTTPSConnection("localhost", HTTPS, context=showing("good"), timeout=20)
+    dashboard.request("GET", "/dashboard/client", headers={"Origin": f"https://localhost:{HTTPS}"})
+    check("the dashboard is no way around verify_and_map", b"user from the certificate" in dashboard.getresponse().read())
 done()
