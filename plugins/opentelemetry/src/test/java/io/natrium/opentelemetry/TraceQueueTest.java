@@ -23,7 +23,7 @@ class TraceQueueTest {
     assertTrue(queue.offer(trace("QUIET")));
     assertTrue(queue.bytes() <= 10_000);
     while (queue.bytes() > 0) {
-      queue.poll().orElseThrow();
+      assertTrue(queue.poll().isPresent());
     }
     assertTrue(queue.hasRoom("BUSY"));
   }
