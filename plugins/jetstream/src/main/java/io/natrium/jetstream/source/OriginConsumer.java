@@ -210,8 +210,8 @@ final class OriginConsumer {
       LOG.warn(
           "Stream {} cannot copy {}: {}; over a leaf node, check that its user is allowed that subject",
           copying.config().name(),
-          origin.source().name(),
-          what);
+          escaped(origin.source().name()),
+          escaped(what));
     }
   }
 
@@ -268,7 +268,7 @@ final class OriginConsumer {
     if (code == ErrorCode.CONSUMER_STREAM_IDENTITY_MISMATCH.number()) {
       LOG.warn(
           "{}, which stream {} copies, was created anew",
-          origin.source().name(),
+          escaped(origin.source().name()),
           copying.config().name());
       copier.createdAnew();
       askAt(now);
@@ -377,13 +377,19 @@ final class OriginConsumer {
     askAt(shard.now() + SOON);
   }
 
+  /** Tenants and other servers write these texts, and an embedder's log may not escape them. */
+  private static String escaped(String text) {
+    byte[] bytes = text.getBytes(UTF_8);
+    return Quoted.escaped(bytes, 0, bytes.length);
+  }
+
   private void fail(ApiError why, long now) {
     if (++failures == TOLD) {
       LOG.warn(
           "Stream {} cannot copy {}: {}",
           copying.config().name(),
-          origin.source().name(),
-          why.description());
+          escaped(origin.source().name()),
+          escaped(why.description()));
     }
     error = why;
     disconnect();
