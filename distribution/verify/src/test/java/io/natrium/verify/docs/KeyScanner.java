@@ -116,7 +116,9 @@ final class KeyScanner extends TreeScanner<Void, Void> {
     boolean onBlock = dot < 0 ? !type.isEmpty() : blocks.contains(select.substring(0, dot));
     boolean withBlock = tree.getArguments().stream().map(Tree::toString).anyMatch(blocks::contains);
     boolean withRoot = tree.getArguments().stream().map(Tree::toString).anyMatch("root"::equals);
-    if (!withRoot
+    if (name.equals("authorizationTimeout") && onBlock || select.equals("LinkAccess.timeout")) {
+      keys.add(new Key(reader, method, List.of("timeout"), "duration"));
+    } else if (!withRoot
         && (onBlock || withBlock || select.equals("key.equals"))
         && !name.matches(MENTIONS)) {
       Stream<? extends Tree> arguments = tree.getArguments().stream();

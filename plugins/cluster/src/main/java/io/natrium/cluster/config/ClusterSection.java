@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Reads {@code cluster}. Thread: the reader of the configuration. */
 public final class ClusterSection implements ConfigSection<ClusterOptions> {
@@ -139,26 +141,22 @@ public final class ClusterSection implements ConfigSection<ClusterOptions> {
 
   /** A user's rule may name a queue group. A route's is only matched against subjects. */
   private static void checkExports(ConfigFields block, Permissions permissions) {
+    Position position = block.positionOf("permissions", "authorization");
+    Consumer<String> warn = text -> block.problems().warning(position, text);
     permissions
         .subscribe()
         .ifPresent(
             rules -> {
-              checkExports(block, "allow", rules.allow().orElse(List.of()));
-              checkExports(block, "deny", rules.deny());
+              invalid("allow", rules.allow().orElse(List.of())).forEach(warn);
+              invalid("deny", rules.deny()).forEach(warn);
             });
   }
 
-  private static void checkExports(ConfigFields block, String list, List<String> subjects) {
-    for (String subject : subjects) {
-      if (!Subjects.isValid(subject)) {
-        String text = "cluster export %s: subject %s is not a valid subject";
-        block
-            .problems()
-            .warning(
-                block.positionOf("permissions", "authorization"),
-                text.formatted(list, Quoted.of(subject)));
-      }
-    }
+  private static Stream<String> invalid(String list, List<String> subjects) {
+    String text = "cluster export %s: subject %s is not a valid subject";
+    return subjects.stream()
+        .filter(subject -> !Subjects.isValid(subject))
+        .map(subject -> text.formatted(list, Quoted.of(subject)));
   }
 
   private static int poolSize(ConfigFields block) {
