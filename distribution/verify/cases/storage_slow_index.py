@@ -89,4 +89,14 @@ collect(waiting)
 check("the consumer delivers", [numbered(each)["seq"] for each in slow.take(deliveries)] == [1001])
 check("the limit holds", js.state("LIMIT")["first_seq"] == 2, js.state("LIMIT"))
 check("the rollup has removed its subject", js.state("ROLLUP")["messages"] == 2001, js.state("ROLLUP"))
+
+cluster.jetstream = "file_shards: 8"  # the cache of each holds the index of one chunk
+js = restart()
+js.stream("LONG", subjects=["LONG.*"])
+for _ in range(300):
+    js.fill_stream("LONG.a", 500)
+    js.fill_stream("LONG.b", 500)
+js = restart()
+answer = js.ask("$JS.API.CONSUMER.CREATE.LONG", {"stream_name": "LONG", "config": {**counting, "filter_subject": "LONG.a", "opt_start_seq": 150_001}}, None, 20)
+check("a count over more chunks than the cache holds ends", answer.get("num_pending") == 75_000, problem(answer) or answer.get("num_pending"))
 done()

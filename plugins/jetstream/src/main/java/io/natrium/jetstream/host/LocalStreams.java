@@ -274,12 +274,17 @@ final class LocalStreams implements AccountStreams {
   /** Writes the batches of a plan, each in a later round, then a last record. Sums the results. */
   private CompletionStage<Long> removeInBatches(Place place, RemovalPlan plan, Change last) {
     CompletableFuture<Long> result = new CompletableFuture<>();
-    nextBatch(place, plan, last, 0, result);
+    nextBatch(place, plan, last, true, 0, result);
     return result;
   }
 
   private void nextBatch(
-      Place place, RemovalPlan plan, Change last, long removed, CompletableFuture<Long> result) {
+      Place place,
+      RemovalPlan plan,
+      Change last,
+      boolean isFirst,
+      long removed,
+      CompletableFuture<Long> result) {
     Stream stream = place.stream();
     boolean[] isLast = {false};
     withLoads(
@@ -289,7 +294,12 @@ final class LocalStreams implements AccountStreams {
               LongStream.Builder batch = LongStream.builder();
               isLast[0] = !plan.next(batch);
               long[] sequences = batch.build().toArray();
-              if (!isLast[0] && sequences.length == 0 && !stream.messages().loadIndex(whenLoaded)) {
+              // The first batch is always written: its result says that earlier records are
+              // applied.
+              if (!isFirst
+                  && !isLast[0]
+                  && sequences.length == 0
+                  && !stream.messages().loadIndex(whenLoaded)) {
                 return null;
               }
               Change remove =
@@ -303,7 +313,7 @@ final class LocalStreams implements AccountStreams {
               } else if (isLast[0]) {
                 result.complete(removed + count);
               } else {
-                nextBatch(place, plan, last, removed + count, result);
+                nextBatch(place, plan, last, false, removed + count, result);
               }
             });
   }

@@ -21,7 +21,7 @@ final class ScanningCount implements MessageCount {
   private long last;
   private long value;
 
-  /** Takes subjects that have messages, some before the sequence and some not. */
+  /** Takes subjects that have messages. */
   ScanningCount(MessageSearch search, SubjectSet subjects, long from) {
     this.search = search;
     this.subjects = subjects;
@@ -45,17 +45,29 @@ final class ScanningCount implements MessageCount {
 
   @Override
   public boolean advance(long maxSteps) {
-    if (next <= last && maxSteps > 0) {
-      search.pages().mayWait(maxSteps == Long.MAX_VALUE);
-      try {
-        scanTo(next + Math.min(last - next, maxSteps));
-      } catch (PagedOut stopped) {
-        return false;
-      } finally {
-        search.pages().mayWait(true);
+    long to = next + Math.min(last - next, maxSteps);
+    search.pages().mayWait(maxSteps == Long.MAX_VALUE);
+    try {
+      while (next <= last && maxSteps > 0 && next <= to) {
+        to = tryScanTo(to);
       }
+    } finally {
+      search.pages().mayWait(true);
     }
     return next > last;
+  }
+
+  /**
+   * Scans up to a sequence and returns it, or returns a lower one that may need no disk. The cache
+   * need not hold all chunks of a scan at once, so what is resident has to be counted first.
+   */
+  private long tryScanTo(long to) {
+    try {
+      scanTo(to);
+      return to;
+    } catch (PagedOut stopped) {
+      return Math.min(to, stopped.first()) - 1;
+    }
   }
 
   private void scanTo(long to) {

@@ -3,6 +3,7 @@ package io.natrium.jetstream.messages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.index.MessageIndex;
+import io.natrium.jetstream.index.PagedOut;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.SubjectPattern;
 import io.natrium.jetstream.index.SubjectSet;
@@ -205,10 +206,15 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
 
   /** Begins to count likewise. */
   MessageCount beginCount(long from, long last, long streamCount, long maxSteps) {
-    long count = count(from, last, streamCount, maxSteps);
-    if (count >= 0) {
-      return MessageCount.of(count);
+    try {
+      long count = count(from, last, streamCount, maxSteps);
+      return count >= 0 ? MessageCount.of(count) : beginScan(from);
+    } catch (PagedOut stopped) {
+      return beginScan(from);
     }
+  }
+
+  private MessageCount beginScan(long from) {
     SubjectSet chosen = new SubjectSet(subjects.end());
     forEach(
         subject -> {
