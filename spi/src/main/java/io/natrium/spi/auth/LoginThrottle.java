@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  * <p>Its logins wait before they are checked. Right ones wait too, or a guesser would take a
  * missing answer for a refusal. Credentials that have worked from the address never wait. Only so
  * many logins can wait; beyond that, users who have just failed are refused unchecked, and the
- * others are checked at once. Thread: any.
+ * others are checked at once until too many of these have failed too. Thread: any.
  */
 @Stable
 public final class LoginThrottle {
@@ -61,10 +61,14 @@ public final class LoginThrottle {
   private enum Turn {
     NOW,
     LATER,
+    OVERFLOW,
     NEVER
   }
 
   private final FailureRate failures;
+
+  /** Of logins that could not wait. A guesser chooses the user, which a token's check ignores. */
+  private final FailureRate overflowFailures;
 
   // guarded by this; the sets hold digests, the oldest first
   private final Set<Long> goodCredentials = new LinkedHashSet<>();
@@ -79,6 +83,7 @@ public final class LoginThrottle {
    */
   public LoginThrottle(IntSupplier perSecond, LongSupplier nanoTime) {
     failures = new FailureRate(perSecond, nanoTime);
+    overflowFailures = new FailureRate(perSecond, nanoTime);
   }
 
   /** Has a client checked when it is its turn. A login that waits is checked on the loop. */
@@ -124,11 +129,11 @@ public final class LoginThrottle {
     long user = digest(network + '\0' + attempt.user());
     long credentials = digest(user + "\0" + attempt.secret());
     Turn turn = failures.isExceeded(address) ? turn(network, user, credentials) : Turn.NOW;
-    if (turn == Turn.NEVER) {
+    if (turn == Turn.NEVER || turn == Turn.OVERFLOW && overflowFailures.isExceeded(address)) {
       return CompletableFuture.completedFuture(refusal);
     }
     CompletionStage<T> checked =
-        turn == Turn.NOW
+        turn != Turn.LATER
             ? check.get()
             : CompletableFuture.runAsync(() -> endWait(network), delayed)
                 .thenCompose(waited -> check.get());
@@ -138,6 +143,9 @@ public final class LoginThrottle {
             remember(goodCredentials, credentials);
           } else {
             failures.add(address);
+            if (turn == Turn.OVERFLOW) {
+              overflowFailures.add(address);
+            }
             remember(failedUsers, user);
           }
           return verdict;
@@ -150,7 +158,7 @@ public final class LoginThrottle {
     }
     if (waiting >= MAX_WAITING
         || waitingByAddress.getOrDefault(network, 0) >= MAX_WAITING_PER_ADDRESS) {
-      return failedUsers.contains(user) ? Turn.NEVER : Turn.NOW;
+      return failedUsers.contains(user) ? Turn.NEVER : Turn.OVERFLOW;
     }
     waiting++;
     waitingByAddress.merge(network, 1, Integer::sum);

@@ -80,4 +80,14 @@ class LoginThrottleTest {
     guess(SHARED, 1000);
     assertEquals(1000, checks);
   }
+
+  @Test
+  void boundsGuessesThatNameAnotherUserEachTime() {
+    login(SHARED, "app", "right");
+    for (int i = 0; i < 10_000; i++) {
+      login(SHARED, "user" + i, "guess" + i);
+    }
+    assertEquals(1 + 51 + 51, checks);
+    assertTrue(login(SHARED, "app", "right").getNow(false), "it has logged in before");
+  }
 }
