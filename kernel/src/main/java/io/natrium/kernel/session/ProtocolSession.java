@@ -303,6 +303,11 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
     }
 
     @Override
+    public String tokenIssuer() {
+      return session.authorization().grant().token().issuer();
+    }
+
+    @Override
     public String tokenName() {
       return session.authorization().grant().token().name();
     }

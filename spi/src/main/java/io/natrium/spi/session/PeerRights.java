@@ -27,6 +27,11 @@ public interface PeerRights {
     return "";
   }
 
+  /** The key that has signed that JWT, empty if there is none. */
+  default String tokenIssuer() {
+    return "";
+  }
+
   /** The number by which monitoring and the log know the connection. */
   default long connectionId() {
     return 0;

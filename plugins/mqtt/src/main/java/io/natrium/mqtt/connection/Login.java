@@ -213,7 +213,9 @@ final class Login implements Occupant {
 
   private SessionOwner owner() {
     PeerRights rights = connection.session().rights();
-    return new SessionOwner(user(), rights.tokenName(), isConfigured(user()), !rights.hasUser());
+    String name =
+        rights.tokenName().isEmpty() ? "" : rights.tokenIssuer() + ' ' + rights.tokenName();
+    return new SessionOwner(user(), name, isConfigured(user()), !rights.hasUser());
   }
 
   private boolean isConfigured(String user) {

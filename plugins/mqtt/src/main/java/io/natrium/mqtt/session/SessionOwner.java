@@ -8,7 +8,7 @@ import java.util.function.Predicate;
  * The user to whom a session belongs. Immutable.
  *
  * @param user its name or public key, empty if the client had no user
- * @param tokenName the name in its JWT, which outlasts a new key; empty for none
+ * @param tokenName the issuer and the name of its JWT, which outlast a new key; empty for none
  * @param configured whether it was a user of the configuration file
  * @param anonymous whether no login has proven the name, as without passwords or with a token
  */
