@@ -20,7 +20,7 @@ final class UnknownSettings {
   /** Those of the start script and the build, and Kubernetes' links to a Service named natrium. */
   private static final Pattern OTHER_VARIABLES =
       Pattern.compile(
-          "NATRIUM_((JAVA|CACHE|TRAIN|ARG|JS|LINT|TEST)(_.*)?|VERBOSE|OUTBOUND_MIB|CGROUP_ROOT|JDK"
+          "NATRIUM_((JAVA|CACHE|TRAIN|ARG|JS|LINT|TEST)(_.*)?|VERBOSE|LOCALE|OUTBOUND_MIB|CGROUP_ROOT|JDK"
               + "|JMODS|HOME|VERSION|NODE|CHROMIUM|STORE_KEY"
               + "|(.*_)?(SERVICE_(HOST|PORT.*)|PORT_\\d+_(TCP|UDP).*))");
 

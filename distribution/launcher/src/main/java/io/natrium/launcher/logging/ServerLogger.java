@@ -33,6 +33,7 @@ final class ServerLogger extends LegacyAbstractLogger {
         name.startsWith("io.natrium.") || name.equals("io.natrium") || name.startsWith("natrium.");
     this.isRecord =
         name.startsWith("io.natrium.shared.log.")
+            || name.equals("natrium.jetstream")
             || name.startsWith("io.natrium.kernel.conductor.");
     this.isChatty = name.startsWith("io.microraft.");
   }
