@@ -21,7 +21,7 @@ public final class ChroniclePlugin implements ServerPlugin {
   public void checkEnvironment() {
     if (!isOpen("java.lang.reflect") || !isOpen("sun.nio.ch")) {
       throw new IllegalStateException(
-          "the server was started without the JVM options of this plugin; restart it, or remove"
+          "the server was started without the JVM options of this plugin; restart it (on the edge build, with the lines of store-chronicle.jvmargs in conf/jvm.options), or remove"
               + " the plugin: JetStream then uses plain files");
     }
   }

@@ -292,7 +292,8 @@ class StreamRecoveryTest {
       StreamMessages messages = stream.messages();
       messages.read(messages.firstSequence(), record); // the API loads it for its exact time
       all.append(stream.info(false, 0, List.of())).append('\n');
-      all.append(SubjectPage.of(messages.subjects(">"), 0, 1000, 1 << 20)).append('\n');
+      SubjectPage.of(messages.subjects(">"), 0, 1000, 1 << 20)
+          .forEach((subject, count) -> all.append(subject).append('=').append(count).append('\n'));
       StoredMessages.Filter every = messages.choice(List.of());
       for (long at = messages.next(0, every); at != 0; at = messages.next(at + 1, every)) {
         messages.read(at, record);
