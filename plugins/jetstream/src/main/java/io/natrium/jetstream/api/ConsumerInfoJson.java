@@ -49,27 +49,25 @@ final class ConsumerInfoJson {
 
   /** Writes the fields of a consumer that was created or changed. */
   void writeChanged(ConsumerInfo info, JsonOut out) {
-    write(info, shown(info.config().metadata()), out);
+    write(info, shown(info.config().metadata()), "", out);
   }
 
   /** Writes the fields of a consumer, and what it waits for. */
   void write(ConsumerInfo info, JsonOut out) {
-    write(info, shown(withWaitsFor(info)), out);
-    out.optional("waits_for", waitsFor(info));
+    write(info, shown(withWaitsFor(info)), waitsFor(info), out);
   }
 
   /** Writes a consumer as an element of a list. */
   void writeElement(ConsumerInfo info, boolean configured, JsonOut out) {
     out.beginObject();
     Map<String, String> metadata = withWaitsFor(info);
-    write(info, configured ? metadata : null, out);
-    out.optional("waits_for", waitsFor(info));
+    write(info, configured ? metadata : null, waitsFor(info), out);
     out.endObject();
   }
 
   /** Writes a consumer as an element of a list, with its description for a configuration. */
   void writeBrief(ConsumerInfo info, JsonOut out) {
-    write(info, null, out.beginObject());
+    write(info, null, "", out.beginObject());
     String description = info.config().description();
     if (description.codePointCount(0, description.length()) > MAX_BRIEF_DESCRIPTION) {
       description =
@@ -93,15 +91,17 @@ final class ConsumerInfoJson {
   }
 
   /** Leaves the configuration out where there is no metadata for it. */
-  private void write(ConsumerInfo info, Map<String, String> metadata, JsonOut out) {
+  private void write(
+      ConsumerInfo info, Map<String, String> metadata, String waitsFor, JsonOut out) {
     out.name("stream_name").value(info.stream()).name("name").value(info.name());
     out.name("created").value(info.created().toString());
     if (metadata != null) {
       ConsumerConfig config = info.config().toBuilder().metadata(metadata).build();
       ConsumerConfigJson.write(config, out.name("config"));
     }
-    position(info.delivered(), out.name("delivered"));
-    position(info.ackFloor(), out.name("ack_floor"));
+    // Not at the top level, where the strict mode of the Python client rejects unknown fields.
+    position(info.delivered(), out.name("delivered")).optional("waits_for", waitsFor).endObject();
+    position(info.ackFloor(), out.name("ack_floor")).endObject();
     out.name("num_ack_pending").value(info.ackPending());
     out.name("num_redelivered").value(info.redelivered());
     out.name("num_waiting").value(info.waiting());
@@ -120,11 +120,12 @@ final class ConsumerInfoJson {
     }
   }
 
-  private static void position(ConsumerInfo.Position position, JsonOut out) {
+  /** Leaves the object open. */
+  private static JsonOut position(ConsumerInfo.Position position, JsonOut out) {
     out.beginObject().name("consumer_seq").value(position.consumerSeq());
     out.name("stream_seq").value(position.streamSeq());
     position.lastActive().ifPresent(time -> out.name("last_active").value(time.toString()));
-    out.endObject();
+    return out;
   }
 
   private static void group(ConsumerInfo.Group group, JsonOut out) {

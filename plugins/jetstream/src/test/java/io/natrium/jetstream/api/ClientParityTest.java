@@ -332,14 +332,15 @@ class ClientParityTest {
   void waitsForCanBeKeptOutOfTheConfig() {
     publish(1);
     consumer("'durable_name':'C'");
-    assertEquals("a pull request", info().text("waits_for"));
+    assertEquals("a pull request", info().object("delivered").text("waits_for"));
+    assertEquals("", info().text("waits_for"), "strict clients reject unknown fields there");
     assertTrue(info().object("config").object("metadata").has("natrium.waits_for"));
     stop();
     start("waits_for_in_config: false");
     publish(1);
     JsonObject created = consumer("'durable_name':'C'").object("config");
     JsonObject listed = api("CONSUMER.LIST.S", "").objects("consumers").get(0);
-    assertEquals("a pull request", listed.text("waits_for"));
+    assertEquals("a pull request", listed.object("delivered").text("waits_for"));
     assertFalse(listed.object("config").object("metadata").has("natrium.waits_for"));
     assertEquals(created.members(), info().object("config").members());
   }
