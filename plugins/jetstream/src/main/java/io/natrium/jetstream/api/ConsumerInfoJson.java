@@ -54,14 +54,14 @@ final class ConsumerInfoJson {
 
   /** Writes the fields of a consumer, and what it waits for. */
   void write(ConsumerInfo info, JsonOut out) {
-    write(info, shown(withWaitsFor(info)), waitsFor(info), out);
+    write(info, shown(withWaitsFor(info)), outsideConfig(info), out);
   }
 
   /** Writes a consumer as an element of a list. */
   void writeElement(ConsumerInfo info, boolean configured, JsonOut out) {
     out.beginObject();
     Map<String, String> metadata = withWaitsFor(info);
-    write(info, configured ? metadata : null, waitsFor(info), out);
+    write(info, configured ? metadata : null, outsideConfig(info), out);
     out.endObject();
   }
 
@@ -79,6 +79,11 @@ final class ConsumerInfoJson {
   /** A consumer without messages needs no reason, and clients compare it with what they created. */
   private static String waitsFor(ConsumerInfo info) {
     return info.pending() > 0 || info.ackPending() > 0 ? info.waitsFor() : "";
+  }
+
+  /** By default the info has the same fields as that of the older servers in a cluster. */
+  private String outsideConfig(ConsumerInfo info) {
+    return options.get().waitsForInConfig() ? "" : waitsFor(info);
   }
 
   private Map<String, String> withWaitsFor(ConsumerInfo info) {

@@ -332,7 +332,7 @@ class ClientParityTest {
   void waitsForCanBeKeptOutOfTheConfig() {
     publish(1);
     consumer("'durable_name':'C'");
-    assertEquals("a pull request", info().object("delivered").text("waits_for"));
+    assertEquals("", info().object("delivered").text("waits_for"));
     assertEquals("", info().text("waits_for"), "strict clients reject unknown fields there");
     assertTrue(info().object("config").object("metadata").has("natrium.waits_for"));
     stop();
