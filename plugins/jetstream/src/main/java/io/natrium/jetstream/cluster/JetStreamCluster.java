@@ -1,6 +1,7 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.advisory.Advisories;
+import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.Versions;
@@ -186,6 +187,7 @@ public final class JetStreamCluster {
         profile.get().tags(),
         Versions.LEVEL,
         Peer.PROTOCOL,
+        Feature.supported(),
         node.local().room(Storage.MEMORY),
         node.local().room(Storage.FILE),
         part,
@@ -277,6 +279,17 @@ public final class JetStreamCluster {
     StreamConfig counted =
         config.toBuilder().numReplicas(Math.max(1, config.numReplicas())).build();
     return new Placer(node).place(id, counted, node.peers().own().cluster()).peers().get(0);
+  }
+
+  /**
+   * Why a stream cannot use a feature yet; empty if all its replicas support it, also those that it
+   * is getting. Thread: any.
+   */
+  public Optional<String> obstacle(StreamId id, Feature feature) {
+    return node.state().stream(id)
+        .map(stream -> node.obstacle(stream.peers(), feature))
+        .orElseGet(
+            () -> Optional.of(feature.key() + " needs the replicas of the stream to be known"));
   }
 
   /** If an operator has removed this server, the id of one that answers its clients. */

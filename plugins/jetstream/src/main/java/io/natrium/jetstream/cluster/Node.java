@@ -1,5 +1,6 @@
 package io.natrium.jetstream.cluster;
 
+import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.KnownServer;
@@ -13,6 +14,7 @@ import io.natrium.jetstream.peer.PeerCalls;
 import io.natrium.jetstream.peer.Peers;
 import io.natrium.jetstream.replica.Replicas;
 import io.natrium.shared.raft.ConsensusGroup;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -84,6 +86,24 @@ record Node(
         .map(Peer::name)
         .or(() -> state().server(peer).map(KnownServer::name))
         .orElse("Server name unknown at this time (peerID: " + peer + ")");
+  }
+
+  /** False also for a server that has not been heard since this one started. */
+  boolean supports(String peer, Feature feature) {
+    return peers.get(peer).filter(heard -> heard.supports(feature)).isPresent();
+  }
+
+  /** Why a stream on these servers cannot use a feature; empty if it can. Thread: any. */
+  Optional<String> obstacle(List<String> servers, Feature feature) {
+    return servers.stream()
+        .filter(peer -> !supports(peer, feature))
+        .findFirst()
+        .map(
+            peer ->
+                feature.key()
+                    + " needs the support of all replicas, and server "
+                    + nameOf(peer)
+                    + (peers.get(peer).isPresent() ? " runs an older release" : " is offline"));
   }
 
   /** Whether a server is online and not about to stop. */

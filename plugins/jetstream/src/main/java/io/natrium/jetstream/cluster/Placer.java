@@ -1,6 +1,7 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.Versions;
@@ -70,8 +71,9 @@ final class Placer {
   }
 
   private List<Candidate> candidates(StreamId placed, StreamConfig config) {
+    List<Feature> features = Feature.usedBy(config);
     return node.state().members().stream()
-        .map(server -> candidate(server, placed, config.storage()))
+        .map(server -> candidate(server, placed, config.storage(), features))
         .toList();
   }
 
@@ -85,7 +87,8 @@ final class Placer {
                     >= config.maxBytes());
   }
 
-  private Candidate candidate(KnownServer server, StreamId placed, Storage kind) {
+  private Candidate candidate(
+      KnownServer server, StreamId placed, Storage kind, List<Feature> features) {
     String id = server.id();
     List<StreamConfig> others = others(id, placed);
     Peer.Room room = room(id, kind);
@@ -97,7 +100,8 @@ final class Placer {
         node.peers().get(id).map(Peer::level).orElse(Versions.LEVEL),
         Math.max(0, room.most() - Math.max(room.used(), reserved(others, kind))),
         others.size(),
-        (int) others.stream().filter(other -> other.numReplicas() > 1).count());
+        (int) others.stream().filter(other -> other.numReplicas() > 1).count(),
+        features.stream().allMatch(feature -> node.supports(id, feature)));
   }
 
   /** A server that has not been heard yet is taken to be like this one. */

@@ -2,6 +2,7 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.ConfiguredStreams;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
@@ -140,6 +141,12 @@ final class StreamPlanner {
         stream.peers().stream()
             .flatMap(peer -> node.peers().get(peer).stream())
             .anyMatch(peer -> peer.level() < level));
+    for (Feature feature : Feature.usedBy(config)) {
+      if (!Feature.usedBy(old).contains(feature)) {
+        Optional<String> obstacle = node.obstacle(stream.peers(), feature);
+        ErrorCode.STREAM_INVALID_CONFIG.when(obstacle.isPresent(), obstacle.orElse(""));
+      }
+    }
     return relocate(stream, config, arguments.text("leader")).with(config);
   }
 

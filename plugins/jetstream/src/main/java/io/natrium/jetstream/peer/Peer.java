@@ -1,5 +1,6 @@
 package io.natrium.jetstream.peer;
 
+import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
@@ -17,6 +18,7 @@ import java.util.Locale;
  * @param tags its {@code server_tags} in lower case
  * @param level its level of the API
  * @param protocol which calls and meta records it knows; see {@link #PROTOCOL}
+ * @param features the keys of the {@link Feature}s that it supports
  * @param memory its room for streams in memory
  * @param storage its room for streams in files
  * @param meta its part in the meta group
@@ -30,6 +32,7 @@ public record Peer(
     List<String> tags,
     int level,
     int protocol,
+    List<String> features,
     Room memory,
     Room storage,
     Meta meta,
@@ -60,6 +63,7 @@ public record Peer(
       String group, boolean mayFound, boolean isUsed, long discarded, long durablesSince) {}
 
   public Peer {
+    features = List.copyOf(features);
     tags = tags.stream().map(tag -> tag.toLowerCase(Locale.ROOT)).toList();
   }
 
@@ -75,6 +79,10 @@ public record Peer(
 
   public Room room(Storage kind) {
     return kind == Storage.MEMORY ? memory : storage;
+  }
+
+  public boolean supports(Feature feature) {
+    return features.contains(feature.key());
   }
 
   public boolean hasTag(String tag) {
@@ -95,6 +103,7 @@ public record Peer(
     out.optional("group", meta.group()).optional("may_found", meta.mayFound());
     out.optional("used", meta.isUsed()).optional("discarded", meta.discarded());
     out.name("protocol").value(protocol).optional("durables_since", meta.durablesSince());
+    out.optional("features", features);
     return out.optional("leaving", isLeaving).endObject().bytes();
   }
 
@@ -107,6 +116,7 @@ public record Peer(
         beat.texts("tags"),
         (int) beat.number("level"),
         (int) beat.number("protocol"),
+        beat.texts("features"),
         new Room(beat.number("max_memory"), beat.number("memory")),
         new Room(beat.number("max_storage"), beat.number("storage")),
         new Meta(

@@ -13,6 +13,7 @@ import java.util.Locale;
  * @param free bytes that are neither used nor reserved, in the storage of the stream
  * @param streams how many streams it has
  * @param replicated how many of them have several replicas
+ * @param hasFeatures whether it is known to support the features that the stream uses
  */
 public record Candidate(
     String id,
@@ -22,7 +23,8 @@ public record Candidate(
     int level,
     long free,
     int streams,
-    int replicated) {
+    int replicated,
+    boolean hasFeatures) {
 
   public Candidate {
     tags = List.copyOf(tags);

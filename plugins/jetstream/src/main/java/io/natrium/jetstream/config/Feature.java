@@ -1,0 +1,38 @@
+package io.natrium.jetstream.config;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A feature that every replica of a stream must support before it is used. Earlier releases accept
+ * its metadata key and ignore it, so servers announce the keys of their features in heartbeats.
+ */
+public enum Feature {
+  /** Consumers that keep the order of each key. */
+  ORDER_BY("natrium.order_by", false);
+
+  private final String key;
+  private final boolean isOfStream;
+
+  Feature(String key, boolean isOfStream) {
+    this.key = key;
+    this.isOfStream = isOfStream;
+  }
+
+  /** The metadata key that switches it on. */
+  public String key() {
+    return key;
+  }
+
+  /** The keys of the features of this release. */
+  public static List<String> supported() {
+    return Arrays.stream(values()).map(Feature::key).toList();
+  }
+
+  /** The features that the metadata of a stream switches on. */
+  public static List<Feature> usedBy(StreamConfig stream) {
+    return Arrays.stream(values())
+        .filter(each -> each.isOfStream && stream.metadata().containsKey(each.key))
+        .toList();
+  }
+}
