@@ -5,6 +5,7 @@ import io.natrium.jetstream.config.ConsumerConfigJson;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.JsonFields;
+import io.natrium.jetstream.config.MetadataKeys;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
@@ -19,9 +20,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Requests about consumers. Thread: any. */
 final class ConsumerEndpoints {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ConsumerEndpoints.class);
 
   private final ConsumerInfoJson json;
 
@@ -131,8 +136,15 @@ final class ConsumerEndpoints {
               if (info.isNew()) {
                 tell(call, "CREATED", "create", info.name());
               }
+              warn(call, info.name(), config);
               return out -> json.in(call.account().name()).writeChanged(info, out);
             });
+  }
+
+  private static void warn(ApiCall call, String name, ConsumerConfig config) {
+    for (String warning : MetadataKeys.CONSUMER.warnings(config.metadata())) {
+      LOG.warn("Consumer '{} > {} > {}': {}", call.account().name(), call.stream(), name, warning);
+    }
   }
 
   /** Refuses a stream that would take no dead letters, or not say that it has them. */

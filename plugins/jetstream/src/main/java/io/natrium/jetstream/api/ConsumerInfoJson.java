@@ -4,6 +4,7 @@ import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerConfigJson;
 import io.natrium.jetstream.config.JsonFields;
+import io.natrium.jetstream.config.MetadataKeys;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.consumer.ConsumerInfo;
 import io.natrium.jetstream.meta.StreamId;
@@ -105,7 +106,8 @@ final class ConsumerInfoJson {
       ConsumerConfigJson.write(config, out.name("config"));
     }
     // Not at the top level, where the strict mode of the Python client rejects unknown fields.
-    position(info.delivered(), out.name("delivered")).optional("waits_for", waitsFor).endObject();
+    position(info.delivered(), out.name("delivered")).optional("waits_for", waitsFor);
+    out.optional("warnings", MetadataKeys.CONSUMER.warnings(info.config().metadata())).endObject();
     position(info.ackFloor(), out.name("ack_floor")).endObject();
     out.name("num_ack_pending").value(info.ackPending());
     out.name("num_redelivered").value(info.redelivered());

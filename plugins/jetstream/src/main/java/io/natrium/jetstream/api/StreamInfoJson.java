@@ -2,6 +2,7 @@ package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.config.JsonFields;
+import io.natrium.jetstream.config.MetadataKeys;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.StreamSource;
@@ -145,6 +146,7 @@ final class StreamInfoJson {
     }
     StreamConfigJson.write(config, out.name("config"));
     out.name("created").value(info.created().toString());
+    out.optional("warnings", MetadataKeys.STREAM.warnings(config.metadata()));
   }
 
   /** Writes the messages of a stream. */

@@ -2,6 +2,7 @@ package io.natrium.jetstream.host;
 
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.MetadataKeys;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
@@ -39,9 +40,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The streams of one account on this server. Thread: any. */
 final class LocalStreams implements AccountStreams {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LocalStreams.class);
 
   /** For so long stream info waits for the exact time of the first message. */
   private static final long FIRST_TIME_MILLIS = 250;
@@ -80,6 +85,11 @@ final class LocalStreams implements AccountStreams {
     Place former =
         places.put(stream.name(), new Place(shard, stream, stream.config(), publishes, gets));
     bytes.heap().add(growth(former, stream.config()));
+    if (former == null || !former.config().metadata().equals(stream.config().metadata())) {
+      for (String warning : MetadataKeys.STREAM.warnings(stream.config().metadata())) {
+        LOG.warn("Stream '{} > {}': {}", account, stream.name(), warning);
+      }
+    }
   }
 
   /** Bytes of heap that a configuration takes more than that of a place, which may be null. */

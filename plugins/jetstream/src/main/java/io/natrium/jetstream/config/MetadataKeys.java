@@ -1,0 +1,82 @@
+package io.natrium.jetstream.config;
+
+import io.natrium.spi.wire.Quoted;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The metadata keys that switch on features of Natrium. Other keys with their prefix are accepted,
+ * as they always were, but a misspelt one must not go unnoticed. Thread: any.
+ */
+public enum MetadataKeys {
+  STREAM("stream", "natrium.compression natrium.direct_get natrium.versions"),
+  CONSUMER("consumer", "natrium.dead_letter natrium.look_ahead natrium.order_by natrium.waits_for");
+
+  private static final String PREFIX = "natrium.";
+  private static final int MAX_WARNINGS = 8;
+
+  /** Characters of a key that are shown and compared. */
+  private static final int MAX_LENGTH = 64;
+
+  private final String kind;
+  private final String known;
+
+  MetadataKeys(String kind, String known) {
+    this.kind = kind;
+    this.known = known;
+  }
+
+  private List<String> known() {
+    return List.of(known.split(" "));
+  }
+
+  /** One sentence for each key that has the prefix, in any case, and no effect. */
+  public List<String> warnings(Map<String, String> metadata) {
+    List<String> unknown =
+        metadata.keySet().stream()
+            .filter(key -> key.regionMatches(true, 0, PREFIX, 0, PREFIX.length()))
+            .filter(key -> !known().contains(key))
+            .sorted()
+            .toList();
+    List<String> warnings = new ArrayList<>();
+    unknown.stream().limit(MAX_WARNINGS).forEach(key -> warnings.add(warning(key)));
+    if (unknown.size() > MAX_WARNINGS) {
+      warnings.add(unknown.size() - MAX_WARNINGS + " more metadata keys are unknown");
+    }
+    return warnings;
+  }
+
+  private String warning(String key) {
+    boolean isLong = key.codePointCount(0, key.length()) > MAX_LENGTH;
+    String shown = isLong ? key.substring(0, key.offsetByCodePoints(0, MAX_LENGTH)) + "..." : key;
+    String start = "metadata key " + Quoted.of(shown);
+    MetadataKeys other = this == STREAM ? CONSUMER : STREAM;
+    if (other.known().contains(key)) {
+      return start + " has no effect on a " + kind + "; set it on a " + other.kind;
+    }
+    String folded = shown.toLowerCase(Locale.ROOT);
+    String nearest =
+        known().stream().min(Comparator.comparingInt(each -> distance(folded, each))).orElseThrow();
+    return start + " is unknown and has no effect; the nearest known key is " + Quoted.of(nearest);
+  }
+
+  /** The Levenshtein distance. */
+  private static int distance(String from, String to) {
+    int[] row = new int[to.length() + 1];
+    for (int j = 0; j < row.length; j++) {
+      row[j] = j;
+    }
+    for (int i = 0; i < from.length(); i++) {
+      int diagonal = row[0]++;
+      for (int j = 1; j < row.length; j++) {
+        int replaced = diagonal + (from.charAt(i) == to.charAt(j - 1) ? 0 : 1);
+        diagonal = row[j];
+        row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
+      }
+    }
+    return row[to.length()];
+  }
+}
