@@ -12,6 +12,9 @@ public final class IndexCache {
   /** Chunks that cannot be paged out are passed over, but not without end. */
   private static final int MAX_REFUSALS = 4;
 
+  /** A start reads half as many entries, and the deletion of a stream releases each of them. */
+  private static final int MAX_FRESH = 1 << 18;
+
   private record Resident(IndexPages pages, SealedChunk chunk, int messages) {}
 
   private static final class Queue {
@@ -55,7 +58,7 @@ public final class IndexCache {
   /** One of some caches that together take about 5 % of the heap, at 8 bytes a message. */
   public static IndexCache forHeap(int caches) {
     long heap = Runtime.getRuntime().maxMemory();
-    return new IndexCache(Math.min(heap / 1024, 1 << 20) / caches, heap / 192 / caches);
+    return new IndexCache(Math.min(heap / 1024, MAX_FRESH) / caches, heap / 192 / caches);
   }
 
   /** Whether a start should read no more entries. */
