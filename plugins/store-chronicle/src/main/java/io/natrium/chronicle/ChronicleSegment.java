@@ -67,6 +67,9 @@ final class ChronicleSegment {
   private long end;
   private long filled;
 
+  /** The offset up to which the disk was seen to have room without getting low, else 0. */
+  private long roomUntil;
+
   /** The moving average of the sizes of batches. */
   private int meanBatch;
 
@@ -185,7 +188,7 @@ final class ChronicleSegment {
   long append(ByteBuffer batch) throws IOException {
     int length = batch.remaining();
     meanBatch += (Math.min(length, SLICE) - meanBatch) / 16;
-    boolean isBulk = meanBatch >= BULK && usableSpace() >= LOW_SPACE + length;
+    boolean isBulk = meanBatch >= BULK && hasRoomForBulk(length);
     if (!isBulk) {
       fill(end + length + OWN, length);
     }
@@ -194,6 +197,14 @@ final class ChronicleSegment {
     } catch (RuntimeException | InternalError e) {
       throw new IOException("Cannot append to " + file, e);
     }
+  }
+
+  /** Asks the file system once in a megabyte, since that costs as much as a small write. */
+  private boolean hasRoomForBulk(int length) {
+    if (end + length > roomUntil) {
+      roomUntil = usableSpace() >= LOW_SPACE + length + OWN ? end + length + OWN : 0;
+    }
+    return roomUntil > 0;
   }
 
   /**

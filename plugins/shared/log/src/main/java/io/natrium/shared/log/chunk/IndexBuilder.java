@@ -15,10 +15,14 @@ final class IndexBuilder {
   /** So that nobody can choose subjects that collide. */
   private final long seed = ThreadLocalRandom.current().nextLong();
 
-  /** One more than the id of a subject, by hash; at most half full. */
-  private int[] table = new int[4];
+  /** The hash of a subject and one more than its id, by hash; at most half full. */
+  private long[] table = new long[4];
 
   private int subject = -1;
+
+  /** Whether the last two messages had the same subject, so that the next one may well have it. */
+  private boolean isRun;
+
   private int subjectBytes;
   private int count;
   private long sequence;
@@ -34,8 +38,10 @@ final class IndexBuilder {
 
   void add(long newSequence, long nanos, Message message) {
     byte[] bytes = message.buffer();
-    if (subject < 0 || !is(subject, bytes, message.subjectOffset(), message.subjectLength())) {
+    if (!isRun || !is(subject, bytes, message.subjectOffset(), message.subjectLength())) {
+      int former = subject;
       subject = idOf(bytes, message.subjectOffset(), message.subjectLength());
+      isRun = subject == former;
     }
     Headers headers = Headers.NONE;
     if (message.headerLength() > 0) {
@@ -69,14 +75,16 @@ final class IndexBuilder {
 
   private int idOf(byte[] bytes, int offset, int length) {
     int mask = table.length - 1;
-    int slot = hash(bytes, offset, length) & mask;
+    int hash = hash(bytes, offset, length);
+    int slot = hash & mask;
     for (; table[slot] != 0; slot = slot + 1 & mask) {
-      if (is(table[slot] - 1, bytes, offset, length)) {
-        return table[slot] - 1;
+      int id = (int) table[slot] - 1;
+      if (table[slot] >> Integer.SIZE == hash && is(id, bytes, offset, length)) {
+        return id;
       }
     }
     int id = subjects.add(bytes, offset, length);
-    table[slot] = id + 1;
+    table[slot] = (long) hash << Integer.SIZE | id + 1;
     subjectBytes += length;
     if (2 * subjects.size() > table.length) {
       rehash();
@@ -85,14 +93,17 @@ final class IndexBuilder {
   }
 
   private void rehash() {
-    table = new int[4 * table.length];
+    long[] former = table;
+    table = new long[4 * former.length];
     int mask = table.length - 1;
-    for (int id = 0; id < subjects.size(); id++) {
-      int slot = hash(subjects.text(), subjects.offset(id), subjects.length(id)) & mask;
-      while (table[slot] != 0) {
-        slot = slot + 1 & mask;
+    for (long entry : former) {
+      if (entry != 0) {
+        int slot = (int) (entry >> Integer.SIZE) & mask;
+        while (table[slot] != 0) {
+          slot = slot + 1 & mask;
+        }
+        table[slot] = entry;
       }
-      table[slot] = id + 1;
     }
   }
 
