@@ -43,9 +43,9 @@ def tracer(cluster, name, outcome):
 
 
 @contextlib.contextmanager
-def tampered(cluster, outcome="error=EIO"):
-    """Changes the reads of all servers that run."""
-    tracers = [subprocess.Popen([*tracer(cluster, name, outcome), "-p", str(server.process.pid)]) for name, server in cluster.running.items()]
+def tampered(cluster, outcome="error=EIO", names=None):
+    """Changes the reads of the named servers, or of all that run."""
+    tracers = [subprocess.Popen([*tracer(cluster, name, outcome), "-p", str(cluster.running[name].process.pid)]) for name in names or cluster.running]
     time.sleep(1)
     try:
         yield
@@ -55,13 +55,13 @@ def tampered(cluster, outcome="error=EIO"):
             each.wait()
 
 
-def use(js, delivered):
+def use(js, delivered, seconds=1.0):
     """What clients do during the fault. Returns the sequences that they have got and acknowledged, by stream."""
     for message in delivered:
         js.pub(message["reply"], "+ACK")
     got = {}
     for stream in ("QUEUE", "AGAIN", "LIMITS"):
-        messages = js.fetch(stream, "one", COUNT)
+        messages = js.fetch(stream, "one", COUNT, seconds)
         got[stream] = [each["seq"] for each in messages if js.ack(each)]
     answer = js.api("STREAM.MSG.GET.BACKUP", {"seq": 1}, 3)
     check("a get does not say 'not found'", not problem(answer).startswith("10037"), problem(answer))

@@ -39,7 +39,7 @@ for fault in (no_descriptors, tampered):
     cluster.stop("a")
     js = start(cluster)
     with fault(cluster):
-        got = use(js, delivered)
+        got = use(js, delivered, 1 if fault is tampered else 30)  # a pull that can be served ends with its last message
         backup = js.backup("BACKUP")
         if fault is tampered:
             check("health names the failed read", "cannot read segment" in cluster.health("a"), cluster.health("a"))

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves the entries of a stream's sealed messages between its {@link MessageIndex} and the footers
  * of their chunks. Readers ask ahead with {@link #load}; searches and removals learn what they lack
- * and {@linkplain #loadWanted load that}. Anything else that touches a paged block, such as a
- * follower that applies a removal, waits for the disk. Owner: the shard.
+ * and {@linkplain #loadWanted load that}. Anything else that touches a paged block waits for the
+ * disk. Owner: the shard.
  */
 public final class IndexPages {
 

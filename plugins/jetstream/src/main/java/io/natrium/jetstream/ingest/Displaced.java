@@ -11,14 +11,19 @@ import io.natrium.spi.session.Message;
  * Foresees which old messages a publish will remove. A record is applied at once, so their index
  * entries have to be in memory before the publish is taken. Owner: the shard.
  */
-final class Displaced {
+public final class Displaced {
 
   private Displaced() {}
 
-  /** Whether the entries are in memory. If not, the stream's {@code loadIndex} loads some. */
-  static boolean areResident(
+  /**
+   * Whether the entries are in memory. If not, the stream's {@code loadIndex} loads some.
+   *
+   * @param countAhead messages that take effect before this one, with {@code bytesAhead} bytes
+   */
+  public static boolean areResident(
       StreamMessages messages,
-      InFlight inFlight,
+      long countAhead,
+      long bytesAhead,
       StreamConfig config,
       Message publish,
       PublishHeaders headers) {
@@ -37,13 +42,13 @@ final class Displaced {
         && !messages.limits().isOldestResident(subject)) {
       return false;
     }
-    long bytes = messages.bytes() + inFlight.bytes() + messages.size(publish);
+    long bytes = messages.bytes() + bytesAhead + messages.size(publish);
     boolean isFull =
-        config.maxMsgs() > 0 && messages.count() + inFlight.count() >= config.maxMsgs()
+        config.maxMsgs() > 0 && messages.count() + countAhead >= config.maxMsgs()
             || config.maxBytes() > 0 && bytes > config.maxBytes();
     long first = messages.firstSequence();
     return !isFull
         || config.discard() != Discard.OLD
-        || pages.isResident(first) && pages.isResident(first + inFlight.count() + 1);
+        || pages.isResident(first) && pages.isResident(first + countAhead + 1);
   }
 }

@@ -125,7 +125,8 @@ public final class PublishCheck {
 
   /** Loads what the limits will remove for a publish; false if it has to wait for that. */
   public boolean loadDisplaced(Message message, PublishHeaders headers) {
-    return Displaced.areResident(messages, inFlight, config, message, headers)
+    return Displaced.areResident(
+            messages, inFlight.count(), inFlight.bytes(), config, message, headers)
         || loader.loadIndex();
   }
 

@@ -9,6 +9,7 @@ import io.natrium.jetstream.messages.Removal;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.ConsumerReplica;
+import io.natrium.jetstream.stream.IndexPrefetch;
 import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamTable;
@@ -65,6 +66,7 @@ final class StreamReplica implements ReplicatedState, Replica {
   private Stream stream;
   private ConsumerReplica consumers;
   private StreamSnapshot snapshot;
+  private IndexPrefetch prefetch;
   private Role role = Role.FOLLOWER;
   private boolean hasHandedOver;
   private long ticketsGiven;
@@ -81,6 +83,7 @@ final class StreamReplica implements ReplicatedState, Replica {
     stream = given;
     consumers = ofStream;
     snapshot = new StreamSnapshot(given, shard.table(), ofStream, shard.log());
+    prefetch = new IndexPrefetch(given);
     given.replica(this);
     group.account(given.account());
     given.messages().losses().repairBy(group);
@@ -183,6 +186,16 @@ final class StreamReplica implements ReplicatedState, Replica {
   public void prepare(Record record) {
     record.compress(
         record.type() == RecordType.MESSAGE && stream.config().compression() == Compression.S2);
+  }
+
+  @Override
+  public boolean mayNeedDisk() {
+    return stream != null && stream.messages().pages().hasPaged();
+  }
+
+  @Override
+  public boolean load(Record record, long bytesAhead, Runnable whenLoaded) {
+    return prefetch.load(record, bytesAhead, whenLoaded);
   }
 
   @Override

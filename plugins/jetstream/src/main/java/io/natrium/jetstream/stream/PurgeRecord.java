@@ -30,13 +30,19 @@ final class PurgeRecord {
     return into;
   }
 
-  /** Puts a purge into effect and gives the number of messages. */
-  static long apply(Record stored, StreamMessages messages) {
+  static AccountStreams.Purge read(Record stored) {
     Message message = stored.message();
     Packed packed = new Packed(message.buffer(), message.payloadOffset(), message.payloadLength());
-    String filter = new String(packed.getBlock(), UTF_8);
-    long before = packed.get();
-    long keep = packed.get();
+    return new AccountStreams.Purge(
+        new String(packed.getBlock(), UTF_8), packed.get(), packed.get());
+  }
+
+  /** Puts a purge into effect and gives the number of messages. */
+  static long apply(Record stored, StreamMessages messages) {
+    AccountStreams.Purge purge = read(stored);
+    String filter = purge.subject();
+    long before = purge.before();
+    long keep = purge.keep();
     if (before == 1) {
       return 0;
     }

@@ -37,6 +37,7 @@ public final class Group {
   private final String name;
   private final GroupLog log;
   private final GroupJournal journal;
+  private final FollowerCommit followerCommit;
   private final Election election;
   private final GroupHandle handle;
   private final Succession succession = new Succession(this);
@@ -76,6 +77,7 @@ public final class Group {
     this.name = name;
     log = new GroupLog(this, records);
     journal = new GroupJournal(this, log, records);
+    followerCommit = new FollowerCommit(this, log);
     election = new Election(this);
     handle = new GroupHandle(this);
   }
@@ -280,12 +282,13 @@ public final class Group {
   private Appended append(String leader, Append append) {
     if (catchUp != null || log.isPartial()) {
       engine.heartbeat(leader, append.term());
-    } else if (!journal.hasRoomFor(append.entries())) {
+    } else if (!journal.hasRoomFor(append.entries())
+        || followerCommit.isFull() && !append.entries().isEmpty()) {
       engine.heartbeat(leader, append.term());
       return new Appended(append.term(), Outcome.BUSY, 0, append.stamp());
     } else {
       long matched = engine.append(leader, append);
-      log.commit(engine.committed());
+      followerCommit.learn(engine.committed());
       if (matched >= 0) {
         Outcome stored = host.isLowOnSpace() ? Outcome.STORED_LOW_ON_SPACE : Outcome.STORED;
         return new Appended(append.term(), stored, matched, append.stamp());
@@ -333,7 +336,10 @@ public final class Group {
       return;
     }
     followRole();
-    log.commit(0);
+    if (leadership != null || catchUp != null || log.isPartial()) {
+      followerCommit.reset();
+    }
+    followerCommit.advance();
     if (catchUp != null && !catchUp.run()) {
       catchUp = null;
     }
@@ -429,6 +435,7 @@ public final class Group {
       engine.close();
       engine = null;
     }
+    followerCommit.reset();
     catchUp = null;
     host.endFetch(this);
     endLeadership();

@@ -18,6 +18,22 @@ public interface ReplicatedState {
    */
   Object apply(long index, Record record, long position);
 
+  /** Whether {@link #apply} might wait for the disk unless {@link #load} has prepared it. */
+  default boolean mayNeedDisk() {
+    return false;
+  }
+
+  /**
+   * Prepares a record that a follower is about to commit.
+   *
+   * @param bytesAhead of the entries that are not applied, including this record's
+   * @param whenLoaded runs once if this returns false; the same record comes again then
+   * @return true if there is nothing to wait for
+   */
+  default boolean load(Record record, long bytesAhead, Runnable whenLoaded) {
+    return true;
+  }
+
   /** The entries that could be applied are applied. */
   default void applied() {}
 
