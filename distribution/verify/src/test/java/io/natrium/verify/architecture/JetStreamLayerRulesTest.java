@@ -34,6 +34,7 @@ class JetStreamLayerRulesTest {
           List.of("jetstream.index"),
           List.of("jetstream.messages"),
           List.of("jetstream.ingest"),
+          List.of("jetstream.objects"),
           List.of("jetstream.stream"),
           List.of("jetstream.shard"),
           List.of(

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -207,7 +208,8 @@ final class AssignmentEndpoints {
     Assignment stream = cluster.meta().state().require(id);
     reasons.put(id.name(), "");
     Instant created = Instant.ofEpochSecond(0, stream.created());
-    return description(id, new StreamInfo(stream.config(), created, false, UNKNOWN, List.of()));
+    return description(
+        id, new StreamInfo(stream.config(), created, false, UNKNOWN, List.of(), Optional.empty()));
   }
 
   private CompletionStage<Consumer<JsonOut>> account(ApiCall call) {

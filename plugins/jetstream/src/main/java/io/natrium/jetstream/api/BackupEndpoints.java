@@ -165,7 +165,8 @@ final class BackupEndpoints {
     StreamConfig wanted = wanted(call);
     AccountStreams streams = call.served().streams();
     ErrorCode.STREAM_NAME_EXISTS_RESTORE_FAILED.when(streams.config(call.stream()).isPresent());
-    StreamConfig config = rules.apply(call).create(wanted.toBuilder().sealed(false).build(), false);
+    StreamConfig config =
+        rules.apply(call).restore(wanted.toBuilder().sealed(false).build(), false);
     ConsumerRules consumers =
         new ConsumerRules(call.options().limits(), call.served().limits(), config);
     StreamRestore restore =

@@ -10,6 +10,7 @@ import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.ConsumerInfo;
 import io.natrium.jetstream.messages.StreamInfo;
+import io.natrium.jetstream.messages.VersionCounts;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.stream.AccountStreams;
@@ -298,6 +299,7 @@ final class JetStreamDocument implements MonitorEndpoint {
       StreamConfigJson.write(stream.config(), out.name("config"));
     }
     StreamInfoJson.state(stream.state(), StreamInfoJson.Details.NONE, out);
+    stream.versions().ifPresent(counts -> versions(counts, out));
     long most = request.number("max_consumers");
     if (showsConsumers(request) && (most <= 0 || stream.state().consumers() <= most)) {
       AccountConsumers here = one.served().consumers();
@@ -307,6 +309,13 @@ final class JetStreamDocument implements MonitorEndpoint {
       }
     }
     StreamInfoJson.copied(stream, out);
+    out.endObject();
+  }
+
+  private static void versions(VersionCounts counts, JsonOut out) {
+    out.name("object_versions").beginObject().name("limit").value(counts.limit());
+    out.name("kept").value(counts.kept()).name("removed").value(counts.removed());
+    out.name("restored").value(counts.restored()).name("refused").value(counts.refused());
     out.endObject();
   }
 

@@ -146,7 +146,7 @@ final class StreamInfoJson {
     }
     StreamConfigJson.write(config, out.name("config"));
     out.name("created").value(info.created().toString());
-    out.optional("warnings", MetadataKeys.STREAM.warnings(config.metadata()));
+    out.optional("warnings", MetadataKeys.warnings(config));
   }
 
   /** Writes the messages of a stream. */

@@ -9,7 +9,10 @@ import java.util.List;
  */
 public enum Feature {
   /** Consumers that keep the order of each key. */
-  ORDER_BY("natrium.order_by", false);
+  ORDER_BY("natrium.order_by", false),
+
+  /** Object buckets that keep former versions. */
+  VERSIONS(KeptVersions.KEY, true);
 
   private final String key;
   private final boolean isOfStream;

@@ -33,6 +33,15 @@ public enum MetadataKeys {
     return List.of(known.split(" "));
   }
 
+  /** The warnings of a stream, also of a value that an earlier release stored without a check. */
+  public static List<String> warnings(StreamConfig stream) {
+    List<String> warnings = STREAM.warnings(stream.metadata());
+    if (!stream.isRestoring()) {
+      KeptVersions.problem(stream).ifPresent(why -> warnings.add(why + "; it has no effect"));
+    }
+    return warnings;
+  }
+
   /** One sentence for each key that has the prefix, in any case, and no effect. */
   public List<String> warnings(Map<String, String> metadata) {
     List<String> unknown =

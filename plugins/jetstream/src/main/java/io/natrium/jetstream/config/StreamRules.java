@@ -34,6 +34,13 @@ public record StreamRules(
    * @return the configuration with its defaults; that of the stream there is if it is the same
    */
   public StreamConfig create(StreamConfig wanted, boolean pedantic) {
+    StreamConfig config = restore(wanted, pedantic);
+    KeptVersions.check(config, streams.config(config.name()));
+    return config;
+  }
+
+  /** Checks the stream of a backup likewise. It keeps metadata that an earlier release ignored. */
+  public StreamConfig restore(StreamConfig wanted, boolean pedantic) {
     STREAM_INVALID_CONFIG.when(
         wanted.sealed(), "stream configuration for create can not be sealed");
     STREAM_INVALID_CONFIG.when(
@@ -66,6 +73,7 @@ public record StreamRules(
     StreamConfig current = streams.config(name).orElseThrow(ErrorCode.STREAM_NOT_FOUND::exception);
     ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(config.numReplicas() > 1 && reserved.isPresent());
     StreamConfig changed = StreamChange.check(current, config);
+    KeptVersions.check(changed, Optional.of(current));
     List<StreamConfig> others = others(changed);
     if (changed.numReplicas() != current.numReplicas()) {
       enterTier(changed, others);

@@ -11,6 +11,7 @@ import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.messages.Timestamp;
+import io.natrium.jetstream.objects.VersionGets;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.log.Record;
@@ -223,7 +224,8 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   private Rest get(Message message, DirectRequest request, Lane lane) {
     if (!request.lastOf().isEmpty()) {
-      return send(messages.last(request.lastOf()), message, request, lane);
+      long last = messages.last(request.lastOf());
+      return last == 0 ? sendVersions(message, request, lane) : send(last, message, request, lane);
     }
     long from = request.sequence();
     if (request.since().isPresent()) {
@@ -291,6 +293,19 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     if (sequence == 0 || !messages.readOrFail(sequence, record)) {
       return status(message, NOT_FOUND);
     }
+    return sendRecord(message, request);
+  }
+
+  /** A subject without a message may be the name of an object's versions. */
+  private Rest sendVersions(Message message, DirectRequest request, Lane lane) {
+    long made = VersionGets.last(messages, request.lastOf(), lane.wake, record);
+    if (made == StoredMessages.LOADING) {
+      return again(message);
+    }
+    return made == 0 ? status(message, NOT_FOUND) : sendRecord(message, request);
+  }
+
+  private Rest sendRecord(Message message, DirectRequest request) {
     byte[] reply = DirectAnswer.reply(message);
     reply(
         request.noHeaders()

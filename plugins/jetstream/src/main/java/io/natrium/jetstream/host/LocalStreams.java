@@ -12,6 +12,7 @@ import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.objects.VersionGets;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.CopyingStream;
@@ -86,7 +87,7 @@ final class LocalStreams implements AccountStreams {
         places.put(stream.name(), new Place(shard, stream, stream.config(), publishes, gets));
     bytes.heap().add(growth(former, stream.config()));
     if (former == null || !former.config().metadata().equals(stream.config().metadata())) {
-      for (String warning : MetadataKeys.STREAM.warnings(stream.config().metadata())) {
+      for (String warning : MetadataKeys.warnings(stream.config())) {
         LOG.warn("Stream '{} > {}': {}", account, stream.name(), warning);
       }
     }
@@ -365,17 +366,19 @@ final class LocalStreams implements AccountStreams {
   public CompletionStage<Long> purge(String name, Purge purge) {
     return with(
         name,
-        place -> {
-          if (PurgePlan.isQuick(place.stream(), purge)) {
-            return write(
-                place, (stream, ticket, now) -> stream.changes().purge(purge, ticket, now));
-          }
-          PurgePlan plan = new PurgePlan(place.stream(), purge);
-          return removeInBatches(
-              place,
-              plan,
-              (stream, ticket, now) -> stream.changes().purge(plan.rest(), ticket, now));
-        });
+        place ->
+            place.stream().versions().holds(purge.subject())
+                ? write(place, (stream, ticket, now) -> stream.changes().mark(ticket, now))
+                : place.stream().versions().purge(purge.subject(), () -> purge(place, purge)));
+  }
+
+  private CompletionStage<Long> purge(Place place, Purge purge) {
+    if (PurgePlan.isQuick(place.stream(), purge)) {
+      return write(place, (stream, ticket, now) -> stream.changes().purge(purge, ticket, now));
+    }
+    PurgePlan plan = new PurgePlan(place.stream(), purge);
+    return removeInBatches(
+        place, plan, (stream, ticket, now) -> stream.changes().purge(plan.rest(), ticket, now));
   }
 
   @Override
@@ -461,6 +464,14 @@ final class LocalStreams implements AccountStreams {
           Record record = new Record();
           StreamMessages messages = place.stream().messages();
           long sequence = find(messages, get, searched, whenLoaded);
+          if (sequence == 0) {
+            long made = VersionGets.last(messages, get.lastOf(), whenLoaded, record);
+            if (made != 0) {
+              return made == StoredMessages.LOADING
+                  ? null
+                  : CompletableFuture.completedStage(reader.apply(record));
+            }
+          }
           if (sequence == StoredMessages.LOADING || !messages.load(sequence, whenLoaded)) {
             return null;
           }

@@ -34,7 +34,7 @@ public final class Answer {
   }
 
   /** The message gets a sequence. */
-  Answer stored(long newSequence) {
+  public Answer stored(long newSequence) {
     return set(newSequence, false, null);
   }
 

@@ -27,6 +27,7 @@ import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
+import java.util.List;
 
 /**
  * Checks a publish against what the stream has and what is in flight. Changes nothing of them.
@@ -76,6 +77,7 @@ public final class PublishCheck {
   private StreamConfig config;
   private Message passed;
   private boolean isTrusted;
+  private boolean isRoomWaived;
   private long bytesWhenFull = NOT_FULL;
 
   PublishCheck(
@@ -104,6 +106,11 @@ public final class PublishCheck {
     isTrusted = trusted;
   }
 
+  /** Whether the next ones are stored in a full stream too. */
+  void waiveRoom(boolean waived) {
+    isRoomWaived = waived;
+  }
+
   public StreamHeap heap() {
     return heap;
   }
@@ -119,7 +126,8 @@ public final class PublishCheck {
     return loader.isWaiting();
   }
 
-  private boolean load(long sequence) {
+  /** Loads a message that a decision needs; false if the publish has to wait for that. */
+  public boolean load(long sequence) {
     return loads >= MAX_LOADS || loader.load(sequence);
   }
 
@@ -199,12 +207,29 @@ public final class PublishCheck {
     return error == null ? outcome : reject(answer, error);
   }
 
+  /** Checks the room for messages without headers beside the publish that has just passed. */
+  Outcome checkBeside(List<Message> others, long now, Answer answer) {
+    Message publish = passed;
+    PublishHeaders none = new PublishHeaders();
+    BatchCheck before = new BatchCheck();
+    Outcome outcome = Outcome.STORE;
+    for (int i = 0; i < others.size() && outcome == Outcome.STORE; i++) {
+      Message other = others.get(i);
+      before.add(passed, none.read(other), inFlight.next() + i, messages.size(passed));
+      passed = other;
+      ApiError error = size(other);
+      outcome = error == null ? checkRoom(none, now, before, answer) : reject(answer, error);
+    }
+    passed = publish;
+    return outcome;
+  }
+
   private Outcome checkRoom(PublishHeaders headers, long now, BatchCheck batch, Answer answer) {
     boolean addsId = headers.has(MSG_ID) && !config.duplicateWindow().isZero();
     if (addsId && heap.isFullOfIds(config.storage())) {
       return reject(answer, WINDOW_FULL);
     }
-    if (deletesKey(headers)) {
+    if (isRoomWaived || deletesKey(headers)) {
       return Outcome.STORE;
     }
     if (messages.isDiskFull() || !heap.admits(config, passed, headers, batch)) {

@@ -13,6 +13,8 @@ import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what becomes of a publish: {@link PublishCheck checks} it, and gives it a sequence.
@@ -30,6 +32,16 @@ public final class Publishing {
     WAIT
   }
 
+  /** Decides on some publishes in its own way, with the other methods of this class. */
+  public interface Rule {
+
+    /** Whether it decides on a message. Called for each one, so it must not allocate for most. */
+    boolean takes(Message message, PublishHeaders headers);
+
+    /** As {@link Publishing#decide}. It may add records that go before the message's. */
+    Outcome decide(Message message, PublishHeaders headers, long now, Record into, Answer answer);
+  }
+
   private final long stream;
   private final StreamMessages messages;
   private final SubjectIndex subjects;
@@ -39,6 +51,7 @@ public final class Publishing {
   private final Removal removal = new Removal();
   private StreamConfig config;
   private StreamListener listener = StreamListener.NOBODY;
+  private @Nullable Rule rule;
 
   public Publishing(
       long stream,
@@ -62,6 +75,10 @@ public final class Publishing {
 
   public void listener(StreamListener newListener) {
     listener = newListener;
+  }
+
+  public void rule(@Nullable Rule newRule) {
+    rule = newRule;
   }
 
   /** What is decided and not in effect yet. */
@@ -94,6 +111,10 @@ public final class Publishing {
    */
   public Outcome decide(
       Message message, PublishHeaders headers, long now, Record into, Answer answer) {
+    Rule special = rule;
+    if (special != null && special.takes(message, headers)) {
+      return special.decide(message, headers, now, into, answer);
+    }
     Outcome outcome = check.check(message, headers, now, BatchCheck.NONE, answer);
     if (outcome == Outcome.STORE) {
       long sequence = number(check.passed(), headers, now, into);
@@ -104,6 +125,35 @@ public final class Publishing {
       }
     }
     return outcome;
+  }
+
+  /**
+   * Checks a publish, and the room for messages that the server stores with it. What is to be
+   * stored of the publish is {@link PublishCheck#passed}.
+   *
+   * @param needsNoRoom whether they only replace others, so that a full stream takes them too
+   */
+  public Outcome check(
+      Message message,
+      PublishHeaders headers,
+      long now,
+      List<Message> beside,
+      boolean needsNoRoom,
+      Answer answer) {
+    check.waiveRoom(needsNoRoom);
+    try {
+      Outcome outcome = check.check(message, headers, now, BatchCheck.NONE, answer);
+      return outcome == Outcome.STORE ? check.checkBeside(beside, now, answer) : outcome;
+    } finally {
+      check.waiveRoom(false);
+    }
+  }
+
+  /** Makes a record that takes a sequence and stores nothing, so that an answer can wait for it. */
+  public long skip(long now, Record into) {
+    long sequence = inFlight.take();
+    removal.begin().add(sequence, sequence).finish(into, stream, 0, now);
+    return sequence;
   }
 
   /** Decides likewise on a message that the server itself makes. */

@@ -3,6 +3,7 @@ package io.natrium.jetstream.messages;
 import io.natrium.jetstream.config.StreamConfig;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A stream at one moment.
@@ -12,9 +13,15 @@ import java.util.List;
  * @param isNew whether this request created it
  * @param state its messages
  * @param copied the stream that it mirrors, or its sources
+ * @param versions empty unless it is a bucket with object versions
  */
 public record StreamInfo(
-    StreamConfig config, Instant created, boolean isNew, State state, List<SourceInfo> copied) {
+    StreamConfig config,
+    Instant created,
+    boolean isNew,
+    State state,
+    List<SourceInfo> copied,
+    Optional<VersionCounts> versions) {
 
   /**
    * The messages of a stream.

@@ -26,6 +26,7 @@ import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.messages.Timestamp;
+import io.natrium.jetstream.objects.ObjectVersions;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
@@ -62,6 +63,7 @@ public final class Stream implements PublishTarget {
   private final Removals removals;
   private final PublishHeaders headers = new PublishHeaders();
   private final StreamChanges changes;
+  private final ObjectVersions versions;
 
   private StreamConfig config;
   private StoredConfig<StreamConfig> storedConfig;
@@ -109,7 +111,6 @@ public final class Stream implements PublishTarget {
     storedIds = new StoredIds(number, config.storage(), log, usage);
     ids = storedIds.window();
     publishing = new Publishing(number, config, messages, ids, usage);
-
     inFlight = publishing.inFlight();
     removals = new Removals(number, log, messages, inFlight);
     changes = new StreamChanges(number, account, created, log, removals, inFlight);
@@ -118,6 +119,7 @@ public final class Stream implements PublishTarget {
     expiry = new Expiry(number, config, log, messages, publishing, ids);
     schedules = new Schedules(config, log, messages, publishing, expiry);
     schedules.read(state.schedules());
+    versions = new ObjectVersions(config, log, messages, publishing, changes::purge, expiry::wake);
     republisher = Republisher.of(config);
     found = state;
     lastId = state.lastId();
@@ -227,6 +229,10 @@ public final class Stream implements PublishTarget {
     return storedIds;
   }
 
+  public ObjectVersions versions() {
+    return versions;
+  }
+
   public Expiry expiry() {
     return expiry;
   }
@@ -294,7 +300,7 @@ public final class Stream implements PublishTarget {
     if (isDeleted || config.isRestoring()) {
       return due;
     }
-    due = Math.min(due, expiry.expire(now));
+    due = Math.min(due, Math.min(expiry.expire(now), versions.sweep(now)));
     due = Math.min(due, Math.min(ingest.expire(now), schedules.fire(now)));
     count(); // ids are forgotten without a record
     return due;
@@ -309,7 +315,7 @@ public final class Stream implements PublishTarget {
       replica.settle(sequence);
       return;
     }
-    if (displaces()) {
+    if (changes.displaces(config)) {
       // Gone ahead of its record, it would make room that a recovery does not have.
       changes.deleteMessage(sequence, false, 0, messages.lastTime());
       return;
@@ -318,13 +324,6 @@ public final class Stream implements PublishTarget {
       onSettled.accept(this);
       count();
     }
-  }
-
-  /** Whether a new message or configuration may remove an old message to keep a limit. */
-  private boolean displaces() {
-    return !config.equals(changes.upcoming())
-        || config.maxMsgsPerSubject() > 0
-        || config.discard() == Discard.OLD && (config.maxMsgs() > 0 || config.maxBytes() > 0);
   }
 
   /** Adds a record of the messages that consumers have settled since the last one. */
@@ -508,6 +507,7 @@ public final class Stream implements PublishTarget {
     ingest.configure(changed);
     expiry.configure(changed);
     schedules.configure(changed);
+    versions.configure(changed);
     if (isTighter && changed.maxMsgsPerSubject() > 0) {
       messages.limits().keepOfEach(changed.maxMsgsPerSubject());
     }
@@ -535,6 +535,7 @@ public final class Stream implements PublishTarget {
     }
     expiry.rejected();
     schedules.rejected();
+    versions.reset();
     ingest.rejected(messages.lastSequence());
   }
 
@@ -588,11 +589,8 @@ public final class Stream implements PublishTarget {
 
   /** The stream at this moment. */
   public StreamInfo info(boolean isNew, int consumers, List<SourceInfo> copied) {
-    return new StreamInfo(
-        config,
-        Instant.ofEpochSecond(created / 1_000_000_000, created % 1_000_000_000),
-        isNew,
-        messages.info(consumers),
-        copied);
+    Instant since = Instant.ofEpochSecond(0, created);
+    StreamInfo.State state = messages.info(consumers);
+    return new StreamInfo(config, since, isNew, state, copied, versions.counts());
   }
 }

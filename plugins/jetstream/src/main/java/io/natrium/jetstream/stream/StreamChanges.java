@@ -1,5 +1,6 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.InFlight;
 import io.natrium.jetstream.ingest.Removals;
@@ -43,6 +44,13 @@ public final class StreamChanges {
     return upcoming;
   }
 
+  /** Whether a new message or configuration may remove an old message to keep a limit. */
+  boolean displaces(StreamConfig config) {
+    return !config.equals(upcoming)
+        || config.maxMsgsPerSubject() > 0
+        || config.discard() == Discard.OLD && (config.maxMsgs() > 0 || config.maxBytes() > 0);
+  }
+
   /** Nothing is in flight, and this configuration is in effect. */
   void reset(StreamConfig config) {
     upcoming = config;
@@ -60,6 +68,11 @@ public final class StreamChanges {
     if (PurgeRecord.isAll(purge.subject())) {
       inFlight.skipTo(purge.before() - 1);
     }
+  }
+
+  /** Adds a record of a purge of a subject that nobody waits for. */
+  void purge(String subject, long now) {
+    purge(new AccountStreams.Purge(subject, 0, 0), 0, now);
   }
 
   /** Adds a record of a message that is deleted, whose result has the ticket. */

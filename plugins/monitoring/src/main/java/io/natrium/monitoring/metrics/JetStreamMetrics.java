@@ -79,6 +79,12 @@ final class JetStreamMetrics {
       gauges.add("stream_limit_bytes", of, stream.object("config").number("max_bytes"));
       gauges.add("stream_limit_messages", of, stream.object("config").number("max_msgs"));
     }
+    if (stream.has("object_versions")) {
+      JsonObject versions = stream.object("object_versions");
+      for (String amount : new String[] {"limit", "kept", "removed", "restored", "refused"}) {
+        gauges.add("stream_object_versions_" + amount, of, versions.number(amount));
+      }
+    }
     stream.objects("sources").forEach(source -> origin(source, "source", of));
     if (stream.has("mirror")) {
       origin(stream.object("mirror"), "mirror", of);

@@ -1,0 +1,67 @@
+package io.natrium.jetstream.objects;
+
+import io.natrium.jetstream.messages.StreamMessages;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks at the descriptions behind the last version before a leader changes any. A release without
+ * versions may have stored them. If it renamed an object, a version under the old name seems to be
+ * the only user of its chunks, and removing that would destroy the object. Owner: the shard.
+ */
+final class Takeover {
+
+  private final Bucket bucket;
+  private final VersionLog log;
+  private final List<History.Copy> renamed = new ArrayList<>();
+  private long @Nullable [] descriptions;
+  private long lastVersion;
+  private int next;
+
+  Takeover(Bucket bucket, VersionLog log) {
+    this.bucket = bucket;
+    this.log = log;
+  }
+
+  /** Goes on; false while it waits for a load. Its records are in flight when it ends. */
+  boolean run(LongPredicate load, long now) {
+    long[] sequences = descriptions;
+    if (sequences == null) {
+      StreamMessages messages = bucket.messages();
+      lastVersion = bucket.lastVersion();
+      sequences =
+          lastVersion == 0
+              ? new long[0]
+              : messages.lastPerSubject(
+                  lastVersion + 1, messages.choice(List.of(bucket.metaSubject("*"))));
+      descriptions = sequences;
+    }
+    for (; next < sequences.length; next++) {
+      if (!load.test(sequences[next])) {
+        return false;
+      }
+      History.Copy live = bucket.live(sequences[next]);
+      if (live != null && isRenamed(live.version())) {
+        renamed.add(live);
+      }
+    }
+    // All in one commit, since the next leader looks only behind the last version.
+    for (History.Copy each : renamed) {
+      log.store(log.message(each), now);
+      log.changed(each.version().name());
+    }
+    renamed.clear();
+    descriptions = new long[0];
+    return true;
+  }
+
+  private boolean isRenamed(Version live) {
+    long lastChunk = bucket.last(bucket.chunkSubject(live.nuid()));
+    return lastChunk > 0
+        && lastChunk < lastVersion
+        && bucket.references(live.nuid()) > 0
+        && bucket.versions(live.name()).stream().noneMatch(each -> each.nuid().equals(live.nuid()));
+  }
+}

@@ -1,0 +1,102 @@
+package io.natrium.jetstream.objects;
+
+import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.Subjects;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
+
+/**
+ * Answers a get of the description of {@code NAME@versions} or {@code NAME@version=N}, which is not
+ * stored. It needs no configuration, so mirrors and sealed buckets answer too. Thread: the shard.
+ */
+public final class VersionGets {
+
+  private static final String PREFIX = "$O.";
+  private static final String EMPTY_DIGEST = "SHA-256=47DEQpj8HBSa-_TImW-5JCeuQeRkm5NMpJWZG3hSuFU=";
+
+  private VersionGets() {}
+
+  /**
+   * Makes the last message of a subject that has none.
+   *
+   * @return a sequence if {@code into} has the message, 0 if there is none, or {@link
+   *     StoredMessages#LOADING} if {@code whenLoaded} will run
+   * @throws io.natrium.jetstream.config.ApiException if a message cannot be read for now
+   */
+  public static long last(
+      StreamMessages messages, String subject, Runnable whenLoaded, Record into) {
+    int end = subject.startsWith(PREFIX) ? subject.indexOf('.', PREFIX.length()) : -1;
+    if (end < 0 || !Subjects.isValidLiteral(subject)) {
+      return 0;
+    }
+    Bucket bucket = new Bucket(subject.substring(PREFIX.length(), end), messages);
+    String token = bucket.objectIn(subject);
+    VersionName name = token == null ? null : VersionName.parse(token);
+    if (name == null) {
+      return 0;
+    }
+    LongPredicate load = sequence -> messages.load(sequence, whenLoaded);
+    return switch (name.kind()) {
+      case LIST -> list(bucket, name, subject, load, into);
+      case VERSION -> version(bucket, name, subject, load, into);
+      case RESTORE -> 0;
+    };
+  }
+
+  private static long version(
+      Bucket bucket, VersionName name, String subject, LongPredicate load, Record into) {
+    Version version =
+        new History(bucket.versions(name.object()), null, null).withNumber(name.number());
+    if (version == null) {
+      return 0;
+    }
+    if (!load.test(bucket.last(bucket.subject(version)))) {
+      return StoredMessages.LOADING;
+    }
+    Description said = bucket.read(version);
+    return said == null
+        ? 0
+        : answer(version, subject, said.as(bucket.name(), name.text(), version.time()), into);
+  }
+
+  /** An empty object with a line for each version in its headers, which every client shows. */
+  private static long list(
+      Bucket bucket, VersionName name, String subject, LongPredicate load, Record into) {
+    History history = bucket.history(name.object(), load);
+    if (history == null) {
+      return StoredMessages.LOADING;
+    }
+    List<Version> whole = history.versions().stream().filter(bucket::isWhole).toList();
+    if (whole.isEmpty()) {
+      return 0;
+    }
+    List<String> lines = new ArrayList<>();
+    for (Version each : whole) {
+      Instant time = Instant.ofEpochSecond(0, each.time()).truncatedTo(ChronoUnit.SECONDS);
+      String state = each.equals(history.current()) ? "current" : "former";
+      lines.add(0, each.number() + " " + time + " " + each.size() + " " + state);
+    }
+    Version newest = whole.get(whole.size() - 1);
+    JsonOut out = new JsonOut().beginObject().name("name").value(name.text());
+    out.name("description").value("Number, time, size and state of each version, newest first");
+    out.name("headers").beginObject().name("Version").values(lines).endObject();
+    out.name("bucket").value(bucket.name()).name("nuid").value("versions");
+    out.name("size").value(0).name("chunks").value(0).name("digest").value(EMPTY_DIGEST);
+    out.name("mtime").value(Instant.ofEpochSecond(0, newest.time()).toString());
+    return answer(newest, subject, out.endObject().bytes(), into);
+  }
+
+  private static long answer(Version version, String subject, byte[] json, Record into) {
+    into.set(RecordType.MESSAGE, 0, version.number(), version.time());
+    into.with(Message.of(subject, null, null, json));
+    return version.number();
+  }
+}
