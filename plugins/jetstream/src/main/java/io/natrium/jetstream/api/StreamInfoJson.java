@@ -14,6 +14,8 @@ import io.natrium.jetstream.meta.StreamId;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.ServerIdentity;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -146,7 +148,10 @@ final class StreamInfoJson {
     }
     StreamConfigJson.write(config, out.name("config"));
     out.name("created").value(info.created().toString());
-    out.optional("warnings", MetadataKeys.warnings(config));
+    List<String> warnings = new ArrayList<>(MetadataKeys.warnings(config));
+    StreamId id = new StreamId(account, config.name());
+    groups.ifPresent(json -> warnings.addAll(json.warnings(id, info.config())));
+    out.optional("warnings", warnings);
   }
 
   /** Writes the messages of a stream. */

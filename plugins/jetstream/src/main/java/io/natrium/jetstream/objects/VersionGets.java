@@ -8,9 +8,11 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.LongPredicate;
 
 /**
@@ -21,6 +23,10 @@ public final class VersionGets {
 
   private static final String PREFIX = "$O.";
   private static final String EMPTY_DIGEST = "SHA-256=47DEQpj8HBSa-_TImW-5JCeuQeRkm5NMpJWZG3hSuFU=";
+
+  /** Of a fixed width and first in a line, because the CLI sorts the lines as text. */
+  private static final DateTimeFormatter TIME =
+      new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
   private VersionGets() {}
 
@@ -80,13 +86,13 @@ public final class VersionGets {
     }
     List<String> lines = new ArrayList<>();
     for (Version each : whole) {
-      Instant time = Instant.ofEpochSecond(0, each.time()).truncatedTo(ChronoUnit.SECONDS);
-      String state = each.equals(history.current()) ? "current" : "former";
-      lines.add(0, each.number() + " " + time + " " + each.size() + " " + state);
+      String time = TIME.format(Instant.ofEpochSecond(0, each.time()));
+      String state = each.equals(history.current()) ? " current" : " former";
+      lines.add(time + " version=" + each.number() + " size=" + each.size() + state);
     }
     Version newest = whole.get(whole.size() - 1);
     JsonOut out = new JsonOut().beginObject().name("name").value(name.text());
-    out.name("description").value("Number, time, size and state of each version, newest first");
+    out.name("description").value("The versions of the object, oldest first");
     out.name("headers").beginObject().name("Version").values(lines).endObject();
     out.name("bucket").value(bucket.name()).name("nuid").value("versions");
     out.name("size").value(0).name("chunks").value(0).name("digest").value(EMPTY_DIGEST);
