@@ -63,10 +63,13 @@ def use(where: str, client: Worker, port: int, replicas: int) -> None:
         "java": lambda *args: run("java", "-cp", jnats, os.path.join(HERE, "Versions.java"), *args),
         "python": lambda *args: run(sys.executable, os.path.join(HERE, "versions.py"), *args),
         "javascript": lambda *args: run("node", "versions.mjs", *args),
+        "javascript_batched": lambda *args: run("node", "versions.mjs", *args, "batched"),
     }
     for bucket, driver in drivers.items():
         run("nats", "--no-context", "-s", url, "object", "add", bucket, "--metadata", "natrium.versions=2",
             "--max-bucket-size", "2MiB", "--replicas", str(replicas))
+        if bucket.endswith("_batched"):
+            client.edit("OBJ_" + bucket, allow_batched=True)
         try:
             driver(url, bucket, NAME)
         except (RuntimeError, AssertionError) as failure:

@@ -62,9 +62,11 @@ def survives_kills(cluster: Cluster) -> None:
         leader = cluster.client().leader("OBJ_B")
         bucket = Bucket(cluster.client(cluster.other(leader)), "B")
         killer = threading.Timer(rng.uniform(0.5, 1), cluster.kill, [leader])
-        killer.start()
-        while killer.is_alive():
+        start = written
+        while written < start + 20 or killer.is_alive():
             written += 1
+            if written == start + 20:
+                killer.start()
             acknowledged += [written] if bucket.put("a", str(written)) else []
         kept = [int(each or 0) for each in bucket.versions("a")]
         peer.check(f"after a kill of {leader} the last four puts are whole, and no other chunk is left",

@@ -1,12 +1,12 @@
-// Object versions through the JavaScript client. Arguments: URL, bucket, object name.
+// Object versions through the JavaScript client. Arguments: URL, bucket, object name, and "batched" for fast batches.
 import assert from "node:assert/strict";
 import { Objm } from "@nats-io/obj";
 import { connect } from "@nats-io/transport-node";
 
-const [url, bucket, name] = process.argv.slice(2);
+const [url, bucket, name, mode] = process.argv.slice(2);
 const { host, username, password } = new URL(url);
 const connection = await connect({ servers: host, user: username, pass: password });
-const store = await new Objm(connection).open(bucket);
+const store = await new Objm(connection).open(bucket, { check: true, allowBatched: mode === "batched" });
 const content = (n) => new Uint8Array(100_000 * n).fill(n);
 const has = async (object, n) => assert.ok(Buffer.from(await store.getBlob(object)).equals(content(n)), object);
 const numbers = async () => (await store.info(`${name}@versions`)).headers.values("Version").map((line) => line.split(/[ =]/)[2]);
