@@ -30,7 +30,7 @@ def run(*command: str, given: bytes = b"", cwd: str = WORK) -> str:
 
 def cli(url: str, bucket: str, name: str) -> None:
     def nats(verb: str, *words: str, given: bytes = b"") -> str:
-        return run("nats", "--no-context", "-s", url, "object", verb, bucket, *words, given=given)
+        return run("nats", "--no-context", "--timeout=30s", "-s", url, "object", verb, bucket, *words, given=given)
 
     def read(what: str) -> bytes:
         nats("get", what, "--output", "out", "--force")
@@ -66,7 +66,7 @@ def use(where: str, client: Worker, port: int, replicas: int) -> None:
         "javascript_batched": lambda *args: run("node", "versions.mjs", *args, "batched"),
     }
     for bucket, driver in drivers.items():
-        run("nats", "--no-context", "-s", url, "object", "add", bucket, "--metadata", "natrium.versions=2",
+        run("nats", "--no-context", "--timeout=30s", "-s", url, "object", "add", bucket, "--metadata", "natrium.versions=2",
             "--max-bucket-size", "2MiB", "--replicas", str(replicas))
         if bucket.endswith("_batched"):
             client.edit("OBJ_" + bucket, allow_batched=True)
