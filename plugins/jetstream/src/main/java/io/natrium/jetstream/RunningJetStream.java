@@ -6,9 +6,11 @@ import io.natrium.jetstream.api.StoreDisk;
 import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.cluster.UncleanElections;
+import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.HostedConsumers;
 import io.natrium.jetstream.host.StreamHost;
+import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.migration.ImportCommand;
 import io.natrium.jetstream.options.EntitledAccounts;
 import io.natrium.jetstream.options.JetStreamOptions;
@@ -87,7 +89,7 @@ final class RunningJetStream {
         options.get().cluster().isClustered()
             ? Optional.of(new JetStreamCluster(context, profile, options, streams, accounts))
             : Optional.empty();
-    cluster.ifPresent(joined -> consumers.onDurableChange(joined.durables()::changed));
+    cluster.ifPresent(joined -> connect(consumers, joined));
     services.add(kernel.accounts().observe(streams::onAccountChanged));
     meter.onUnwritten(
         new OutOfStorage(context, () -> profile.get().cluster(), options.get().domain()));
@@ -136,6 +138,12 @@ final class RunningJetStream {
     services.add(context.monitoring().health("journal", meter));
     services.add(context.monitoring().health("shards", streams));
     services.add(api.serve(context, disk));
+  }
+
+  private static void connect(ConsumerDirectory consumers, JetStreamCluster cluster) {
+    consumers.onDurableChange(cluster.durables()::changed);
+    consumers.orderObstacles(
+        (account, stream) -> cluster.obstacle(new StreamId(account, stream), Feature.ORDER_BY));
   }
 
   /** The streams to which the consumers of an account can send dead letters. */

@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.MetadataKeys;
+import io.natrium.jetstream.config.OrderBy;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
@@ -120,6 +121,7 @@ final class ConsumerEndpoints {
     ConsumerConfig named = wanted.config().toBuilder().name(name).build();
     ConsumerConfig config = rules.check(SourcingConsumers.adapt(named, stream), wanted.pedantic());
     rules.requireTier(config);
+    OrderBy.check(config, stream);
     checkDeadLetterStream(call, config.deadLetterStream());
     AccountConsumers consumers = call.served().consumers();
     return SourcingConsumers.identify(call, config)

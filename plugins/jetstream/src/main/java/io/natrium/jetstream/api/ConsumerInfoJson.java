@@ -107,7 +107,9 @@ final class ConsumerInfoJson {
     }
     // Not at the top level, where the strict mode of the Python client rejects unknown fields.
     position(info.delivered(), out.name("delivered")).optional("waits_for", waitsFor);
-    out.optional("warnings", MetadataKeys.CONSUMER.warnings(info.config().metadata())).endObject();
+    out.optional("warnings", MetadataKeys.CONSUMER.warnings(info.config().metadata()));
+    info.order().ifPresent(order -> order(order, out.name("order_by")));
+    out.endObject();
     position(info.ackFloor(), out.name("ack_floor")).endObject();
     out.name("num_ack_pending").value(info.ackPending());
     out.name("num_redelivered").value(info.redelivered());
@@ -133,6 +135,11 @@ final class ConsumerInfoJson {
     out.name("stream_seq").value(position.streamSeq());
     position.lastActive().ifPresent(time -> out.name("last_active").value(time.toString()));
     return out;
+  }
+
+  private static void order(ConsumerInfo.Order order, JsonOut out) {
+    out.beginObject().name("in_force").value(order.isInForce()).name("held").value(order.held());
+    out.optional("look_ahead", order.lookAhead()).optional("reason", order.reason()).endObject();
   }
 
   private static void group(ConsumerInfo.Group group, JsonOut out) {

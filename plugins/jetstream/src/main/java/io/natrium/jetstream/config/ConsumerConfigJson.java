@@ -52,7 +52,12 @@ public final class ConsumerConfigJson {
 
   /** Writes a configuration as an object. */
   public static void write(ConsumerConfig config, JsonOut out) {
-    out.beginObject();
+    write(config, false, out);
+  }
+
+  /** Likewise for a record, which also says whether the order of keys is in force. */
+  public static void write(ConsumerConfig config, boolean isOrdered, JsonOut out) {
+    out.beginObject().optional(OrderBy.IN_FORCE, isOrdered);
     out.optional("durable_name", config.durableName());
     out.optional("name", config.name());
     out.optional("description", config.description());

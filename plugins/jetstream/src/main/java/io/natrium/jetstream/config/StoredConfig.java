@@ -41,13 +41,29 @@ public record StoredConfig<C>(C known, Unsupported unsupported) {
 
   /** Reads the configuration of a consumer. */
   public static StoredConfig<ConsumerConfig> ofConsumer(String json) {
-    StoredConfig<ConsumerConfig> stored = read(json, ConsumerConfigJson::read);
+    StoredConfig<ConsumerConfig> stored = read(json, StoredConfig::consumer);
+    if (stored.unsupported == null && isOrdered(stored.known, json)) {
+      // A newer release may know other kinds of keys.
+      Optional<Unsupported> unknown =
+          OrderBy.problem(stored.known).map(text -> new Unsupported(json, "unsupported - " + text));
+      return new StoredConfig<>(stored.known, unknown.orElse(null));
+    }
     if (stored.unsupported == null || JsonObject.read(json).text("ack_policy").equals("none")) {
       return stored;
     }
     // Under an unknown policy too, a delivery stays pending until a record settles it.
     return new StoredConfig<>(
         stored.known.toBuilder().ackPolicy(AckPolicy.EXPLICIT).build(), stored.unsupported);
+  }
+
+  private static ConsumerConfig consumer(JsonFields fields) {
+    fields.flag(OrderBy.IN_FORCE);
+    return ConsumerConfigJson.read(fields);
+  }
+
+  /** Whether the order of a consumer was in force when its configuration was stored. */
+  public static boolean isOrdered(ConsumerConfig config, String json) {
+    return OrderBy.isWanted(config) && JsonObject.read(json).has(OrderBy.IN_FORCE);
   }
 
   private static <C> StoredConfig<C> read(String json, Function<JsonFields, C> reader) {

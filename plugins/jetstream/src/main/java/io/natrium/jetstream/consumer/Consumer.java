@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.DeliverPolicy;
+import io.natrium.jetstream.config.OrderBy;
 import io.natrium.jetstream.config.PriorityPolicy;
 import io.natrium.jetstream.config.ReplayPolicy;
 import io.natrium.jetstream.consumer.Progress.Step;
@@ -15,6 +16,7 @@ import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One consumer: decides what is delivered to whom, and what an acknowledgement does. What has to
@@ -36,8 +38,10 @@ final class Consumer {
   }
 
   /** What became of the message whose turn it was. */
-  private enum Turn {
+  enum Turn {
     SENT,
+    /** It waits for its key, and the next one has its turn. */
+    PASSED,
     SKIPPED,
     NO_MESSAGE,
     SEARCHING,
@@ -78,6 +82,7 @@ final class Consumer {
   private Runnable onLoaded = () -> {};
   private ConsumerConfig config;
   private long pausedUntil;
+  private @Nullable KeyOrder order;
 
   /** When it looks again for heap to deliver more; never unless it lacks some. */
   private long heapDue = NEVER;
@@ -192,6 +197,17 @@ final class Consumer {
     }
   }
 
+  /** Null unless it keeps the order of keys, or still holds messages from when it did. */
+  @Nullable KeyOrder order() {
+    return order;
+  }
+
+  /** Begins anew to keep an order, or none; see {@link KeyOrder#KeyOrder}. */
+  void orderBy(@Nullable OrderBy by, @Nullable ConsumerLog log) {
+    order = by == null && pending.held() == 0 ? null : new KeyOrder(this, context, by, log);
+    state.onSettling(order == null ? null : order::onSettling);
+  }
+
   /** Until when it is paused, in ns since 1970. */
   long pausedUntil() {
     return pausedUntil;
@@ -205,6 +221,10 @@ final class Consumer {
   Outcome run(long now, int most) {
     onTime(now);
     pacing.restart();
+    Outcome unprepared = order == null ? null : order.prepare(now);
+    if (unprepared != null) {
+      return unprepared;
+    }
     for (int sent = 0; sent < most; ) {
       if (now < pausedUntil) {
         receivers.onEnd(now); // a paused consumer looks empty
@@ -214,12 +234,14 @@ final class Consumer {
         return Outcome.BLOCKED;
       }
       Turn turn = deliver(now);
-      if (turn == Turn.SENT) {
+      if (turn == Turn.SENT || turn == Turn.PASSED) {
         sent++;
       } else if (turn == Turn.SEARCHING) {
         return loader.loadIndex() ? Outcome.MORE : Outcome.BLOCKED;
       } else if (turn == Turn.NO_MESSAGE) {
-        receivers.onEnd(now);
+        if (order == null || !order.awaitLog()) {
+          receivers.onEnd(now);
+        }
         return receivers.isReady() ? Outcome.HUNGRY : Outcome.BLOCKED;
       } else if (turn == Turn.HELD && config.priorityPolicy() == PriorityPolicy.OVERFLOW) {
         return Outcome.HUNGRY; // the next message may pass the min_pending of a request
@@ -235,28 +257,26 @@ final class Consumer {
       return Turn.HELD;
     }
     long again = redeliveries.first();
-    if (again != 0) {
-      return upcoming.count() ? redeliver(again, now) : Turn.SEARCHING;
-    }
-    if (isFull()) {
+    if (again == 0 && isFull()) {
       return Turn.FULL;
     }
+    again = again == 0 && order != null ? order.ready() : again;
+    if (again != 0) {
+      return upcoming.count() ? deliverPending(again, now) : Turn.SEARCHING;
+    }
     long sequence = upcoming.first();
-    if (sequence <= 0) {
+    if (sequence <= 0 || order != null && order.isStalledAt(sequence)) {
       return sequence == Upcoming.SEARCHING ? Turn.SEARCHING : Turn.NO_MESSAGE;
     }
     if (!upcoming.count()) {
       return Turn.SEARCHING;
     }
-    long growth = COPIES * pending.growth();
+    long growth = COPIES * pending.growth() + (order == null ? 0 : order.growth());
     if ((growth > 0 || state.givenUp().size() > 0) && !hasHeap(growth)) {
       heapDue = now + HEAP_RETRY;
       return Turn.HELD;
     }
-    if (!loader.load(sequence)) {
-      return Turn.HELD;
-    }
-    ReadResult read = backoff.after(messages.read(sequence, record), now);
+    ReadResult read = read(sequence, now);
     if (read == ReadResult.FAILED) {
       return Turn.HELD;
     }
@@ -264,31 +284,36 @@ final class Consumer {
       upcoming.onLost(sequence);
       return Turn.SKIPPED;
     }
-    int bytes = send(sequence, 1, upcoming.size() - 1, now);
+    Turn blocked = order == null ? null : order.admit(sequence, record.message());
+    if (blocked != null) {
+      return blocked;
+    }
+    int bytes = send(sequence, 1, undelivered() - 1, now);
     if (bytes < 0) {
       return Turn.HELD;
     }
     state.take(Step.DELIVERED, sequence, now);
+    if (order != null) {
+      order.onAdded(sequence);
+    }
     upcoming.onDelivered();
-    redeliveries.delivered(1, now);
-    sent(bytes);
+    sent(1, bytes, now);
     if (config.ackPolicy() == AckPolicy.NONE) {
       context.settled().accept(sequence);
     }
     return Turn.SENT;
   }
 
-  private Turn redeliver(long sequence, long now) {
+  /** Delivers a message again, or one that was held for the first time. */
+  private Turn deliverPending(long sequence, long now) {
     int slot = pending.find(sequence);
-    int deliveries = pending.deliveries(slot) + 1;
-    if (config.maxDeliver() > 0 && deliveries > config.maxDeliver()) {
-      settlement.giveUp(sequence, now);
+    boolean isHeld = pending.isHeld(slot);
+    int deliveries = pending.deliveries(slot) + (isHeld ? 0 : 1);
+    if (!isHeld && !settlement.mayRedeliver(sequence, deliveries, now)
+        || order != null && order.holdsAgain(slot, sequence)) {
       return Turn.SKIPPED;
     }
-    if (!loader.load(sequence)) {
-      return Turn.HELD;
-    }
-    ReadResult read = backoff.after(messages.read(sequence, record), now);
+    ReadResult read = read(sequence, now);
     if (read == ReadResult.FAILED) {
       return Turn.HELD;
     }
@@ -296,14 +321,24 @@ final class Consumer {
       settlement.drop(slot, now);
       return Turn.SKIPPED;
     }
-    int bytes = send(sequence, deliveries, upcoming.size(), now);
+    int bytes = send(sequence, deliveries, undelivered() - (isHeld ? 1 : 0), now);
     if (bytes < 0) {
       return Turn.HELD;
     }
-    state.take(Step.REDELIVERED, sequence, now);
-    redeliveries.delivered(deliveries, now);
-    sent(bytes);
+    state.take(isHeld ? Step.EXTENDED : Step.REDELIVERED, sequence, now);
+    sent(deliveries, bytes, now);
     return Turn.SENT;
+  }
+
+  private long undelivered() {
+    return upcoming.size() + pending.held();
+  }
+
+  /** Reads into the record. After a failure, which includes a cold message, it gets a turn. */
+  ReadResult read(long sequence, long now) {
+    return backoff.holds(now) || !loader.load(sequence)
+        ? ReadResult.FAILED
+        : backoff.after(messages.read(sequence, record), now);
   }
 
   /** Sends the message that was read; gives its size, or -1 if it does not go now. */
@@ -326,7 +361,8 @@ final class Consumer {
     return bytes + reply;
   }
 
-  private void sent(int bytes) {
+  private void sent(int deliveries, int bytes, long now) {
+    redeliveries.delivered(deliveries, now);
     if (subscribers != null) {
       subscribers.delivered(bytes);
     }
@@ -335,7 +371,8 @@ final class Consumer {
   /** Bytes of heap that it takes beside its configuration. */
   long memory() {
     long delivered = pending.memory() + state.givenUp().memory() + 100L * state.dead().size();
-    return COPIES * delivered + upcoming.memory() + (requests == null ? 0 : requests.memory());
+    long ahead = upcoming.memory() + (order == null ? 0 : order.memory());
+    return COPIES * delivered + ahead + (requests == null ? 0 : requests.memory());
   }
 
   private boolean hasHeap(long more) {
@@ -347,7 +384,7 @@ final class Consumer {
   boolean isFull() {
     return config.maxAckPending() > 0
         && config.ackPolicy() != AckPolicy.NONE
-        && pending.size() >= config.maxAckPending();
+        && pending.inFlight() >= config.maxAckPending();
   }
 
   /**
@@ -364,7 +401,7 @@ final class Consumer {
           reply,
           requester,
           body,
-          upcoming.sizeOrMany() + redeliveries.size(),
+          upcoming.sizeOrMany() + redeliveries.size() + pending.held(),
           requests.size() == 0 || hasHeap(reply.length),
           now);
     }
@@ -534,7 +571,8 @@ final class Consumer {
     if (heapDue != NEVER) {
       return "acknowledgements, the heap has no room for more unacknowledged messages";
     }
-    String receiver = receivers.waitsFor();
+    String keys = order == null ? "" : order.obstacle();
+    String receiver = keys.isEmpty() ? receivers.waitsFor() : keys;
     if (!receiver.isEmpty()) {
       return receiver;
     }
@@ -547,6 +585,9 @@ final class Consumer {
     }
     if (upcoming.sizeOrMany() > 0) {
       return pacing.waitsFor();
+    }
+    if (order != null && pending.held() > 0) {
+      return order.waitsFor();
     }
     return pending.size() > 0 ? "acknowledgements, ack_wait or backoff" : "new messages";
   }

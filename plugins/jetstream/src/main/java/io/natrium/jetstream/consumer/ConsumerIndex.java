@@ -66,6 +66,7 @@ final class ConsumerIndex {
     group.members().remove(consumer);
     group.hungry().remove(consumer);
     group.full().remove(consumer);
+    group.watching().remove(consumer);
     if (group.members().isEmpty()) {
       groups.remove(group.subjects());
       if (group == everything) {

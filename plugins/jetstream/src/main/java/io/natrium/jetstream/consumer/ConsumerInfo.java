@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param pauseRemaining how long it is paused still, empty if it is not
  * @param groups its priority groups
  * @param waitsFor what has to come before it delivers, in a few words; empty if nothing has to
+ * @param order empty unless its metadata asks for the order of keys
  */
 public record ConsumerInfo(
     String stream,
@@ -40,7 +41,8 @@ public record ConsumerInfo(
     boolean pushBound,
     Optional<Duration> pauseRemaining,
     List<Group> groups,
-    String waitsFor) {
+    String waitsFor,
+    Optional<Order> order) {
 
   public ConsumerInfo {
     groups = List.copyOf(groups);
@@ -54,6 +56,15 @@ public record ConsumerInfo(
    * @param lastActive when it last changed
    */
   public record Position(long consumerSeq, long streamSeq, Optional<Instant> lastActive) {}
+
+  /**
+   * The order of keys.
+   *
+   * @param held messages that wait for their keys; they count as not delivered yet
+   * @param lookAhead how many may wait
+   * @param reason why the order is not in force
+   */
+  public record Order(boolean isInForce, int held, int lookAhead, String reason) {}
 
   /**
    * A priority group.

@@ -18,14 +18,29 @@ import java.util.Arrays;
  *
  * @param name name of the consumer
  * @param created when the consumer was created, in ns since 1970
+ * @param isOrdered whether the order of keys that its metadata asks for is in force
  */
 record ConsumerRecord(
-    String name, StoredConfig<ConsumerConfig> stored, long created, ConsumerState state) {
+    String name,
+    StoredConfig<ConsumerConfig> stored,
+    long created,
+    ConsumerState state,
+    boolean isOrdered) {
 
   private static final int VERSION = 1;
 
   ConsumerRecord(String name, ConsumerConfig config, long created, ConsumerState state) {
-    this(name, new StoredConfig<>(config, null), created, state);
+    this(name, new StoredConfig<>(config, null), created, state, false);
+  }
+
+  /** The record of a running consumer. */
+  ConsumerRecord(ScheduledConsumer each) {
+    this(
+        each.name(),
+        new StoredConfig<>(each.config(), null),
+        each.consumer().created(),
+        each.consumer().state(),
+        each.order().isOn());
   }
 
   ConsumerConfig config() {
@@ -35,16 +50,16 @@ record ConsumerRecord(
   /** Writes the payload. */
   void write(Packed into) {
     if (stored.unsupported() == null) {
-      write(json(config()), created, state, into);
+      write(json(config(), isOrdered), created, state, into);
     } else {
       write(stored.unsupported().json().getBytes(UTF_8), created, state, into);
     }
   }
 
   /** A configuration as the record has it. */
-  static byte[] json(ConsumerConfig config) {
+  static byte[] json(ConsumerConfig config, boolean isOrdered) {
     JsonOut json = new JsonOut();
-    ConsumerConfigJson.write(config, json);
+    ConsumerConfigJson.write(config, isOrdered, json);
     return json.bytes();
   }
 
@@ -81,8 +96,14 @@ record ConsumerRecord(
     Packed from = new Packed(message.buffer(), message.payloadOffset(), message.payloadLength());
     from.get(); // the version; fields are only ever added at the end
     long created = from.get();
-    StoredConfig<ConsumerConfig> config = StoredConfig.ofConsumer(from.getText());
+    String json = from.getText();
+    StoredConfig<ConsumerConfig> config = StoredConfig.ofConsumer(json);
     AckPolicy policy = config.known().ackPolicy();
-    return new ConsumerRecord(message.subject(), config, created, new ConsumerState(policy, from));
+    return new ConsumerRecord(
+        message.subject(),
+        config,
+        created,
+        new ConsumerState(policy, from),
+        StoredConfig.isOrdered(config.known(), json));
   }
 }

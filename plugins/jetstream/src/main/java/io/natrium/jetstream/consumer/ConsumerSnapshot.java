@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * A consumer as a backup has it. The fields are those of nats-server. Immutable.
  *
  * @param config its configuration, with its name
- * @param delivered its last delivery
+ * @param delivered its last delivery, or the last message that it holds for its key
  * @param floor up to where everything is acknowledged
  * @param pending the unacknowledged messages by sequence
  * @param redelivered by sequence, the deliveries after the first; a message that is here and not
@@ -60,7 +60,8 @@ public record ConsumerSnapshot(
     }
     return new ConsumerSnapshot(
         consumer.config().toBuilder().name(consumer.name()).build(),
-        new Mark(state.deliveredNumber(), state.deliveredSequence()),
+        new Mark(
+            state.deliveredNumber(), Math.max(state.deliveredSequence(), messages.lastSequence())),
         new Mark(state.floorNumber(), state.floorSequence()),
         pending,
         redelivered);

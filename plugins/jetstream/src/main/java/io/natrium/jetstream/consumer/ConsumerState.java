@@ -6,6 +6,8 @@ import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.shared.log.Packed;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a consumer delivered and what was acknowledged. It changes by {@link Progress.Step steps}
@@ -37,6 +39,11 @@ final class ConsumerState implements Progress.Player {
    */
   private long deliveredFrom;
 
+  /** Whether the numbers of the pending messages may not ascend with their sequences. */
+  private boolean isReordered;
+
+  private @Nullable LongConsumer onSettling;
+
   /** The state of a consumer that delivered nothing. */
   ConsumerState(AckPolicy policy, Start start) {
     expectsAcks = policy != AckPolicy.NONE;
@@ -64,6 +71,7 @@ final class ConsumerState implements Progress.Player {
         givenUp.add(sequence);
       }
     }
+    isReordered = pending.isReordered();
   }
 
   /** Reads a state that {@link #write} wrote. */
@@ -102,6 +110,7 @@ final class ConsumerState implements Progress.Player {
     if (from.hasMore()) {
       pulls.read(from);
     }
+    isReordered = pending.isReordered();
   }
 
   /** Writes everything. What was recorded as progress until now is part of it, and is forgotten. */
@@ -111,7 +120,7 @@ final class ConsumerState implements Progress.Player {
     into.put(deliveredNumber);
     into.put(deliveredSequence);
     into.put(deliveredAt);
-    into.put(floorNumber);
+    into.put(floorNumber());
     into.put(floorSequence);
     into.put(acknowledgedAt);
     into.put(next);
@@ -148,8 +157,17 @@ final class ConsumerState implements Progress.Player {
     pulls.write(into);
   }
 
+  /** Sets who is told before a step ends the wait for a message; null for nobody. */
+  void onSettling(@Nullable LongConsumer listener) {
+    onSettling = listener;
+  }
+
   /** Takes a step and records it. */
   void take(Progress.Step step, long sequence, long now) {
+    if (onSettling != null
+        && (step == Progress.Step.ACKNOWLEDGED || step == Progress.Step.GIVEN_UP)) {
+      onSettling.accept(sequence);
+    }
     progress.add(step, sequence, now);
     play(step, sequence, now);
   }
@@ -178,16 +196,34 @@ final class ConsumerState implements Progress.Player {
       case GIVEN_UP -> givenUp(sequence);
       case SKIPPED -> skipped(sequence);
       case DEAD -> throw new IllegalArgumentException("a dead letter has a reason");
-      case EXTENDED -> {
-        int slot = pending.find(sequence);
-        if (slot >= 0) {
-          pending.time(slot, time);
-        }
-      }
+      case EXTENDED -> extended(sequence, time);
+    }
+  }
+
+  private void extended(long sequence, long time) {
+    int slot = pending.find(sequence);
+    if (slot < 0) {
+      return;
+    }
+    if (time == PendingMessages.HELD) {
+      isReordered = true;
+      pending.hold(slot);
+    } else if (pending.isHeld(slot)) {
+      deliveredSequence = Math.max(deliveredSequence, sequence);
+      deliveredAt = time;
+      pending.release(slot, ++deliveredNumber, time);
+    } else {
+      pending.time(slot, time);
     }
   }
 
   private void delivered(long sequence, long time) {
+    if (time == PendingMessages.HELD) {
+      isReordered = true;
+      next = sequence + 1;
+      pending.add(sequence, deliveredNumber + 1, time, 1);
+      return;
+    }
     deliveredNumber++;
     deliveredSequence = sequence;
     deliveredAt = time;
@@ -210,7 +246,7 @@ final class ConsumerState implements Progress.Player {
   }
 
   private void acknowledged(long sequence, long time) {
-    acknowledgedAt = time;
+    acknowledgedAt = pending.holds(sequence) ? acknowledgedAt : time;
     if (!dead.isEmpty()) {
       dead.remove(sequence);
     }
@@ -224,6 +260,9 @@ final class ConsumerState implements Progress.Player {
     if (pending.size() == 0) {
       floorNumber = deliveredNumber;
       floorSequence = deliveredSequence;
+      isReordered = false;
+    } else if (isReordered) {
+      floorSequence = Math.max(floorSequence, Math.min(deliveredSequence, pending.sequence(0) - 1));
     } else if (number == floorNumber + 1) {
       // Not over a message that was given up, whose number is missing then.
       floorNumber = pending.number(0) - 1;
@@ -250,6 +289,10 @@ final class ConsumerState implements Progress.Player {
   private void givenUp(long sequence) {
     int slot = pending.find(sequence);
     if (slot >= 0) {
+      if (isReordered && pending.size() == 1) {
+        floorNumber = floorNumber();
+        isReordered = false;
+      }
       pending.remove(slot);
       givenUp.add(sequence);
     }
@@ -260,6 +303,7 @@ final class ConsumerState implements Progress.Player {
     pending.clear();
     givenUp.clear();
     dead = Map.of();
+    isReordered = false;
     next = first;
     deliveredFrom = Math.max(first, resume + 1);
     deliveredNumber = 0;
@@ -284,9 +328,9 @@ final class ConsumerState implements Progress.Player {
 
   /** Delivers what comes after the last message there is, though some of it was lost before. */
   void rollBack(long last) {
-    if (deliveredSequence > last) {
+    if (Math.max(deliveredSequence, pending.lastSequence()) > last) {
       next = last + 1;
-      deliveredSequence = last;
+      deliveredSequence = Math.min(deliveredSequence, last);
       floorSequence = Math.min(floorSequence, last);
     }
   }
@@ -374,7 +418,7 @@ final class ConsumerState implements Progress.Player {
     return deliveredNumber;
   }
 
-  /** Sequence of the last message that was delivered for the first time. */
+  /** The greatest sequence that was delivered. */
   long deliveredSequence() {
     return deliveredSequence;
   }
@@ -384,7 +428,7 @@ final class ConsumerState implements Progress.Player {
   }
 
   long floorNumber() {
-    return floorNumber;
+    return isReordered ? Math.min(deliveredNumber, pending.lowestNumber() - 1) : floorNumber;
   }
 
   long floorSequence() {

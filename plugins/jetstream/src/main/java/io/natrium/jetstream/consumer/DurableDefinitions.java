@@ -48,9 +48,11 @@ record DurableDefinitions(StreamConsumers consumers) {
         ConsumerConfig config = config(each);
         Start start = new Start(consumers.messages().firstSequence(), 0);
         ConsumerState state = new ConsumerState(config.ackPolicy(), start);
+        boolean isOrdered = StoredConfig.isOrdered(config, each.config());
         consumers
             .log()
-            .writeAll(consumers.add(each.name(), config, each.created(), state, now), now);
+            .writeAll(
+                consumers.add(each.name(), config, isOrdered, each.created(), state, now), now);
       }
     }
   }

@@ -25,6 +25,7 @@ final class FilterGroup {
   private final List<MessageCount> unfinished = new ArrayList<>();
   private final List<ScheduledConsumer> hungry = new ArrayList<>();
   private final List<ScheduledConsumer> full = new ArrayList<>();
+  private final List<ScheduledConsumer> watching = new ArrayList<>();
   private long stored;
   private long lastSearch;
 
@@ -113,6 +114,11 @@ final class FilterGroup {
     return full;
   }
 
+  /** Consumers that keep the order of keys, and so need to know of each removal at once. */
+  List<ScheduledConsumer> watching() {
+    return watching;
+  }
+
   /** How many messages were stored that match, since the group began. */
   long stored() {
     return stored;
@@ -160,6 +166,9 @@ final class FilterGroup {
   void onRemoved(long sequence) {
     if (!full.isEmpty()) {
       full.removeIf(each -> !each.isFullWithout(sequence));
+    }
+    for (int i = 0; i < watching.size(); i++) {
+      watching.get(i).onRemoved(sequence);
     }
     for (int i = 0; i < unfinished.size(); i++) {
       unfinished.get(i).removed(sequence);

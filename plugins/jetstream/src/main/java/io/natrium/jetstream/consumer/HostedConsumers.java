@@ -103,6 +103,7 @@ public final class HostedConsumers implements ShardConsumers {
         .durableListener()
         .ifPresent(
             listener -> consumers.onDurableChange = () -> listener.accept(stream.account(), name));
+    consumers.orderObstacle = () -> directory.orderObstacle(stream.account(), name);
     ConsumerTraffic traffic = new ConsumerTraffic(consumers, outlet);
     streams.put(
         number, new Hosted(consumers, new ConsumerSubscriptions(shard, outlet, name, traffic)));
@@ -133,10 +134,7 @@ public final class HostedConsumers implements ShardConsumers {
     log.flush(shard.now());
     for (ScheduledConsumer each : consumers.all()) {
       if (!each.config().direct()) {
-        Consumer consumer = each.consumer();
-        ConsumerRecord state =
-            new ConsumerRecord(each.name(), each.config(), consumer.created(), consumer.state());
-        stored.take(log.write(consumers.number(), state, shard.now()));
+        stored.take(log.write(consumers.number(), new ConsumerRecord(each), shard.now()));
       }
     }
     return stored;

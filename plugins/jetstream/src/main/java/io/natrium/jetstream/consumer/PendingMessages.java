@@ -8,8 +8,16 @@ import java.util.Arrays;
  * append, the oldest message is the first one, and one that is acknowledged out of order leaves a
  * hole until the ring needs its room. Takes 28 bytes for each message and nothing while there is
  * none. Owned by its consumer.
+ *
+ * <p>A message that waits for its key is here too, as one that is {@linkplain #HELD held}.
  */
 final class PendingMessages {
+
+  /**
+   * In place of the time of a message that was passed over and is not delivered yet. A release or a
+   * backup format that knows nothing of keys takes it for long overdue, and so never loses it.
+   */
+  static final long HELD = 1;
 
   private static final int SMALLEST = 16;
   private static final int KEPT = 1 << 10;
@@ -20,6 +28,11 @@ final class PendingMessages {
   private long[] numbers = {};
   private long[] times = {};
   private int[] deliveries = {};
+
+  /** The nodes of {@link KeyQueues}; empty unless the consumer has set one. */
+  private int[] nodes = {};
+
+  private int held;
   private int head;
   private int slots;
   private int size;
@@ -30,9 +43,19 @@ final class PendingMessages {
     return size;
   }
 
+  /** How many of them are held. */
+  int held() {
+    return held;
+  }
+
+  /** How many of them were delivered. */
+  int inFlight() {
+    return size - held;
+  }
+
   /** Bytes of heap that the ring takes. */
   long memory() {
-    return (long) SLOT * sequences.length;
+    return (long) SLOT * sequences.length + (long) Integer.BYTES * nodes.length;
   }
 
   /** Bytes by which the next message makes the ring grow. */
@@ -71,6 +94,84 @@ final class PendingMessages {
 
   void time(int slot, long time) {
     times[index(slot)] = time;
+  }
+
+  boolean isHeld(int slot) {
+    return time(slot) == HELD;
+  }
+
+  /** Whether a message is here and held. */
+  boolean holds(long sequence) {
+    int slot = held == 0 ? -1 : find(sequence);
+    return slot >= 0 && isHeld(slot);
+  }
+
+  /** Takes back the delivery of a message. */
+  void hold(int slot) {
+    held += isHeld(slot) ? 0 : 1;
+    time(slot, HELD);
+    queued(slot, false);
+  }
+
+  /** A message that was held is delivered. */
+  void release(int slot, long number, long time) {
+    held--;
+    time(slot, time);
+    numbers[index(slot)] = number;
+  }
+
+  int node(int slot) {
+    return nodes[index(slot)];
+  }
+
+  void node(int slot, int node) {
+    if (nodes.length == 0) {
+      nodes = new int[sequences.length];
+    }
+    nodes[index(slot)] = node;
+  }
+
+  /** The lowest number of a delivered message, {@link Long#MAX_VALUE} if there is none. */
+  long lowestNumber() {
+    long lowest = Long.MAX_VALUE;
+    for (int slot = 0; slot < slots; slot++) {
+      lowest = isHole(slot) || isHeld(slot) ? lowest : Math.min(lowest, number(slot));
+    }
+    return lowest;
+  }
+
+  /** Whether a message is held, or was delivered after one with a greater sequence. */
+  boolean isReordered() {
+    long last = 0;
+    for (int slot = 0; slot < slots; slot++) {
+      if (!isHole(slot) && (isHeld(slot) || number(slot) < last)) {
+        return true;
+      }
+      last = Math.max(last, number(slot));
+    }
+    return false;
+  }
+
+  /** The greatest sequence, 0 if there is no message. */
+  long lastSequence() {
+    return size == 0 ? 0 : sequence(slots - 1);
+  }
+
+  /** The slot of the first message from a sequence on, -1 if there is none. */
+  int slotFrom(long sequence) {
+    int low = 0;
+    for (int high = slots; low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (sequence(middle) < sequence) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    while (low < slots && isHole(low)) {
+      low++;
+    }
+    return low < slots ? low : -1;
   }
 
   int deliveries(int slot) {
@@ -142,6 +243,7 @@ final class PendingMessages {
     times[at] = time;
     deliveries[at] = count;
     size++;
+    held += time == HELD ? 1 : 0;
     redelivered += count > 1 ? 1 : 0;
   }
 
@@ -150,6 +252,7 @@ final class PendingMessages {
     int at = index(slot);
     numbers[at] = 0;
     redelivered -= (deliveries[at] & ~QUEUED) > 1 ? 1 : 0;
+    held -= times[at] == HELD ? 1 : 0;
     size--;
     if (size == 0) {
       clear();
@@ -169,6 +272,7 @@ final class PendingMessages {
     head = 0;
     slots = 0;
     size = 0;
+    held = 0;
     redelivered = 0;
     if (sequences.length > KEPT) {
       allocate(0);
@@ -181,6 +285,7 @@ final class PendingMessages {
     long[] oldNumbers = numbers;
     long[] oldTimes = times;
     int[] oldDeliveries = deliveries;
+    int[] oldNodes = nodes;
     allocate(size > room / 2 ? room * 2 : Math.max(SMALLEST, room));
     int to = 0;
     for (int slot = 0; slot < slots; slot++) {
@@ -189,6 +294,9 @@ final class PendingMessages {
         sequences[to] = oldSequences[from];
         numbers[to] = oldNumbers[from];
         times[to] = oldTimes[from];
+        if (oldNodes.length > 0) {
+          nodes[to] = oldNodes[from];
+        }
         deliveries[to++] = oldDeliveries[from];
       }
     }
@@ -201,6 +309,7 @@ final class PendingMessages {
     numbers = new long[room];
     times = new long[room];
     deliveries = new int[room];
+    nodes = nodes.length == 0 ? nodes : new int[room];
   }
 
   private int index(int slot) {

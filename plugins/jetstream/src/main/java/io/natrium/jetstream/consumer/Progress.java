@@ -13,7 +13,9 @@ final class Progress {
 
   /** What happened to a message. The order is part of the file format: add at the end. */
   enum Step {
-    /** It was delivered for the first time. */
+    /**
+     * It was delivered for the first time; at the time {@link PendingMessages#HELD}, passed over.
+     */
     DELIVERED,
     /** It was delivered again. */
     REDELIVERED,
@@ -23,7 +25,7 @@ final class Progress {
     ALL_ACKNOWLEDGED,
     /** It was delivered as often as allowed. */
     GIVEN_UP,
-    /** Its time counts from another moment. */
+    /** Its time counts from another moment. For a message that is held, this is its delivery. */
     EXTENDED,
     /** Nothing before it is there any more. */
     SKIPPED,

@@ -336,7 +336,7 @@ final class PullRequests implements Receivers {
       return true;
     }
     return (request.minPending > 0 && request.minPending <= pending + 1)
-        || (request.minAckPending > 0 && request.minAckPending <= state.pending().size());
+        || (request.minAckPending > 0 && request.minAckPending <= state.pending().inFlight());
   }
 
   private void served(PullRequest before, PullRequest request, long length, long now) {

@@ -86,6 +86,11 @@ final class Redeliveries {
     return first(queue);
   }
 
+  /** Takes the message whose turn it is out of the queue. It is not queued again. */
+  void skipFirst() {
+    queue.removeFirst();
+  }
+
   /** The sequence of a message that is not to be delivered again, 0 for none. */
   long takeSpent() {
     long sequence = first(spent);
@@ -131,7 +136,7 @@ final class Redeliveries {
     }
     long next = NEVER;
     for (int slot = 0; slot < pending.slots(); slot++) {
-      if (pending.isHole(slot) || pending.isQueued(slot)) {
+      if (pending.isHole(slot) || pending.isQueued(slot) || pending.isHeld(slot)) {
         continue;
       }
       long end = pending.time(slot) + ackWait(pending.deliveries(slot));

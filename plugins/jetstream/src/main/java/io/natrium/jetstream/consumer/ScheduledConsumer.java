@@ -25,6 +25,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   private final StreamConsumers home;
   private final Consumer consumer;
+  private final OrderSwitch order;
 
   /** Its configuration, kept because all streams wait while a checkpoint writes every consumer. */
   private byte[] json;
@@ -43,6 +44,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /** Whether it is in the list of its group of those who wait for acknowledgements. */
   private boolean full;
 
+  /** Whether it is in the list of its group of those who are told of every removal. */
+  private boolean watches;
+
   /** Whether it is in the list of those with something to write. */
   boolean changed;
 
@@ -52,6 +56,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   ScheduledConsumer(StreamConsumers home, Consumer consumer) {
     this.home = home;
     this.consumer = consumer;
+    order = new OrderSwitch(home, this);
     Runnable wake = () -> home.schedule().wake(this);
     consumer.gate().onRoom(wake);
     consumer.onLoaded(wake);
@@ -66,11 +71,12 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   }
 
   /** Follows a new configuration of the consumer. */
-  void configured(byte[] changed, HeapBudget heap) {
+  void configured(boolean isOrdered, HeapBudget heap) {
     release(heap);
     budget = heap;
-    json = changed;
-    weight = weight(changed);
+    order.set(isOrdered);
+    json = ConsumerRecord.json(config(), order.isOn());
+    weight = weight(json);
     heap.add(weight);
     count();
   }
@@ -90,6 +96,10 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     if (weight > 0) {
       counted = budget.follow(counted, consumer.memory());
     }
+  }
+
+  OrderSwitch order() {
+    return order;
   }
 
   byte[] json() {
@@ -159,12 +169,17 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     if (consumer.subscribers() != null) {
       consumer.subscribers().among(home.count());
     }
+    if (now >= order.due() && order.canBegin(now)) {
+      configured(true, budget);
+      home.log().writeAll(this, now);
+    }
     consumer.gate().holdIn(commitsDeliveries() ? home.log().held() : null);
     long before = consumer.state().deliveredNumber();
     consumer.upcoming().beginTurn();
     Outcome outcome = consumer.run(now, TURN);
     long deliveries = consumer.state().deliveredNumber() - before;
     home.schedule().spend(consumer.upcoming().endTurn() + deliveries * DELIVERY_STEPS);
+    long due = consumer.order() == null ? order.due() : endOrderedTurn(consumer.order(), now);
     count();
     long abandoned = consumer.abandonedAt(now);
     home.onChanged(this, now);
@@ -184,7 +199,27 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
       full = true;
       consumer.upcoming().group().full().add(this);
     }
-    home.schedule().runBy(this, Math.min(consumer.due(), abandoned));
+    home.schedule().runBy(this, Math.min(Math.min(consumer.due(), due), abandoned));
+  }
+
+  /** Returns when the order needs the next turn. */
+  private long endOrderedTurn(KeyOrder keys, long now) {
+    keys.endTurn(now);
+    if (keys.isOver()) {
+      order.restart();
+    } else if (!watches) {
+      watches = true;
+      consumer.upcoming().group().watching().add(this);
+    }
+    return Math.min(order.due(), keys.due());
+  }
+
+  /** Frees the key of a message that is gone. */
+  void onRemoved(long sequence) {
+    if (consumer.order() != null && consumer.onRemoved(sequence, home.latest())) {
+      home.onChanged(this, home.latest());
+      home.schedule().wake(this);
+    }
   }
 
   /** Forgets a message that is gone; gives whether it still has to wait for acknowledgements. */
@@ -205,7 +240,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
       index.remove(former, this);
       hungry = false;
       full = false;
+      watches = false;
       consumer.upcoming().join(group);
+      order.restart();
       index.add(group, this);
     }
   }
@@ -224,6 +261,9 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     ConsumerState state = consumer.state();
     PullRequests requests = consumer.requests();
     consumer.dropGone(now);
+    if (consumer.order() != null) {
+      home.schedule().wake(this); // that may have freed a key
+    }
     if (requests == null) {
       consumer.subscribers().checkInterest(now);
       home.schedule().wake(this);
@@ -242,14 +282,15 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
         config(),
         position(state.deliveredNumber(), state.deliveredSequence(), state.deliveredAt()),
         position(state.floorNumber(), state.floorSequence(), state.acknowledgedAt()),
-        state.pending().size(),
+        state.pending().inFlight(),
         config().maxDeliver() == 1 ? 0 : redelivered,
         requests == null ? 0 : requests.size(),
-        left,
+        left == Upcoming.MANY ? left : left + state.pending().held(),
         requests == null && consumer.subscribers().isActive(),
         paused > 0 ? Optional.of(Duration.ofNanos(paused)) : Optional.empty(),
         groups(),
-        consumer.waitsFor(now));
+        consumer.waitsFor(now),
+        order.info());
   }
 
   private List<ConsumerInfo.Group> groups() {

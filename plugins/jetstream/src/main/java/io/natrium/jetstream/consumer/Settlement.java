@@ -57,7 +57,7 @@ final class Settlement {
    */
   boolean acknowledge(
       Acknowledgement what, String argument, long sequence, long number, int deliveries, long now) {
-    if (sequence <= 0) {
+    if (sequence <= 0 || pending.holds(sequence)) {
       return false;
     }
     switch (what) {
@@ -181,8 +181,21 @@ final class Settlement {
     return true;
   }
 
+  /** Whether the first of the redeliveries is to go. If not, another one is the first then. */
+  boolean mayRedeliver(long sequence, int deliveries, long now) {
+    if (!state.dead().isEmpty() && state.dead().containsKey(sequence)) {
+      redeliveries.skipFirst(); // it was queued before it became a dead letter
+      return false;
+    }
+    if (config.maxDeliver() > 0 && deliveries > config.maxDeliver()) {
+      giveUp(sequence, now);
+      return false;
+    }
+    return true;
+  }
+
   /** Gives up a message that was delivered as often as allowed. */
-  void giveUp(long sequence, long now) {
+  private void giveUp(long sequence, long now) {
     if (sendsDeadLetters()) {
       deadLetters.add(sequence, DeadLetters.MAX_DELIVER, now);
     } else {
@@ -197,8 +210,11 @@ final class Settlement {
     long sequence = pending.sequence(slot);
     long number = pending.number(slot);
     int deliveries = pending.deliveries(slot);
+    boolean wasDelivered = !pending.isHeld(slot);
     state.take(Step.ACKNOWLEDGED, sequence, now);
-    context.events().terminated(consumer, sequence, number, deliveries, DELETED);
+    if (wasDelivered) {
+      context.events().terminated(consumer, sequence, number, deliveries, DELETED);
+    }
   }
 
   /** Does what is due. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +57,10 @@ final class StreamConsumers implements StreamListener {
   /** Told when a durable consumer comes, changes or goes; null without a cluster. */
   Runnable onDurableChange;
 
-  /** The same for other threads. */
+  /** Why a replica of the stream cannot keep the order of keys. */
+  Supplier<Optional<String>> orderObstacle = Optional::empty;
+
+  /** {@link #shown} for other threads. */
   private volatile int count;
 
   /**
@@ -222,13 +226,14 @@ final class StreamConsumers implements StreamListener {
     }
     workQueue.check(name, complete);
     requireRoom(complete, 0);
+    boolean isOrdered = OrderSwitch.admits(this, null, complete);
     retention.finishSweeps();
     FilterGroup group = index.group(filters(complete));
     boolean onePerSubject = config.maxMsgsPerSubject() == 1;
     Start start = Start.of(complete, messages, group.filter(), onePerSubject);
     start.requireHeap(messages, group.filter(), context.heap());
     ConsumerState state = new ConsumerState(complete.ackPolicy(), start);
-    ScheduledConsumer created = add(name, complete, now, state, now);
+    ScheduledConsumer created = add(name, complete, isOrdered, now, state, now);
     log.writeAll(created, now);
     if (created.consumer().pausedUntil() > now) {
       context.events().paused(created.consumer(), true);
@@ -273,11 +278,16 @@ final class StreamConsumers implements StreamListener {
 
   /** Adds a consumer that goes on from a state. */
   ScheduledConsumer add(
-      String name, ConsumerConfig complete, long created, ConsumerState state, long now) {
+      String name,
+      ConsumerConfig complete,
+      boolean isOrdered,
+      long created,
+      ConsumerState state,
+      long now) {
     FilterGroup group = index.group(filters(complete));
     Consumer consumer = new Consumer(context, name, complete, created, state, group, now);
     ScheduledConsumer scheduled = new ScheduledConsumer(this, consumer);
-    scheduled.configured(ConsumerRecord.json(complete), context.heap());
+    scheduled.configured(isOrdered, context.heap());
     consumers.put(name, scheduled);
     byte[] key = name.getBytes(UTF_8);
     byName.put(new ByteKey(key, 0, key.length), scheduled);
@@ -300,7 +310,13 @@ final class StreamConsumers implements StreamListener {
     record.state().rollBack(Math.max(messages.lastSequence(), record.config().optStartSeq() - 1));
     record.state().followClock(now);
     ScheduledConsumer restored =
-        add(record.name(), record.config(), record.created(), record.state(), now);
+        add(
+            record.name(),
+            record.config(),
+            record.isOrdered(),
+            record.created(),
+            record.state(),
+            now);
     restored.consumer().dropGone(tells, now);
     log.onChanged(restored, now);
   }
@@ -340,8 +356,9 @@ final class StreamConsumers implements StreamListener {
           old.priorityGroups());
     }
     requireRoom(changed, ScheduledConsumer.weight(known.json()));
-    known.configured(ConsumerRecord.json(changed), context.heap());
+    boolean isOrdered = OrderSwitch.admits(this, known, changed);
     consumer.configure(changed, now);
+    known.configured(isOrdered, context.heap());
     if (!changed.pauseUntil().equals(old.pauseUntil())) {
       context.events().paused(consumer, consumer.pausedUntil() > now);
     }
@@ -356,7 +373,7 @@ final class StreamConsumers implements StreamListener {
   }
 
   private void requireRoom(ConsumerConfig wanted, long freed) {
-    context.heap().require(ScheduledConsumer.weight(ConsumerRecord.json(wanted)) - freed);
+    context.heap().require(ScheduledConsumer.weight(ConsumerRecord.json(wanted, false)) - freed);
   }
 
   private ScheduledConsumer existing(String name) {
@@ -509,6 +526,7 @@ final class StreamConsumers implements StreamListener {
       }
     }
     consumer.reset(first);
+    known.order().restart();
     retention.sweepInterest(consumer.upcoming().group());
     log.writeAll(known, now);
     schedule.wake(known);

@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
  * Hashes with a seed, so that nobody can choose texts that fall together. Stores have them: they
  * never change. Thread: any.
  */
-final class KeyedHash {
+public final class KeyedHash {
 
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -17,7 +17,7 @@ final class KeyedHash {
 
   private KeyedHash() {}
 
-  static long of(long seed, byte[] bytes, int offset, int length) {
+  public static long of(long seed, byte[] bytes, int offset, int length) {
     return hash(seed ^ length * FACTOR, 0, FACTOR, OTHER_FACTOR, bytes, offset, length);
   }
 

@@ -167,6 +167,11 @@ public interface StoredMessages {
    */
   boolean describe(long sequence, Record into);
 
+  /** Whether {@link #describe} needs no index entries that are paged out. */
+  default boolean isIndexResident(long sequence) {
+    return true;
+  }
+
   /**
    * Whether this is a damaged replica. A reader must not skip a message then, because the next
    * leader has it.

@@ -294,6 +294,11 @@ public final class StreamMessages implements StoredMessages {
     return isThere;
   }
 
+  @Override
+  public boolean isIndexResident(long sequence) {
+    return !pages.isPagedOut(sequence);
+  }
+
   private void advance() {
     long next = count > 0 ? index.next(first) : 0;
     first = next > 0 ? next : last + 1;

@@ -124,6 +124,12 @@ final class JetStreamMetrics {
     for (String amount : new String[] {"ack_pending", "redelivered", "waiting", "pending"}) {
       gauges.add("consumer_num_" + amount, of, consumer.number("num_" + amount));
     }
+    if (delivered.has("order_by")) {
+      JsonObject order = delivered.object("order_by");
+      gauges.add("consumer_order_in_force", of, order.flag("in_force"));
+      gauges.add("consumer_order_held", of, order.number("held"));
+      gauges.add("consumer_order_look_ahead", of, order.number("look_ahead"));
+    }
   }
 
   private void last(String name, JsonObject position, JsonObject consumer, Labels labels) {
