@@ -1,0 +1,36 @@
+package io.natrium.spi.store;
+
+import io.natrium.spi.Preview;
+import java.time.Duration;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * A store that streams can name in {@code natrium.archive}, with the operator's terms. Immutable.
+ *
+ * @param accounts who may upload, with the max bytes of each, or -1 for any; {@code *} stands for
+ *     each account that is not named
+ * @param chunkSize bytes of messages that fill an object
+ * @param uploadDelay how long messages that are due may wait for an object to fill, and changes for
+ *     a manifest
+ * @param sweepInterval the time between two searches of a stream for orphaned and missing objects
+ */
+@Preview
+public record Archive(
+    ArchiveStore store,
+    Map<String, Long> accounts,
+    int chunkSize,
+    Duration uploadDelay,
+    Duration sweepInterval) {
+
+  /** Copies the accounts. */
+  public Archive {
+    accounts = Map.copyOf(accounts);
+  }
+
+  /** The max bytes of an account, -1 for any; empty if it may not upload. */
+  public OptionalLong maxBytes(String account) {
+    Long max = accounts.getOrDefault(account, accounts.get("*"));
+    return max == null ? OptionalLong.empty() : OptionalLong.of(max);
+  }
+}

@@ -1,0 +1,12 @@
+package io.natrium.spi.store;
+
+import io.natrium.spi.Preview;
+import java.util.Optional;
+
+/** The service of a plugin that offers archives to JetStream. Thread: any. */
+@Preview
+@FunctionalInterface
+public interface Archives {
+  /** The archive with a name, as it is configured now. Called for each request; must not block. */
+  Optional<Archive> find(String name);
+}
