@@ -105,6 +105,13 @@ final class BlockCache {
         .payload(head, length - head);
   }
 
+  /** Has {@link #copyOut} go on with another array, and returns the former one. */
+  byte[] exchangeCopy(byte[] other) {
+    byte[] former = copy;
+    copy = other;
+    return former;
+  }
+
   void remove(Entry entry) {
     unlink(entry);
     size -= entry.cost;

@@ -103,6 +103,7 @@ public final class JournalLog implements RecordLog {
   private Checkpoints checkpoints;
   private SegmentReads segmentReads;
   private ChunkReads chunkReads;
+  private BlockCache cache;
   private StoredBatches stored;
 
   /** What was added since the last batch was written. */
@@ -127,6 +128,7 @@ public final class JournalLog implements RecordLog {
 
   private CompletableFuture<Void> succeeded;
   private boolean isRecovered;
+  private boolean hasArchives;
 
   /**
    * Opens the store of a directory.
@@ -181,7 +183,7 @@ public final class JournalLog implements RecordLog {
     files.directory().keepSecret(secret);
     files.directory().keep(settings.encryption());
     open = new BatchGroup(pool, RecordFormat.key(secret));
-    BlockCache cache = new BlockCache(resources.cacheSize());
+    cache = new BlockCache(resources.cacheSize());
     Loads loads = new Loads(timers, resources.readers(), resources.cacheSize());
     segmentReads = new SegmentReads(files, segments, cache, loads, secret);
     chunkReads = new ChunkReads(files, chunks, cache, loads);
@@ -262,6 +264,7 @@ public final class JournalLog implements RecordLog {
       checkpoints.state().add(encoder.encode(record));
     } else {
       stored.added(open.add(record, encoder.encode(record)));
+      hasArchives |= record.type() == RecordType.ARCHIVE;
     }
   }
 
@@ -319,6 +322,9 @@ public final class JournalLog implements RecordLog {
   private BatchGroup write() {
     isWanted = false;
     try {
+      if (hasArchives) {
+        files.directory().allowArchives();
+      }
       if (writer.current() != null && writer.current().size >= settings.segmentSize()) {
         writer.roll();
         checkpoints.garbageChanged();
@@ -504,6 +510,42 @@ public final class JournalLog implements RecordLog {
   public void erase(long position) {
     release(position);
     maintenance.erase(position);
+  }
+
+  @Override
+  public void eraseCopies(long stream, long sequence) {
+    maintenance.eraseCopies(stream, sequence);
+  }
+
+  @Override
+  public byte[] copyPayload(long position) throws IOException {
+    byte[] lent = cache.exchangeCopy(new byte[0]);
+    try {
+      Record record = new Record();
+      if (Position.isInChunk(position)) {
+        chunkReads.read(position, record);
+      } else {
+        segmentReads.read(position, record);
+        new RecordDecoder(files.keys()).decode(record, true);
+      }
+      return record.message().payload();
+    } finally {
+      cache.exchangeCopy(lent);
+    }
+  }
+
+  @Override
+  public Optional<SealedRun> sealedRun(long position) {
+    return Position.isInChunk(position)
+        ? Optional.of(new SealedRun(files, chunks.at(position)))
+        : Optional.empty();
+  }
+
+  @Override
+  public void whenDurable(Runnable task) {
+    if (maintenance.whenDurable(task)) {
+      force();
+    }
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.natrium.shared.log;
 
 import io.natrium.shared.log.DiskBudget.Level;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -53,6 +55,11 @@ final class Maintenance {
   private final Housekeeping housekeeping;
   private final Shredding shredding;
   private final Checkpoints checkpoints;
+  private final FormerCopies formerCopies;
+
+  /** What waits for an fsync, with the batch that it needs. */
+  private final ArrayDeque<Map.Entry<Long, Runnable>> awaitingSync = new ArrayDeque<>();
+
   private final AtomicBoolean isReviewScheduled = new AtomicBoolean();
   private DiskBudget.Share share;
 
@@ -101,6 +108,7 @@ final class Maintenance {
         new Housekeeping(
             files, segments, chunks, sealer, applier, timers.owner(), timers.workers());
     shredding = new Shredding(files.keys(), chunks, housekeeping);
+    formerCopies = new FormerCopies(files, segments, chunks, shredding);
     checkpoints =
         new Checkpoints(segments, chunks, writer, housekeeping, shredding, applier, segmentSize);
   }
@@ -158,6 +166,24 @@ final class Maintenance {
     sealer.erased(position);
   }
 
+  /** See {@link RecordLog#eraseCopies}. */
+  void eraseCopies(long stream, long sequence) {
+    formerCopies.erase(stream, sequence);
+    if (share != null) {
+      reviewSoon();
+    }
+  }
+
+  /** See {@link RecordLog#whenDurable}; true if the task waits for an fsync. */
+  boolean whenDurable(Runnable task) {
+    if (writer.durable() >= writer.last()) {
+      timers.soon(task);
+      return false;
+    }
+    awaitingSync.add(Map.entry(writer.last(), task));
+    return writer.failure() == null;
+  }
+
   /** Says that a batch was written. */
   void written() {
     lastWrite = System.nanoTime();
@@ -169,6 +195,9 @@ final class Maintenance {
 
   /** Says that an fsync has ended. */
   void synced() {
+    while (!awaitingSync.isEmpty() && awaitingSync.element().getKey() <= writer.durable()) {
+      timers.soon(awaitingSync.remove().getValue());
+    }
     if (checkpoints.forced()) {
       reviewSoon();
     }

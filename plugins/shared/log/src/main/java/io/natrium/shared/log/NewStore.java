@@ -46,6 +46,9 @@ public final class NewStore implements AutoCloseable {
 
   /** Copies a record. */
   public void add(Record record) throws IOException {
+    if (record.type() == RecordType.ARCHIVE) {
+      files.directory().allowArchives();
+    }
     Record stored = encoder.encode(record);
     segment.add(stored);
     written += RecordFormat.length(stored);

@@ -5,6 +5,7 @@ import io.natrium.shared.log.chunk.Codec;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
@@ -210,6 +211,29 @@ public interface RecordLog extends AutoCloseable {
 
   /** Releases a message and overwrites its data soon. */
   void erase(long position);
+
+  /** Overwrites soon what is left in the files of a message that was released earlier. */
+  default void eraseCopies(long stream, long sequence) {}
+
+  /**
+   * Reads the payload of a message like {@link #read}, but the last record that was read stays
+   * valid.
+   */
+  default byte[] copyPayload(long position) throws IOException {
+    Record record = new Record();
+    read(position, record);
+    return record.message().payload();
+  }
+
+  /** Begins an empty run in the chunk of a message; empty if the message is not sealed. */
+  default Optional<SealedRun> sealedRun(long position) {
+    return Optional.empty();
+  }
+
+  /** Runs a task once all that is applied is on stable storage; never if that fails. */
+  default void whenDurable(Runnable task) {
+    task.run();
+  }
 
   /** Ends without storing or applying anything more, as a crash would. */
   default void abort() throws IOException {}

@@ -21,5 +21,7 @@ public enum RecordType {
   /** A step of a Raft group, or its state; the payload says which. */
   GROUP,
   /** A command or a snapshot that a Raft group carries, and no stream applies. */
-  GROUP_DATA
+  GROUP_DATA,
+  /** A change of what a stream has in an archive. The first one raises the version of the store. */
+  ARCHIVE
 }

@@ -9,12 +9,23 @@ package io.natrium.shared.log;
 public final class ShadowStream {
 
   private static final long FLAG = 0x8000_0000L;
+  private static final long FOOTERS = FLAG | 0x4000_0000L;
 
   private ShadowStream() {}
 
   /** The number of the shadow of a stream. */
   public static long of(long stream) {
     return stream | FLAG;
+  }
+
+  /** The number of a second shadow, which has the footers of the stream's archived chunks. */
+  public static long footersOf(long stream) {
+    return stream | FOOTERS;
+  }
+
+  /** Whether a number is that of a second shadow. */
+  public static boolean isOfFooters(long number) {
+    return (number & FOOTERS) == FOOTERS;
   }
 
   /** Whether a number is that of a shadow. */
@@ -24,6 +35,6 @@ public final class ShadowStream {
 
   /** The stream that a shadow belongs to; any other number is returned as it is. */
   public static long owner(long number) {
-    return number & ~FLAG;
+    return isShadow(number) ? number & ~FOOTERS : number;
   }
 }

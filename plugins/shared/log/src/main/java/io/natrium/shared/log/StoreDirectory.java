@@ -32,6 +32,9 @@ final class StoreDirectory implements AutoCloseable {
   /** The version of everything in the store. 2 has envelopes and erasures, 3 has chunks. */
   private static final int VERSION = 3;
 
+  /** A store has this version from its first record of an archive on. */
+  private static final int WITH_ARCHIVES = 4;
+
   private static final int NOTE_MAGIC = 0x014c_524e; // "NRL", 1
 
   private final Path path;
@@ -118,7 +121,7 @@ final class StoreDirectory implements AutoCloseable {
       return 0;
     }
     version = bytes[3] & 0xff;
-    if (version > VERSION) {
+    if (version > WITH_ARCHIVES) {
       throw new IOException("A newer version of Natrium has written the store " + path);
     }
     cipher = RecordFormat.getInt(bytes, 4);
@@ -179,19 +182,26 @@ final class StoreDirectory implements AutoCloseable {
 
   /** Writes the secret and this version, unless they are there. Comes before any record. */
   void keepSecret(long newSecret) throws IOException {
-    if (newSecret != secret || version != VERSION) {
-      writeIdentity(newSecret, cipher);
+    if (newSecret != secret || version < VERSION) {
+      writeIdentity(newSecret, cipher, Math.max(version, VERSION));
+    }
+  }
+
+  /** Raises the version, so that no release opens the store that would drop archived messages. */
+  void allowArchives() throws IOException {
+    if (version < WITH_ARCHIVES) {
+      writeIdentity(secret, cipher, WITH_ARCHIVES);
     }
   }
 
   /** Notes that all records are stored as a configuration wants them. */
   void keep(Encryption encryption) throws IOException {
     if (!suits(encryption)) {
-      writeIdentity(secret, cipher(encryption));
+      writeIdentity(secret, cipher(encryption), Math.max(version, VERSION));
     }
   }
 
-  private void writeIdentity(long newSecret, int newCipher) throws IOException {
+  private void writeIdentity(long newSecret, int newCipher, int newVersion) throws IOException {
     Path draft = path.resolve(IDENTITY + ".new");
     try (FileChannel channel =
         FileChannel.open(
@@ -199,7 +209,8 @@ final class StoreDirectory implements AutoCloseable {
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      channel.write(ByteBuffer.wrap(sealed(VERSION << 24 | IDENTITY_MAGIC, newCipher, newSecret)));
+      channel.write(
+          ByteBuffer.wrap(sealed(newVersion << 24 | IDENTITY_MAGIC, newCipher, newSecret)));
       channel.force(true);
     }
     Files.move(
@@ -210,7 +221,7 @@ final class StoreDirectory implements AutoCloseable {
     SegmentFiles.forceDirectory(path);
     secret = newSecret;
     cipher = newCipher;
-    version = VERSION;
+    version = newVersion;
   }
 
   private static int checksum(byte[] bytes) {

@@ -5,6 +5,7 @@ import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.SealedChunk;
+import io.natrium.shared.log.SealedRun;
 import io.natrium.shared.log.chunk.ChunkSubjects;
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.raft.GroupJournal.Kind;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -278,6 +280,26 @@ public final class ReplicatedLog implements RecordLog {
   @Override
   public void erase(long position) {
     journal.erase(position);
+  }
+
+  @Override
+  public void eraseCopies(long stream, long sequence) {
+    journal.eraseCopies(stream, sequence);
+  }
+
+  @Override
+  public byte[] copyPayload(long position) throws IOException {
+    return journal.copyPayload(position);
+  }
+
+  @Override
+  public Optional<SealedRun> sealedRun(long position) {
+    return journal.sealedRun(position);
+  }
+
+  @Override
+  public void whenDurable(Runnable task) {
+    journal.whenDurable(task);
   }
 
   @Override

@@ -89,6 +89,10 @@ public final class Frames {
     return Bytes.charAt(bytes, at + COUNT);
   }
 
+  static boolean isEncrypted(byte[] frame) {
+    return frame[ENCRYPTED] != 0;
+  }
+
   /** Whether a sound frame is its own decoded form. */
   static boolean isDecoded(byte[] frame) {
     return frame[CODEC] == 0 && frame[ENCRYPTED] == 0;
