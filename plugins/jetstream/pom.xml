@@ -61,7 +61,7 @@
                   <Plugin-Id>jetstream</Plugin-Id>
                   <Plugin-Version>${project.version}</Plugin-Version>
                   <Plugin-Class>io.natrium.jetstream.JetStreamPlugin</Plugin-Class>
-                  <Natrium-Command>store io.natrium.shared.log.StoreCommand, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
+                  <Natrium-Command>store io.natrium.jetstream.migration.StoreCommands, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
                   <Natrium-Start>configured</Natrium-Start>
                 </manifestEntries>
               </archive>
@@ -92,7 +92,7 @@
                   <Plugin-Id>jetstream</Plugin-Id>
                   <Plugin-Version>${project.version}</Plugin-Version>
                   <Plugin-Class>io.natrium.jetstream.JetStreamPlugin</Plugin-Class>
-                  <Natrium-Command>store io.natrium.shared.log.StoreCommand, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
+                  <Natrium-Command>store io.natrium.jetstream.migration.StoreCommands, import-store io.natrium.jetstream.migration.ImportCommand</Natrium-Command>
                   <Plugin-Provider>Natrium</Plugin-Provider>
                   <Plugin-Requires>${plugin.requires}</Plugin-Requires>
                   <Natrium-Start>configured</Natrium-Start>

@@ -3,6 +3,7 @@ package io.natrium.jetstream;
 import io.natrium.jetstream.api.JetStreamAccount;
 import io.natrium.jetstream.api.JetStreamApi;
 import io.natrium.jetstream.api.StoreDisk;
+import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.cluster.LocalAccounts;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.Storage;
@@ -35,6 +36,11 @@ record HostedAccounts(
   public Optional<JetStreamAccount> served(String account) {
     return limits(account)
         .map(limits -> new JetStreamAccount(streams(account), consumers(account), limits));
+  }
+
+  @Override
+  public Archiving archiving() {
+    return host.archiving();
   }
 
   @Override

@@ -13,6 +13,8 @@ import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.plugin.ServerReady;
+import io.natrium.spi.store.Archive;
+import io.natrium.spi.store.Archives;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,6 +51,7 @@ public final class JetStreamPlugin implements ServerPlugin {
   private volatile JetStreamOptions options = JetStreamOptions.DISABLED;
   private volatile Optional<ServerProfile> profile = Optional.empty();
   private volatile PluginContext context;
+  private volatile List<Archives> archives = List.of();
   private Executor switching;
   private final JournalProvider plainFiles = new FileJournals();
   private List<JournalProvider> offered = List.of();
@@ -74,6 +77,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     configured = declaration.section(new JetStreamSection(this::reloaded));
     declaration.uses(ServerProfile.class, true);
     declaration.usesAll(JournalProvider.class, this::offer);
+    declaration.usesAll(Archives.class, all -> archives = List.copyOf(all));
     declaration.uses(ServerReady.class, false);
     declaration.provides(LeaderHandover.class);
     KernelServices.declare(declaration);
@@ -186,7 +190,13 @@ public final class JetStreamPlugin implements ServerPlugin {
       MachineLimits bounded = new MachineLimits(() -> options, store);
       running =
           new RunningJetStream(
-              context, () -> profile.orElseThrow(), bounded, store, journals, kernel);
+              context,
+              () -> profile.orElseThrow(),
+              bounded,
+              store,
+              journals,
+              this::archive,
+              kernel);
     } else if (!options.enabled() && running != null && !isEnding) {
       RunningJetStream former = running;
       running = null;
@@ -195,6 +205,10 @@ public final class JetStreamPlugin implements ServerPlugin {
     } else if (running != null && !isEnding) {
       changeJournals();
     }
+  }
+
+  private Optional<Archive> archive(String name) {
+    return archives.stream().flatMap(offer -> offer.find(name).stream()).findFirst();
   }
 
   private Path directory() throws IOException {

@@ -22,9 +22,11 @@ import io.natrium.shared.log.JournalMeter;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.link.LeaderHandover;
+import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerProfile;
+import io.natrium.spi.store.Archives;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,6 +68,7 @@ final class RunningJetStream {
       Supplier<JetStreamOptions> options,
       Path directory,
       JournalProvider journals,
+      Archives archives,
       KernelServices kernel)
       throws IOException {
     EntitledAccounts entitled = new EntitledAccounts(context.accounts());
@@ -77,6 +80,7 @@ final class RunningJetStream {
             directory,
             context.sessions(),
             context.executors(),
+            archives,
             entitled::limits,
             shard ->
                 new HostedConsumers(
@@ -90,6 +94,7 @@ final class RunningJetStream {
             ? Optional.of(new JetStreamCluster(context, profile, options, streams, accounts))
             : Optional.empty();
     cluster.ifPresent(joined -> connect(consumers, joined));
+    cluster.ifPresent(this::gateArchives);
     services.add(kernel.accounts().observe(streams::onAccountChanged));
     meter.onUnwritten(
         new OutOfStorage(context, () -> profile.get().cluster(), options.get().domain()));
@@ -133,10 +138,8 @@ final class RunningJetStream {
         started ->
             services.add(context.publish(LeaderHandover.class, started.leadership()::handOver)));
     cluster.ifPresent(started -> services.addAll(started.describeIn(context.monitoring())));
-    services.add(context.monitoring().describe("journal", meter::describe));
-    services.add(context.monitoring().describe("jetstream_heap", streams.heap()::describe));
-    services.add(context.monitoring().health("journal", meter));
-    services.add(context.monitoring().health("shards", streams));
+    describeIn(context.monitoring());
+
     services.add(api.serve(context, disk));
   }
 
@@ -144,6 +147,21 @@ final class RunningJetStream {
     consumers.onDurableChange(cluster.durables()::changed);
     consumers.orderObstacles(
         (account, stream) -> cluster.obstacle(new StreamId(account, stream), Feature.ORDER_BY));
+  }
+
+  private void describeIn(Monitoring monitoring) {
+    services.add(monitoring.describe("journal", meter::describe));
+    services.add(monitoring.describe("jetstream_heap", streams.heap()::describe));
+    services.add(monitoring.describe("archive", streams.archiving()::describe));
+    services.add(monitoring.health("journal", meter));
+    services.add(monitoring.health("shards", streams));
+    services.add(monitoring.health("archive", streams.archiving()));
+  }
+
+  private void gateArchives(JetStreamCluster joined) {
+    streams
+        .archiving()
+        .replicas((account, name) -> joined.obstacle(new StreamId(account, name), Feature.ARCHIVE));
   }
 
   /** The streams to which the consumers of an account can send dead letters. */

@@ -80,6 +80,7 @@ final class Parameters {
                   flag("leaf-remotes-connected"),
                   flag("details"),
                   flag("consumers"),
+                  flag("archives"),
                   text("account"),
                   text("stream"),
                   text("consumer"))),

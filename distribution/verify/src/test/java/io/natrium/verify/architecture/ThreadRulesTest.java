@@ -29,8 +29,12 @@ import org.junit.jupiter.api.Test;
 @AnalyzeClasses(packages = "io.natrium", importOptions = ShippedCode.class)
 class ThreadRulesTest {
 
-  /** Classes, relative to the root, whose library runs loops on threads it is given. */
-  private static final Set<String> OWN_THREADS = Set.of("tcp.netty.TcpLoop");
+  /**
+   * Classes, relative to the root, whose library runs loops on threads it is given, or that run as
+   * a command without a server.
+   */
+  private static final Set<String> OWN_THREADS =
+      Set.of("tcp.netty.TcpLoop", "jetstream.migration.StoreCommands");
 
   @ArchTest static final ArchRule NO_THREADS = pluginsMakeNoThreads(Codebase.NATRIUM);
 

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.config.AccountLimits;
+import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
@@ -92,7 +93,7 @@ final class AccountEndpoints {
         kind ->
             streams.stream()
                 .filter(config -> config.storage() == kind)
-                .mapToLong(config -> Math.max(0, config.maxBytes()))
+                .mapToLong(config -> Math.max(0, ArchivePolicy.reservedBytes(config)))
                 .sum();
     out.name("memory").value(sum.memory()).name("storage").value(sum.storage());
     out.name("reserved_memory").value(reserved.applyAsLong(Storage.MEMORY));

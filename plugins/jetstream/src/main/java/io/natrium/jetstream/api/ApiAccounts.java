@@ -1,7 +1,7 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.Storage;
-import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.Accounts;
 import java.util.Collection;
@@ -85,7 +85,7 @@ final class ApiAccounts implements ToLongFunction<Storage> {
     return account.streams().names().stream()
         .flatMap(name -> account.streams().config(name).stream())
         .filter(config -> config.storage() == storage)
-        .mapToLong(StreamConfig::maxBytes)
+        .mapToLong(ArchivePolicy::reservedBytes)
         .filter(bytes -> bytes > 0)
         .sum();
   }

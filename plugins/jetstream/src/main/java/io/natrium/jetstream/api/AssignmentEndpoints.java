@@ -1,5 +1,6 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.cluster.Decision;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.cluster.Stages;
@@ -34,12 +35,14 @@ final class AssignmentEndpoints {
   private static final String CHECK_CONSUMER_LIMITS = "check_consumer_limits";
   private static final Duration LONGEST_LIST = Duration.ofMillis(1_500);
   private static final StreamInfo.State UNKNOWN =
-      new StreamInfo.State(0, 0, 0, 0, 0, 0, 0, 0, List.of(), 0);
+      new StreamInfo.State(0, 0, 0, 0, 0, 0, 0, 0, List.of(), 0, Optional.empty());
 
   private final JetStreamCluster cluster;
   private final StreamInfoJson json;
+  private final Archiving archiving;
 
-  AssignmentEndpoints(JetStreamCluster cluster, StreamInfoJson json) {
+  AssignmentEndpoints(JetStreamCluster cluster, StreamInfoJson json, Archiving archiving) {
+    this.archiving = archiving;
     this.cluster = cluster;
     this.json = json;
     cluster
@@ -138,6 +141,7 @@ final class AssignmentEndpoints {
 
   private CompletionStage<Consumer<JsonOut>> assign(
       ApiCall call, Decision decision, StreamEndpoints.Wanted wanted, String event, String action) {
+    wanted.checkArchive(call, archiving);
     StreamId id = call.streamId();
     Map<String, Object> arguments = id.fields();
     arguments.put("config", AssignedConfig.of(wanted.config()).json());

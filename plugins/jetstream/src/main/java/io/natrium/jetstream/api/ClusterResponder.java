@@ -1,5 +1,6 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.cluster.StreamLeaders;
 import io.natrium.jetstream.config.AccountLimits;
@@ -51,10 +52,14 @@ final class ClusterResponder implements Responder {
    * @param alone answers as a server without a cluster does
    */
   ClusterResponder(
-      JetStreamCluster cluster, ApiAccounts accounts, LocalResponder alone, StreamInfoJson json) {
+      JetStreamCluster cluster,
+      ApiAccounts accounts,
+      LocalResponder alone,
+      StreamInfoJson json,
+      Archiving archiving) {
     this.cluster = cluster;
     this.accounts = accounts;
-    AssignmentEndpoints assignments = new AssignmentEndpoints(cluster, json);
+    AssignmentEndpoints assignments = new AssignmentEndpoints(cluster, json, archiving);
     PeerEndpoints peers = new PeerEndpoints(cluster, assignments);
     List<Endpoint> own =
         Stream.concat(assignments.all().stream(), peers.anywhere().stream()).toList();

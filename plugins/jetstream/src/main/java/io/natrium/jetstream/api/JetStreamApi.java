@@ -1,6 +1,7 @@
 package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.api.Endpoint.Lane;
+import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.cluster.JetStreamCluster;
@@ -35,6 +36,8 @@ public final class JetStreamApi {
 
   /** What accounts have on this server. Thread: any. */
   public interface Hosted {
+    /** What keeps old messages in archives. */
+    Archiving archiving();
 
     /** Empty if the account may not use JetStream. */
     Optional<JetStreamAccount> served(String account);
@@ -94,7 +97,10 @@ public final class JetStreamApi {
     List<Endpoint> all = new ArrayList<>(AccountEndpoints.all());
     StreamInfoJson streams = new StreamInfoJson(server, options.get().domain(), groups);
     StreamEndpoints ofStreams =
-        new StreamEndpoints(streams, cluster.isEmpty() ? Optional.of(accounts) : Optional.empty());
+        new StreamEndpoints(
+            streams,
+            cluster.isEmpty() ? Optional.of(accounts) : Optional.empty(),
+            hosted.archiving());
     all.addAll(ofStreams.all());
     all.addAll(new BackupEndpoints(streams, ofStreams::rules, backups).all());
     all.addAll(MessageEndpoints.all());
@@ -104,7 +110,7 @@ public final class JetStreamApi {
     this.responder =
         cluster.isEmpty()
             ? new StandaloneResponder(accounts, hosted::stored, alone)
-            : new ClusterResponder(cluster.get(), accounts, alone, streams);
+            : new ClusterResponder(cluster.get(), accounts, alone, streams, hosted.archiving());
   }
 
   /**

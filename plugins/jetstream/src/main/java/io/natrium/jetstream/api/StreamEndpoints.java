@@ -2,6 +2,7 @@ package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.api.StreamInfoJson.Details;
+import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.config.ConsumerLimits;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.JsonFields;
@@ -40,9 +41,12 @@ final class StreamEndpoints {
 
   private final Listings listings = new Listings();
   private final StreamInfoJson json;
+  private final Archiving archiving;
   private final Optional<ToLongFunction<Storage>> reserved;
 
-  StreamEndpoints(StreamInfoJson json, Optional<ToLongFunction<Storage>> reserved) {
+  StreamEndpoints(
+      StreamInfoJson json, Optional<ToLongFunction<Storage>> reserved, Archiving archiving) {
+    this.archiving = archiving;
     this.json = json;
     this.reserved = reserved;
   }
@@ -65,6 +69,10 @@ final class StreamEndpoints {
       return new Wanted(StreamConfigJson.read(fields), fields.flag("pedantic"));
     }
 
+    void checkArchive(ApiCall call, Archiving archiving) {
+      archiving.check(call.account().name(), call.served().streams().config(call.stream()), config);
+    }
+
     static Wanted forCreation(ApiCall call) {
       Wanted wanted = call.read(Wanted::read);
       ErrorCode.STREAM_MISMATCH.when(!wanted.config().name().equals(call.stream()));
@@ -82,6 +90,7 @@ final class StreamEndpoints {
 
   private CompletionStage<Consumer<JsonOut>> create(ApiCall call) {
     Wanted wanted = Wanted.forCreation(call);
+    wanted.checkArchive(call, archiving);
     AccountStreams streams = call.served().streams();
     return call.inTurn(() -> streams.create(rules(call).create(wanted.config(), wanted.pedantic())))
         .thenApply(
@@ -98,6 +107,7 @@ final class StreamEndpoints {
 
   private CompletionStage<Consumer<JsonOut>> update(ApiCall call) {
     Wanted wanted = call.read(Wanted::read);
+    wanted.checkArchive(call, archiving);
     AccountStreams streams = call.served().streams();
     return call.inTurn(
             () -> {

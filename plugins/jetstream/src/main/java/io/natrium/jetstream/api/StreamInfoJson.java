@@ -185,6 +185,7 @@ final class StreamInfoJson {
       out.endArray().name("bytes").value(0).endObject(); // their sizes are lost with them
     }
     out.name("consumer_count").value(state.consumers());
+    state.archive().ifPresent(archive -> archive.write(out));
     out.endObject();
   }
 }

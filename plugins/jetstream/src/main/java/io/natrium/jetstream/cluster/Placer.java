@@ -1,5 +1,6 @@
 package io.natrium.jetstream.cluster;
 
+import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.Storage;
@@ -84,7 +85,7 @@ final class Placer {
             peer ->
                 room(peer, config.storage()).most()
                         - reserved(others(peer, stream.id()), config.storage())
-                    >= config.maxBytes());
+                    >= ArchivePolicy.reservedBytes(config));
   }
 
   private Candidate candidate(
@@ -119,7 +120,7 @@ final class Placer {
   private static long reserved(List<StreamConfig> configs, Storage kind) {
     return configs.stream()
         .filter(each -> each.storage() == kind)
-        .mapToLong(each -> Math.max(0, each.maxBytes()))
+        .mapToLong(each -> Math.max(0, ArchivePolicy.reservedBytes(each)))
         .sum();
   }
 }

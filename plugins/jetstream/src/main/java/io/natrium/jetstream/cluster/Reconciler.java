@@ -190,7 +190,7 @@ final class Reconciler {
 
   private Optional<Step> next(StreamId id) {
     if (isBuried(id)) {
-      return Optional.of(() -> node.local().streams(id.account()).delete(id.name()));
+      return Optional.of(() -> bury(id));
     }
     Optional<Replicas.Local> replica = node.replica(id);
     Optional<Assignment> assigned = assignment(id).filter(Assignment::isSupported);
@@ -212,9 +212,17 @@ final class Reconciler {
     return assigned.flatMap(this::adjust);
   }
 
+  /** A stream that has only left this server still needs what it has in an archive. */
+  private CompletionStage<?> bury(StreamId id) {
+    Optional<Long> created = node.replica(id).map(Replicas.Local::created);
+    return node.state().stream(id).map(Assignment::created).equals(created)
+        ? node.replicas().delete(id.account(), id.name())
+        : node.local().streams(id.account()).delete(id.name());
+  }
+
   private CompletionStage<?> setAside(StreamId id, String why) {
     if (node.isClosed(id)) { // it has never had the state of its stream
-      return node.local().streams(id.account()).delete(id.name());
+      return node.replicas().delete(id.account(), id.name());
     }
     LOG.warn("JetStream stops serving stream {} of its store, which {}", id, why);
     return node.replicas().setAside(id.account(), id.name());

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.cluster;
 
+import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ConfiguredStreams;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Feature;
@@ -166,7 +167,9 @@ final class StreamPlanner {
     (config.storage() == Storage.MEMORY
             ? ErrorCode.MEMORY_RESOURCES_EXCEEDED
             : ErrorCode.STORAGE_RESOURCES_EXCEEDED)
-        .when(config.maxBytes() > old.maxBytes() && !placer.hasRoom(stream, config));
+        .when(
+            ArchivePolicy.reservedBytes(config) > ArchivePolicy.reservedBytes(old)
+                && !placer.hasRoom(stream, config));
     if (!scales || config.numReplicas() == target.peers().size()) {
       return stream;
     }

@@ -90,7 +90,8 @@ public record AccountLimits(
   /** Bytes that a stream reserves in the account. Without tiers each replica counts. */
   long reservation(StreamConfig stream) {
     int copies = tiers.isEmpty() ? stream.numReplicas() : 1;
-    return Math.min(Math.max(0, stream.maxBytes()), Long.MAX_VALUE / copies) * copies;
+    return Math.min(Math.max(0, ArchivePolicy.reservedBytes(stream)), Long.MAX_VALUE / copies)
+        * copies;
   }
 
   /** Bytes of the account's streams of a kind. */

@@ -2,6 +2,8 @@ package io.natrium.jetstream.config;
 
 import static io.natrium.jetstream.config.ErrorCode.STREAM_INVALID_CONFIG;
 
+import io.natrium.shared.log.chunk.Codec;
+
 /** The metadata key with which a stream asks for stronger compression of its sealed chunks. */
 public final class ChunkCompression {
 
@@ -13,6 +15,14 @@ public final class ChunkCompression {
   /** Whether chunks are compressed with Zstandard, whatever {@code compression} says. */
   public static boolean isZstd(StreamConfig config) {
     return ZSTD.equals(config.metadata().get(KEY));
+  }
+
+  /** How the chunks of a stream are compressed. */
+  public static Codec codec(StreamConfig config) {
+    if (isZstd(config)) {
+      return Codec.ZSTD;
+    }
+    return config.compression() == Compression.S2 ? Codec.S2 : Codec.NONE;
   }
 
   static void check(StreamConfig config) {

@@ -8,6 +8,9 @@ import java.util.List;
  * its metadata key and ignore it, so servers announce the keys of their features in heartbeats.
  */
 public enum Feature {
+  /** Old messages in an archive. */
+  ARCHIVE(ArchivePolicy.ARCHIVE, true),
+
   /** Consumers that keep the order of each key. */
   ORDER_BY("natrium.order_by", false),
 

@@ -12,7 +12,10 @@ import java.util.Map;
  * as they always were, but a misspelt one must not go unnoticed. Thread: any.
  */
 public enum MetadataKeys {
-  STREAM("stream", "natrium.compression natrium.direct_get natrium.versions"),
+  STREAM(
+      "stream",
+      "natrium.archive natrium.compression natrium.direct_get natrium.local_age"
+          + " natrium.local_bytes natrium.versions"),
   CONSUMER("consumer", "natrium.dead_letter natrium.look_ahead natrium.order_by natrium.waits_for");
 
   private static final String PREFIX = "natrium.";
@@ -39,6 +42,7 @@ public enum MetadataKeys {
     if (!stream.isRestoring()) {
       KeptVersions.problem(stream).ifPresent(why -> warnings.add(why + "; it has no effect"));
     }
+    ArchivePolicy.problem(stream).ifPresent(why -> warnings.add(why + "; it has no effect"));
     return warnings;
   }
 

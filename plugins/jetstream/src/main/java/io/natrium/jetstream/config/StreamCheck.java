@@ -71,6 +71,7 @@ final class StreamCheck {
     schedules();
     persistence();
     ChunkCompression.check(config);
+    ArchivePolicy.check(config);
     return config;
   }
 

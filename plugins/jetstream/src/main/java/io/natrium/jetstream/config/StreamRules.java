@@ -78,7 +78,7 @@ public record StreamRules(
     if (changed.numReplicas() != current.numReplicas()) {
       enterTier(changed, others);
     }
-    resources(changed, Math.max(0, current.maxBytes()), others);
+    resources(changed, Math.max(0, ArchivePolicy.reservedBytes(current)), others);
     overlap(changed, others);
     return changed;
   }
@@ -168,7 +168,7 @@ public record StreamRules(
               .sum();
       exceeded.when(bytes > tier.max(storage) - ofOthers);
     }
-    long more = config.maxBytes() - before;
+    long more = ArchivePolicy.reservedBytes(config) - before;
     exceeded.when(
         more > 0
             && server.max(storage) >= 0

@@ -20,6 +20,7 @@ import io.natrium.shared.raft.PeerExchange;
 import io.natrium.shared.raft.StateMachine;
 import io.natrium.spi.Registration;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.transport.Listener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -172,6 +173,11 @@ final class HostedReplicas implements Replicas {
     List<Orphan> all = new ArrayList<>(some);
     all.add(another);
     return all;
+  }
+
+  @Override
+  public CompletionStage<?> delete(String account, String name) {
+    return with(account, name, Shard::delete);
   }
 
   @Override

@@ -69,9 +69,18 @@ final class LocalStreams implements AccountStreams {
   private final LoadingRequests loading = new LoadingRequests();
   private final StorageUsage bytes;
   private final Shards shards;
+
+  /** Deletes a stream for good, on the thread of its shard. */
+  private final BiFunction<Shard, Stream, CompletionStage<Long>> deletion;
+
   private final Map<String, Place> places = new ConcurrentSkipListMap<>();
 
-  LocalStreams(String account, StorageUsage bytes, Shards shards) {
+  LocalStreams(
+      String account,
+      StorageUsage bytes,
+      Shards shards,
+      BiFunction<Shard, Stream, CompletionStage<Long>> deletion) {
+    this.deletion = deletion;
     this.account = account;
     this.bytes = bytes;
     this.shards = shards;
@@ -331,8 +340,7 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public CompletionStage<Void> delete(String name) {
-    return evenOffline(name, place -> place.shard().delete(place.stream()))
-        .thenAccept(ignored -> {});
+    return onShard(name, deletion).thenAccept(ignored -> {});
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.host;
 
+import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.ingest.OpenBatches;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.Shard;
@@ -32,6 +33,7 @@ record ShardSettings(
     AccountClients clients,
     Function<String, LocalStreams> accounts,
     OpenBatches batches,
+    Archiving archiving,
     Function<Shard, ShardConsumers> consumers,
     Function<Shard, ShardSources> sources) {
 
@@ -71,7 +73,7 @@ record ShardSettings(
 
       @Override
       public StreamTable.Listener listener(Shard shard) {
-        return new Reporting(super.listener(shard), log);
+        return new Reporting(archiving.listener(shard, super.listener(shard)), log);
       }
     };
   }

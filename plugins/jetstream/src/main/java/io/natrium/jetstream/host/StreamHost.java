@@ -1,5 +1,6 @@
 package io.natrium.jetstream.host;
 
+import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
@@ -23,6 +24,7 @@ import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.session.Sessions;
+import io.natrium.spi.store.Archives;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -73,6 +75,7 @@ public final class StreamHost implements HealthCheck {
   private volatile Allowance allowance;
 
   private final ShardSettings settings;
+  private final Archiving archiving;
   private final StorageUsage usage;
   private final Map<String, LocalStreams> accounts = new ConcurrentHashMap<>();
   private final Shard[] memory = new Shard[Shard.MEMORY_SHARDS];
@@ -105,6 +108,7 @@ public final class StreamHost implements HealthCheck {
    *
    * @param options in force
    * @param directory where streams in files are
+   * @param archives where old messages may go
    * @param limits what an account may use, empty if it may not use JetStream
    * @param sources makes what copies other streams into those of a shard
    */
@@ -113,6 +117,7 @@ public final class StreamHost implements HealthCheck {
       Path directory,
       Sessions sessions,
       PluginExecutors executors,
+      Archives archives,
       Function<String, Optional<AccountLimits>> limits,
       Function<Shard, ShardConsumers> consumers,
       Function<Shard, ShardSources> sources) {
@@ -124,7 +129,14 @@ public final class StreamHost implements HealthCheck {
     this.limits = limits;
     usage = new StorageUsage(null, (kind, copies) -> limit(kind));
     OpenBatches batches = new OpenBatches(() -> options.get().limits().batches());
-    settings = new ShardSettings(options, clients, this::local, batches, consumers, sources);
+    archiving = new Archiving(archives, executors.pool("archive", 2), options, directory);
+    settings =
+        new ShardSettings(options, clients, this::local, batches, archiving, consumers, sources);
+  }
+
+  /** What keeps old messages in archives. */
+  public Archiving archiving() {
+    return archiving;
   }
 
   /**
@@ -217,6 +229,7 @@ public final class StreamHost implements HealthCheck {
     shards.addAll(opened.all());
     files = opened;
     metaShard = replicas == null ? null : opened.meta();
+    archiving.recovered();
   }
 
   private void openMemory(int at, MemoryLog log) throws IOException {
@@ -267,7 +280,10 @@ public final class StreamHost implements HealthCheck {
 
   LocalStreams local(String account) {
     return accounts.computeIfAbsent(
-        account, name -> new LocalStreams(name, usageOf(name), config -> shard(name, config)));
+        account,
+        name ->
+            new LocalStreams(
+                name, usageOf(name), config -> shard(name, config), archiving::delete));
   }
 
   private StorageUsage usageOf(String account) {
@@ -366,6 +382,7 @@ public final class StreamHost implements HealthCheck {
     if (files != null) {
       closed.add(files.close().toCompletableFuture());
     }
-    return CompletableFuture.allOf(closed.toArray(new CompletableFuture<?>[0]));
+    return CompletableFuture.allOf(closed.toArray(new CompletableFuture<?>[0]))
+        .whenComplete((done, failure) -> archiving.close());
   }
 }

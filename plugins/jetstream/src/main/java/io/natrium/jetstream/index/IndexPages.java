@@ -82,6 +82,19 @@ public final class IndexPages {
         && chunk.descriptor().first() > index.last();
   }
 
+  /** Whether it can {@link #restore} a chunk that may lie before others. */
+  public boolean takesAnywhere(SealedChunk chunk) {
+    return isWorthPaging(chunk)
+        && index.gapFor(chunk.descriptor().first(), chunk.descriptor().last()) >= 0;
+  }
+
+  /** Says that messages have moved to a chunk that nobody is likely to read soon. */
+  public void archived(SealedChunk chunk) {
+    if (!pageOut(chunk)) {
+      sealed(chunk);
+    }
+  }
+
   /** Adds the live messages of a chunk to the index and to the subjects. */
   public void restore(SealedChunk chunk, ChunkSubjects found) {
     PagedBlock paged = new PagedBlock(chunk, found.firstTime() >>> MessageIndex.TIME_SHIFT);
@@ -92,7 +105,7 @@ public final class IndexPages {
         paged.add(subject, found.first(id), found.last(id));
       }
     }
-    index.add(paged);
+    index.insert(paged);
   }
 
   /** Forgets the entries of a chunk's messages; false if that may be possible later. */

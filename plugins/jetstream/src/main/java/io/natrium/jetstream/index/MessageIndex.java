@@ -1,6 +1,7 @@
 package io.natrium.jetstream.index;
 
 import io.natrium.shared.log.SealedChunk;
+import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
@@ -87,6 +88,30 @@ public final class MessageIndex {
   void add(PagedBlock paged) {
     blocks.add(paged);
     last = paged.last();
+  }
+
+  /** Adds the messages of a chunk for which {@link #gapFor} has found room. */
+  void insert(PagedBlock paged) {
+    if (paged.first() > last) {
+      add(paged);
+      return;
+    }
+    int number = gapFor(paged.first(), paged.last());
+    blocks.replace(number, number, List.of(paged));
+    last = Math.max(last, paged.last());
+  }
+
+  /** The number for a block of some sequences; -1 if another block reaches into them. */
+  int gapFor(long from, long to) {
+    blocks.closeUpTo(to);
+    int number = blocks.find(from);
+    if (blocks.isBehind(number, to)) {
+      return number;
+    }
+    Block before = blocks.get(number);
+    long end =
+        before instanceof PagedBlock paged ? paged.last() : before.sequence(before.count() - 1);
+    return end < from && blocks.isBehind(number + 1, to) ? number + 1 : -1;
   }
 
   /**

@@ -83,7 +83,7 @@ public final class Removals {
         continue;
       }
       for (long settled = settling.poll(from); settled >= 0; settled = settling.poll(from)) {
-        log.release(settled);
+        messages.release(settled);
         from++;
       }
       while (from <= removal.to() && messages.next(from, entry) && entry.sequence <= removal.to()) {

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.messages;
 
+import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.index.IndexPages;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Entry;
@@ -27,6 +28,7 @@ public final class MessageReader {
   private final MessageIndex index;
   private final IndexPages pages;
   private final LostMessages losses;
+  private final Catalog catalog;
   private final Entry entry = new Entry();
   private final Record record = new Record();
 
@@ -46,7 +48,13 @@ public final class MessageReader {
   private final Runnable timeLoaded = () -> isTiming = false;
 
   MessageReader(
-      RecordLog log, long stream, MessageIndex index, IndexPages pages, LostMessages losses) {
+      RecordLog log,
+      long stream,
+      MessageIndex index,
+      IndexPages pages,
+      LostMessages losses,
+      Catalog catalog) {
+    this.catalog = catalog;
     this.log = log;
     this.stream = stream;
     this.index = index;
@@ -60,7 +68,21 @@ public final class MessageReader {
       return false;
     }
     unindexed = pageIn(sequence) ? 0 : sequence;
-    return unindexed != 0 || !index.get(sequence, entry) || log.load(entry.position, whenLoaded);
+    if (unindexed != 0 || !index.get(sequence, entry)) {
+      return true;
+    }
+    return Catalog.holds(entry.position)
+        ? catalog.load(entry.position, whenLoaded)
+        : log.load(entry.position, whenLoaded);
+  }
+
+  /** Whether a message is there, and can be read without a disk or an archive. */
+  boolean isCached(long sequence) {
+    return !pages.isPagedOut(sequence)
+        && index.get(sequence, entry)
+        && (Catalog.holds(entry.position)
+            ? catalog.isCached(entry.position)
+            : log.isCached(entry.position));
   }
 
   private boolean pageIn(long sequence) {
@@ -87,6 +109,11 @@ public final class MessageReader {
     }
     if (!index.get(sequence, entry)) {
       return ReadResult.DELETED;
+    }
+    if (Catalog.holds(entry.position)) {
+      // No other replica would do better, so this is neither a loss nor a reason to stop leading.
+      failed = failed == sequence ? 0 : failed;
+      return catalog.read(entry.position, into) ? ReadResult.FOUND : ReadResult.FAILED;
     }
     try {
       log.read(entry.position, into);
@@ -119,12 +146,30 @@ public final class MessageReader {
 
   /** Prepares {@link #time}; see {@link StoredMessages#load}. */
   public boolean loadTime(long sequence, Runnable whenLoaded) {
+    if (timed != sequence && sequence <= catalog.through()) {
+      return loadArchivedTime(sequence, whenLoaded);
+    }
     if (timed != sequence && !load(sequence, whenLoaded)) {
       return false;
     }
     if (timed != sequence && read(sequence, record) == ReadResult.FOUND) {
       timed = sequence;
       time = record.time();
+    }
+    return true;
+  }
+
+  /** Stream info must not wait for an archive, so it makes do with the index. */
+  private boolean loadArchivedTime(long sequence, Runnable whenLoaded) {
+    if (!pages.load(sequence, whenLoaded)) {
+      return false;
+    }
+    if (pageIn(sequence) && index.get(sequence, entry)) {
+      timed = sequence;
+      time =
+          Math.max(
+              entry.time(),
+              Catalog.holds(entry.position) ? catalog.timeIfFirst(entry.position) : 0);
     }
     return true;
   }

@@ -95,6 +95,11 @@ public final class Ranges {
     count--;
   }
 
+  boolean contains(long sequence) {
+    int found = Arrays.binarySearch(bounds, 0, 2 * count, sequence);
+    return found >= 0 || (-found - 1) % 2 == 1;
+  }
+
   /** The number of ranges. */
   public int count() {
     return count;

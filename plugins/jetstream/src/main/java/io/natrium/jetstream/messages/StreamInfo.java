@@ -1,5 +1,6 @@
 package io.natrium.jetstream.messages;
 
+import io.natrium.jetstream.cold.ArchiveStatus;
 import io.natrium.jetstream.config.StreamConfig;
 import java.time.Instant;
 import java.util.List;
@@ -36,6 +37,7 @@ public record StreamInfo(
    * @param deleted number of gaps between the first and the last one
    * @param lost sequences that damage has taken, 10,000 at most
    * @param consumers number of consumers
+   * @param archive empty unless the stream uses an archive
    */
   public record State(
       long messages,
@@ -47,5 +49,6 @@ public record StreamInfo(
       long subjects,
       long deleted,
       List<Long> lost,
-      int consumers) {}
+      int consumers,
+      Optional<ArchiveStatus> archive) {}
 }

@@ -2,6 +2,7 @@ package io.natrium.jetstream.messages;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.index.IndexPages;
 import io.natrium.jetstream.index.MessageIndex;
@@ -46,6 +47,8 @@ public final class StreamMessages implements StoredMessages {
   private final LostMessages losses = new LostMessages();
   private final Withheld withheld = new Withheld();
   private final MessageReader reader;
+  private final Catalog catalog;
+  private final Positions positions;
   private StreamListener listener = StreamListener.NOBODY;
   private Settlement settlement = sequence -> {};
   private Ranges erased = new Ranges();
@@ -71,7 +74,9 @@ public final class StreamMessages implements StoredMessages {
     this.isFile = storage == Storage.FILE;
     forListener = new Describer(stream, subjects);
     forCallers = new Describer(stream, subjects);
-    reader = new MessageReader(log, stream, index, pages, losses);
+    catalog = new Catalog(log, stream);
+    positions = new Positions(log, stream, catalog);
+    reader = new MessageReader(log, stream, index, pages, losses, catalog);
   }
 
   public void listener(StreamListener newListener) {
@@ -123,6 +128,10 @@ public final class StreamMessages implements StoredMessages {
 
   public IndexPages pages() {
     return pages;
+  }
+
+  public Catalog catalog() {
+    return catalog;
   }
 
   public MessageReader reader() {
@@ -248,12 +257,15 @@ public final class StreamMessages implements StoredMessages {
       return false;
     }
     if (erase) {
-      log.erase(position);
       erased = erased.with(sequence, MOST_ERASED_RANGES);
-    } else {
-      log.release(position);
     }
+    positions.release(position, erase ? sequence : 0);
     return true;
+  }
+
+  /** Frees the place of a message that is detached or has moved. */
+  public void release(long position) {
+    positions.release(position, 0);
   }
 
   /**
@@ -269,6 +281,7 @@ public final class StreamMessages implements StoredMessages {
     long position = removed.position;
     count--;
     bytes -= removed.size;
+    positions.detached(removed);
     if (subjects.count(subject) > 1 && subjects.last(subject) == sequence) {
       subjects.last(subject, search.previous(subject, sequence));
     }
@@ -325,7 +338,7 @@ public final class StreamMessages implements StoredMessages {
     long former = count;
     isPurging = true;
     if (before > last) {
-      index.clear(log::release);
+      index.clear(this::release);
       subjects.clear();
       withheld.clear();
       count = 0;
@@ -511,9 +524,7 @@ public final class StreamMessages implements StoredMessages {
 
   /** Whether a message is there, and can be read without the disk. */
   public boolean isCached(long sequence) {
-    return !pages.isPagedOut(sequence)
-        && index.get(sequence, entry)
-        && log.isCached(entry.position);
+    return reader.isCached(sequence);
   }
 
   /** The last message up to a sequence of each chosen subject, ascending; {@code max} at most. */
@@ -555,7 +566,7 @@ public final class StreamMessages implements StoredMessages {
   /** Bytes of heap that the messages and their indexes take, roughly. */
   public long memory() {
     long indexes = subjects.memory() + search.selections().memory() + index.bytes();
-    return indexes + (isFile ? 0 : bytes + count * FRAMED);
+    return indexes + (isFile ? catalog.memory() : bytes + count * FRAMED);
   }
 
   /** Frees the room that is left when all messages are gone. */
@@ -579,6 +590,7 @@ public final class StreamMessages implements StoredMessages {
         subjects.size(),
         count == 0 ? 0 : last - first + 1 - count,
         losses.listed(),
-        consumers);
+        consumers,
+        catalog.status(bytes));
   }
 }

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.placement;
 
 import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Placement;
 import io.natrium.jetstream.config.StreamConfig;
@@ -134,7 +135,7 @@ public final class PeerSelection {
     return passes(!server.has(OPT_OUT), Obstacle.OPTED_OUT)
         && hasTags(server)
         && passes(server.hasFeatures(), Obstacle.FEATURE)
-        && passes(server.free() >= config.maxBytes(), Obstacle.STORAGE)
+        && passes(server.free() >= ArchivePolicy.reservedBytes(config), Obstacle.STORAGE)
         && passes(mayReplicate(server), Obstacle.LIMIT)
         && passes(server.level() >= Versions.requiredLevel(config.metadata()), Obstacle.LIMIT);
   }

@@ -36,12 +36,25 @@ final class IdTransfer {
      * Reads the part behind the ranges of a wish, whose last one is open; null if there is none.
      */
     static Wish read(byte[] wish) {
-      Packed from = new Packed(wish, 0, wish.length);
-      for (long end = 0; end != Long.MAX_VALUE && from.hasMore(); ) {
-        end += from.get() + from.get();
-      }
+      Packed from = behindRanges(wish);
       return from.hasMore() ? new Wish(from.get(), from.getSigned()) : null;
     }
+  }
+
+  private static Packed behindRanges(byte[] wish) {
+    Packed from = new Packed(wish, 0, wish.length);
+    for (long end = 0; end != Long.MAX_VALUE && from.hasMore(); ) {
+      end += from.get() + from.get();
+    }
+    return from;
+  }
+
+  /** What a wish has behind the part of the ids. */
+  static Packed behind(byte[] wish) {
+    Packed from = behindRanges(wish);
+    from.get();
+    from.getSigned();
+    return from;
   }
 
   private final StoredIds ids;

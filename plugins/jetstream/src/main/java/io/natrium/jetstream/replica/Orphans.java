@@ -68,7 +68,8 @@ public record Orphans(Shard shard) {
             none,
             none,
             none,
-            new Ranges());
+            new Ranges(),
+            none);
     stream.writeSettled(shard.now());
     shard
         .log()

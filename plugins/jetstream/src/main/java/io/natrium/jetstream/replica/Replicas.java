@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The members of Raft groups on this server (JSC-*). Replicas of streams start by themselves from
- * the store. {@link AccountStreams#delete} deletes only this server's replica. Thread: any; the
- * stages complete on the thread of a shard.
+ * the store. {@link AccountStreams#delete} deletes this server's replica, and the stream's archive.
+ * Thread: any; the stages complete on the thread of a shard.
  */
 public interface Replicas {
 
@@ -77,6 +77,9 @@ public interface Replicas {
       String account, String name, long created, long messages, long bytes, long lastSequence) {}
 
   CompletionStage<List<Orphan>> orphans();
+
+  /** Deletes this server's replica of a stream that lives on elsewhere. */
+  CompletionStage<?> delete(String account, String stream);
 
   /** Stops serving a stream, and keeps its messages and consumers as an orphan. */
   CompletionStage<?> setAside(String account, String stream);

@@ -1,5 +1,7 @@
 package io.natrium.jetstream.replica;
 
+import io.natrium.jetstream.cold.Catalog;
+import io.natrium.jetstream.cold.ChunkObject;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.Ranges;
@@ -33,6 +35,7 @@ final class StreamSnapshot {
   private final ConsumerReplica consumers;
   private final RecordLog log;
   private final IdTransfer ids;
+  private final ChunkTransfer chunks;
   private final MessageLoader suspectLoader;
   private final Record record = new Record();
   private final MessageIndex.Entry entry = new MessageIndex.Entry();
@@ -55,6 +58,7 @@ final class StreamSnapshot {
     this.log = log;
     messages = stream.messages();
     ids = new IdTransfer(stream.ids());
+    chunks = new ChunkTransfer(stream);
     suspectLoader = new MessageLoader(messages, () -> {}); // the next wish goes on
   }
 
@@ -64,6 +68,7 @@ final class StreamSnapshot {
     Ranges wanted = missing.without(new Ranges());
     Packed wish = wanted.add(messages.lastSequence() + 1, Long.MAX_VALUE).write();
     ids.wish(wish);
+    chunks.wish(wish);
     return wish.toArray();
   }
 
@@ -78,7 +83,7 @@ final class StreamSnapshot {
 
   /** The intact ones of the messages that another replica has lost. */
   PieceSource supply(byte[] losses, int full) {
-    return new WantedMessages(messages, losses, full);
+    return new WantedMessages(messages, losses, full, null);
   }
 
   /**
@@ -126,7 +131,7 @@ final class StreamSnapshot {
 
   /** The piece for a wish, with about {@code full} bytes of messages and of ids at most. */
   PieceSource serve(byte[] wish, int full) {
-    WantedMessages wanted = new WantedMessages(messages, wish, full);
+    WantedMessages wanted = new WantedMessages(messages, wish, full, chunks.wanted(wish));
     return (piece, whenLoaded) -> {
       PieceSource.Outcome outcome = wanted.read(whenLoaded);
       if (outcome == PieceSource.Outcome.FILLED) {
@@ -142,8 +147,9 @@ final class StreamSnapshot {
     boolean hasAllIds = wantedIds == null || ids.serve(wantedIds, piece, full);
     wanted.addTo(piece);
     if (wanted.isComplete() && hasAllIds) {
+      chunks.list(piece);
       piece.add(Ranges.of(messages).write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
-      piece.add(stream.state(record, wantedIds == null ? ids.newest() : new byte[0]));
+      piece.add(stream.state(record, wantedIds == null ? ids.newest() : new byte[0], new byte[0]));
       consumers.write(piece::add);
     }
   }
@@ -159,6 +165,9 @@ final class StreamSnapshot {
       ids.install(stored);
     } else if (stored.type() == RecordType.GROUP_DATA) {
       listed = Ranges.read(Packed.payloadOf(stored));
+    } else if (stored.type() == RecordType.ARCHIVE) {
+      table.put(stream, stored, position);
+      chunks.installed(stored).ifPresent(this::received);
     } else if (stored.type() != RecordType.STREAM) {
       consumers.apply(stored);
     } else if (listed != null) {
@@ -169,7 +178,10 @@ final class StreamSnapshot {
   }
 
   private void insert(Record stored, long position) {
-    if (messages.find(stored.sequence(), entry)) { // the index has the damaged copy
+    boolean isKnown = messages.find(stored.sequence(), entry);
+    if (isKnown && Catalog.holds(entry.position)) {
+      log.release(position);
+    } else if (isKnown) { // the index has the damaged copy
       log.release(entry.position);
       messages.move(stored.sequence(), position);
     } else {
@@ -178,6 +190,11 @@ final class StreamSnapshot {
     messages.losses().remove(stored.sequence());
     received = stored.sequence();
     receivedTime = stored.time();
+  }
+
+  private void received(ChunkObject chunk) {
+    missing =
+        missing.without(new Ranges().add(chunk.descriptor().first(), chunk.descriptor().last()));
   }
 
   private void endMessages() {
@@ -198,8 +215,9 @@ final class StreamSnapshot {
     remove(gone.without(state.erased()), false);
     remove(gone, true);
     messages.erased(state.erased());
+    chunks.adopt();
     // A damaged copy stays in the index while reads fail, and has to be fetched all the same.
-    missing = listed.without(own.without(lost()));
+    missing = listed.without(Ranges.of(messages).without(lost()));
     messages.losses().clear();
     consumers.clear();
     stream.install(state);
@@ -209,7 +227,7 @@ final class StreamSnapshot {
   /** Ends a piece; returns whether the replica is complete. */
   boolean installed() {
     endMessages();
-    boolean isComplete = listed != null && missing.count() == 0;
+    boolean isComplete = listed != null && missing.count() == 0 && chunks.isComplete();
     listed = null;
     return isComplete;
   }

@@ -114,7 +114,7 @@ public final class Expiry {
   }
 
   /** Has the shard look at once, although nothing was applied. */
-  void wake() {
+  public void wake() {
     onDue.accept(0);
   }
 

@@ -62,6 +62,10 @@ public final class IndexPrefetch {
       case MESSAGE -> areDisplacedResident(record, bytesAhead);
       case REMOVED -> areRemovedResident(record);
       case PURGED -> arePurgedResident(PurgeRecord.read(record));
+      case ARCHIVE ->
+          ArchiveRecord.committed(record)
+              .map(chunk -> areResident(chunk.first(), chunk.last()))
+              .orElse(true);
       default -> true;
     };
   }
@@ -83,15 +87,21 @@ public final class IndexPrefetch {
 
   private boolean areRemovedResident(Record record) {
     for (removal.read(record); removal.next(); ) {
-      long to = Math.min(removal.to(), messages.lastSequence());
-      cursor = Math.max(cursor, removal.from());
-      while (cursor <= to) {
-        if (!pages.isResident(cursor)) {
-          return false;
-        }
-        long next = pages.index().next(cursor);
-        cursor = next == 0 ? Long.MAX_VALUE : Math.max(next, cursor + 1);
+      if (!areResident(removal.from(), removal.to())) {
+        return false;
       }
+    }
+    return true;
+  }
+
+  private boolean areResident(long from, long to) {
+    cursor = Math.max(cursor, from);
+    while (cursor <= Math.min(to, messages.lastSequence())) {
+      if (!pages.isResident(cursor)) {
+        return false;
+      }
+      long next = pages.index().next(cursor);
+      cursor = next == 0 ? Long.MAX_VALUE : Math.max(next, cursor + 1);
     }
     return true;
   }

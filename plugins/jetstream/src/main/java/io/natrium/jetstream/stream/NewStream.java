@@ -1,5 +1,8 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.cold.Catalog;
+import io.natrium.jetstream.cold.ChunkState;
+import io.natrium.jetstream.cold.Lineage;
 import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.messages.Removal;
@@ -8,6 +11,7 @@ import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
+import java.util.List;
 
 /** Writes the records of a stream into a store that no server uses. Belongs to one thread. */
 public final class NewStream {
@@ -46,6 +50,19 @@ public final class NewStream {
     store.add(record);
     last = sequence;
     count++;
+  }
+
+  /** Writes where the stream's objects are, before its archived chunks. */
+  public void lineage(Lineage lineage) throws IOException {
+    store.add(ArchiveRecord.listing(number, lineage, List.of()));
+  }
+
+  /** Writes an archived chunk. */
+  public void chunk(String prefix, ChunkState chunk, byte[] footer) throws IOException {
+    store.add(ArchiveRecord.chunk(number, prefix, chunk, footer));
+    store.add(Catalog.footerRecord(number, chunk.object(), footer));
+    last = Math.max(last, chunk.object().descriptor().last());
+    count += chunk.live();
   }
 
   /** Has the stream go on behind a sequence. */

@@ -47,7 +47,6 @@ public final class Stream implements PublishTarget {
   private final String account;
   private final String domain;
   private final long created;
-  private final RecordLog log;
   private final StreamUsage usage;
   private Outbox outbox;
   private final StreamMessages messages;
@@ -99,7 +98,6 @@ public final class Stream implements PublishTarget {
     this.domain = domain;
     this.account = state.account();
     this.created = state.created();
-    this.log = log;
     this.usage = new StreamUsage(usage);
     config = state.config();
     storedConfig = state.stored();
@@ -292,7 +290,7 @@ public final class Stream implements PublishTarget {
     long indexingDue = expiry.indexTokens(now);
     long due =
         isEnding() ? NEVER : storedIds.maintain(now, Timestamp.span(config.duplicateWindow()));
-    due = Math.min(due, indexingDue);
+    due = Math.min(Math.min(due, indexingDue), messages.catalog().maintain(now));
     if (!decides()) {
       schedules.tidy();
       return isDeleted ? NEVER : Math.min(due, expiry.forgetIds(now));
@@ -347,6 +345,7 @@ public final class Stream implements PublishTarget {
   /** All that was there at the last checkpoint is restored. */
   public void restored() {
     if (found != null) {
+      ArchiveRecord.restore(found.archive(), this);
       messages.restored(found.messages(), found.last(), found.lastTime(), found.lost());
       storedIds.restored(found);
       found = null;
@@ -367,7 +366,7 @@ public final class Stream implements PublishTarget {
 
   /** Brings the usage of its account up to date. */
   public void count() {
-    usage.count(config, messages.bytes());
+    usage.count(config, messages.catalog().localOf(messages.bytes()));
     PublishCheck check = publishing.check();
     if (isDeleted) {
       check.heap().release();
@@ -386,6 +385,7 @@ public final class Stream implements PublishTarget {
       case PURGED -> result = purge(stored);
       case STREAM -> configure(StreamState.read(stored));
       case STREAM_DELETED -> delete();
+      case ARCHIVE -> ArchiveRecord.apply(stored, this);
       default -> throw new IllegalArgumentException("No record of a stream: " + stored.type());
     }
     headers.release();
@@ -519,7 +519,7 @@ public final class Stream implements PublishTarget {
   private void delete() {
     isDeleted = true;
     ingest.close();
-    removals.settling().drain(log::release);
+    removals.settling().drain(messages::release);
     messages.purgeBefore(messages.lastSequence() + 1);
     storedIds.clear(ids.seeds()); // alarms and cached matches may keep the stream alive for long
     freeTimers();
@@ -565,11 +565,11 @@ public final class Stream implements PublishTarget {
 
   /** Makes a record with all there is to say of the stream beside its messages. */
   public Record state(Record into) {
-    return state(into, storedIds.checkpoint());
+    return state(into, storedIds.checkpoint(), messages.catalog().checkpoint());
   }
 
-  /** Makes that record with the given ids. */
-  public Record state(Record into, byte[] writtenIds) {
+  /** Makes that record with the given ids and archived chunks. */
+  public Record state(Record into, byte[] writtenIds, byte[] archived) {
     configJson = configJson == null ? StreamState.json(storedConfig) : configJson;
     return new StreamState(
             account,
@@ -583,7 +583,8 @@ public final class Stream implements PublishTarget {
             writtenIds,
             schedules.state(),
             sources.write(),
-            messages.erased())
+            messages.erased(),
+            archived)
         .write(configJson, into, number, 0, messages.lastTime());
   }
 

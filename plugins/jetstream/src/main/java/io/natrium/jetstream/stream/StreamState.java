@@ -2,6 +2,7 @@ package io.natrium.jetstream.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
@@ -27,6 +28,7 @@ import io.natrium.spi.session.Message;
  * @param schedules when messages are due again, as {@link Schedules} writes it
  * @param sources how far its sources are copied, as {@link SourcePositions} writes it
  * @param erased see {@link StreamMessages#erased()}
+ * @param archive see {@link Catalog#checkpoint}
  */
 public record StreamState(
     String account,
@@ -40,7 +42,8 @@ public record StreamState(
     byte[] ids,
     byte[] schedules,
     byte[] sources,
-    Ranges erased) {
+    Ranges erased,
+    byte[] archive) {
 
   private static final byte[] NONE = {};
 
@@ -64,7 +67,8 @@ public record StreamState(
         NONE,
         NONE,
         sources,
-        new Ranges());
+        new Ranges(),
+        NONE);
   }
 
   public StreamConfig config() {
@@ -101,6 +105,9 @@ public record StreamState(
     packed.put(schedules);
     packed.put(sources);
     packed.put(erased.write().toArray());
+    if (archive.length > 0) {
+      packed.put(archive);
+    }
     into.set(RecordType.STREAM, stream, ticket, time);
     into.message().wrap(packed.bytes()).subject(0, 0).headers(0, 0).payload(0, packed.position());
     return into;
@@ -122,6 +129,7 @@ public record StreamState(
         packed.getBlock(),
         packed.getBlock(),
         packed.getBlock(),
-        Ranges.read(packed.getBlock()));
+        Ranges.read(packed.getBlock()),
+        packed.getBlock());
   }
 }

@@ -2,7 +2,6 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ChunkCompression;
-import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.Storage;
@@ -268,6 +267,8 @@ public final class StreamTable implements RecordLog.Applier {
       Stream stream = find(ShadowStream.owner(stored.stream()));
       if (stream == null) {
         log.release(position);
+      } else if (ShadowStream.isOfFooters(stored.stream())) {
+        stream.messages().catalog().restoreFooter(stored.sequence(), position);
       } else if (ShadowStream.isShadow(stored.stream())) {
         stream.ids().restore(stored, position);
       } else {
@@ -313,6 +314,11 @@ public final class StreamTable implements RecordLog.Applier {
     int at = (int) ShadowStream.owner(stored.stream());
     Stream stream = find(at);
     end = Math.max(end, at + 1); // also if damage has taken the stream of this record
+    if (stream != null && ShadowStream.isOfFooters(stored.stream())) {
+      stream.restored();
+      stream.messages().catalog().footerStored(stored.sequence(), position);
+      return;
+    }
     if (stream != null && ShadowStream.isShadow(stored.stream())) {
       stream.ids().apply(stored, position);
       stream.expiry().want(0); // to learn when the run expires
@@ -396,6 +402,7 @@ public final class StreamTable implements RecordLog.Applier {
     }
     for (Stream stream : all()) {
       stream.ids().rejected();
+      stream.messages().catalog().rejected();
       if (stream.replica() == null || stream.replica().rejected()) {
         stream.rejected();
         alarm(stream);
@@ -413,7 +420,9 @@ public final class StreamTable implements RecordLog.Applier {
   @Override
   public void moved(long stream, long sequence, long from, long to) {
     Stream of = find(ShadowStream.owner(stream));
-    if (of != null && ShadowStream.isShadow(stream)) {
+    if (of != null && ShadowStream.isOfFooters(stream)) {
+      of.messages().catalog().footerMoved(sequence, from, to);
+    } else if (of != null && ShadowStream.isShadow(stream)) {
       of.ids().moved(sequence, to);
     } else if (of != null) {
       of.moved(sequence, from, to);
@@ -481,10 +490,9 @@ public final class StreamTable implements RecordLog.Applier {
   public Map<Long, Codec> codecs() {
     Map<Long, Codec> codecs = new HashMap<>();
     for (Stream stream : all()) {
-      if (ChunkCompression.isZstd(stream.config())) {
-        codecs.put(stream.number(), Codec.ZSTD);
-      } else if (stream.config().compression() == Compression.S2) {
-        codecs.put(stream.number(), Codec.S2);
+      Codec codec = ChunkCompression.codec(stream.config());
+      if (codec != Codec.NONE) {
+        codecs.put(stream.number(), codec);
       }
     }
     return codecs;

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
  * Chooses the messages that expire or fire at a time of their own. A start needs their headers, and
  * those of no other message. Thread: any.
  */
-final class TimerHeaders implements Predicate<Message> {
+public final class TimerHeaders implements Predicate<Message> {
 
   private final PublishHeaders headers = new PublishHeaders();
 

@@ -108,7 +108,9 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
                     // the simulation runs the rounds
                   }
                 });
-    streams = new LocalStreams("A", new StorageUsage(null, (kind, copies) -> -1), config -> shard);
+    streams =
+        new LocalStreams(
+            "A", new StorageUsage(null, (kind, copies) -> -1), config -> shard, Shard::delete);
     consumers = new ConsumerRequests(streams, directory);
     try {
       shard.open();

@@ -1,0 +1,294 @@
+package io.natrium.jetstream.archive;
+
+import io.natrium.jetstream.archive.Disposals.Duty;
+import io.natrium.jetstream.cold.ArchiveStatus;
+import io.natrium.jetstream.cold.ArchivedChunk;
+import io.natrium.jetstream.cold.Buckets;
+import io.natrium.jetstream.cold.Lineage;
+import io.natrium.jetstream.config.ArchivePolicy;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.OrphanConfig;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.shard.Shard;
+import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.HealthCheck;
+import io.natrium.spi.monitor.MonitorRequest;
+import io.natrium.spi.store.Archives;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What the shards of a server share to keep old messages in archives. Thread: any. */
+public final class Archiving implements HealthCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(Archiving.class);
+
+  private record Use(String archive, String account) {}
+
+  private final Buckets buckets;
+  private final Supplier<JetStreamOptions> options;
+  private final Disposals disposals;
+  private final ScheduledExecutorService workers;
+  private final Map<String, Slots> slots = new ConcurrentHashMap<>();
+  private final Map<Use, AccountShare> shares = new ConcurrentHashMap<>();
+  private final Set<Archiver> working = ConcurrentHashMap.newKeySet();
+
+  /** The prefixes of the streams that the recovery has found, until {@link #recovered}. */
+  private final Set<String> found = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean isRecovered;
+  private volatile BiFunction<String, String, Optional<String>> obstacles =
+      (account, stream) -> Optional.empty();
+
+  /**
+   * Begins. Nothing runs until a stream names an archive.
+   *
+   * @param workers two threads that may wait for the local disk
+   * @param store the directory of streams in files
+   */
+  public Archiving(
+      Archives archives,
+      ScheduledExecutorService workers,
+      Supplier<JetStreamOptions> options,
+      Path store) {
+    this.options = options;
+    this.workers = workers;
+    buckets = new Buckets(archives, workers);
+    disposals = new Disposals(store.resolve("disposals"), buckets);
+  }
+
+  /** Sets what says, by account and name, why a replica of a stream would not know archives. */
+  public void replicas(BiFunction<String, String, Optional<String>> newObstacles) {
+    obstacles = newObstacles;
+  }
+
+  /** Puts the archives in front of what learns of the streams of a file shard. */
+  public StreamTable.Listener listener(Shard shard, StreamTable.Listener next) {
+    return new ShardArchivers(this, shard, next);
+  }
+
+  void found(Lineage lineage) {
+    if (!isRecovered && lineage.exists()) {
+      found.add(lineage.prefix());
+    }
+  }
+
+  /** Goes on deleting the objects of deleted streams, once all shards have recovered. Blocks. */
+  public void recovered() {
+    try {
+      disposals.resume(found::contains);
+    } catch (IOException e) {
+      LOG.error("The objects of deleted streams stay until the next start: {}", e.toString());
+    }
+    isRecovered = true;
+    found.clear();
+  }
+
+  /** Drops the timers and the work that waits, once the shards are closed. */
+  public void close() {
+    workers.shutdownNow();
+  }
+
+  Buckets buckets() {
+    return buckets;
+  }
+
+  Set<Archiver> working() {
+    return working;
+  }
+
+  Encryption encryption() {
+    return options.get().encryption();
+  }
+
+  long syncMillis() {
+    return options.get().syncInterval().toMillis();
+  }
+
+  Slots slots(String archive) {
+    return slots.computeIfAbsent(archive, any -> new Slots());
+  }
+
+  // ---- who may upload
+
+  /** Says the same of an archive that is not for an account, so that nobody learns the names. */
+  static String unknown(String archive) {
+    return "archive " + archive + " is not configured for this account";
+  }
+
+  private OptionalLong maxBytes(String archive, String account) {
+    return buckets.find(archive).map(terms -> terms.maxBytes(account)).orElse(OptionalLong.empty());
+  }
+
+  /**
+   * Rejects a configuration that begins to name an archive that its account may not use.
+   *
+   * @param former empty for a new stream
+   */
+  public void check(String account, Optional<StreamConfig> former, StreamConfig config) {
+    Optional<String> named = former.flatMap(ArchivePolicy::of).map(ArchivePolicy::archive);
+    ArchivePolicy.of(config)
+        .map(ArchivePolicy::archive)
+        .filter(archive -> !named.equals(Optional.of(archive)))
+        .ifPresent(
+            archive ->
+                ErrorCode.STREAM_INVALID_CONFIG.when(
+                    maxBytes(archive, account).isEmpty(), unknown(archive)));
+  }
+
+  private AccountShare share(Stream stream, String archive) {
+    return shares.computeIfAbsent(
+        new Use(archive, stream.account()),
+        use -> new AccountShare(buckets, archive, use.account()));
+  }
+
+  /** Why a stream may not upload new messages, empty if it may. On the thread of its shard. */
+  String refusal(Stream stream, String archive) {
+    OptionalLong max = maxBytes(archive, stream.account());
+    if (max.isEmpty()) {
+      return unknown(archive);
+    }
+    // A restore reads one archive, and its stream would take the chunks in another for orphans.
+    NavigableSet<ArchivedChunk> chunks = stream.messages().catalog().chunks();
+    if (!chunks.isEmpty() && !chunks.first().object().archive().equals(archive)) {
+      return "it still has messages in archive " + chunks.first().object().archive();
+    }
+    if (max.getAsLong() >= 0 && share(stream, archive).bytes() >= max.getAsLong()) {
+      isCounted(stream, archive);
+      return "the account has reached its limit in archive " + archive;
+    }
+    // An earlier release may have accepted the metadata without knowing it.
+    return stream.replica() == null || stream.messages().catalog().lineage().exists()
+        ? ""
+        : obstacles.apply(stream.account(), stream.name()).orElse("");
+  }
+
+  /** Whether the bytes of a stream's account are known, if they matter. Keeps them up to date. */
+  boolean isCounted(Stream stream, String archive) {
+    if (maxBytes(archive, stream.account()).orElse(-1) < 0) {
+      return true;
+    }
+    AccountShare share = share(stream, archive);
+    buckets.find(archive).ifPresent(terms -> share.refresh(terms.uploadDelay()));
+    return share.bytes() >= 0;
+  }
+
+  void uploading(Stream stream, String archive, long bytes) {
+    share(stream, archive).add(bytes);
+  }
+
+  // ---- deletion
+
+  /** Deletes a stream for good, and then its objects. On the thread of its shard. */
+  public CompletionStage<Long> delete(Shard shard, Stream stream) {
+    List<Duty> duties = duties(stream);
+    if (duties.isEmpty()) {
+      return shard.delete(stream);
+    }
+    return disposals
+        .note(duties)
+        .thenComposeAsync(
+            noted ->
+                shard.table().find(stream.number()) == stream
+                    ? shard.delete(stream)
+                    : CompletableFuture.<Long>failedStage(ErrorCode.STREAM_NOT_FOUND.exception()),
+            shard)
+        .whenCompleteAsync(
+            (count, failure) -> {
+              if (failure == null) {
+                dispose(shard, stream);
+              } else if (shard.table().find(stream.number()) == stream) {
+                disposals.forget(duties);
+              }
+            },
+            shard);
+  }
+
+  /** An orphan is a stale copy of a stream that may live on. */
+  private static List<Duty> duties(Stream stream) {
+    return OrphanConfig.isOrphan(stream.name())
+        ? List.of()
+        : Duty.of(stream.messages().catalog().lineage());
+  }
+
+  /** Deletes the objects of a stream whose deletion is applied. On the thread of its shard. */
+  void dispose(Shard shard, Stream stream) {
+    List<Duty> duties = duties(stream);
+    if (!duties.isEmpty()) {
+      shard
+          .log()
+          .whenDurable(
+              () -> disposals.note(duties).thenRun(() -> duties.forEach(disposals::begin)));
+    }
+  }
+
+  // ---- monitoring
+
+  private List<ArchiveStatus> statuses() {
+    return working.stream().flatMap(archiver -> archiver.status().stream()).toList();
+  }
+
+  /** Writes the sums over the streams that this server leads; nothing if it uses no archive. */
+  public void describe(JsonOut out) {
+    List<ArchiveStatus> all = statuses();
+    if (all.isEmpty() && !buckets.isUsed() && disposals.count() == 0) {
+      return;
+    }
+    ToLongFunction<ToLongFunction<ArchiveStatus>> sum = of -> all.stream().mapToLong(of).sum();
+    out.beginObject().name("streams").value(all.size());
+    out.name("local_bytes").value(sum.applyAsLong(ArchiveStatus::localBytes));
+    out.name("remote_bytes").value(sum.applyAsLong(ArchiveStatus::remoteBytes));
+    out.name("stored_bytes").value(sum.applyAsLong(ArchiveStatus::storedBytes));
+    out.name("chunks").value(sum.applyAsLong(ArchiveStatus::chunks));
+    out.name("lag_bytes").value(sum.applyAsLong(status -> status.progress().lagBytes()));
+    long lag = all.stream().mapToLong(status -> status.progress().lagNanos()).max().orElse(0);
+    out.name("lag_seconds").value(TimeUnit.NANOSECONDS.toSeconds(lag));
+    out.name("stalled").value(sum.applyAsLong(it -> it.progress().problem().isEmpty() ? 0 : 1));
+    out.name("damaged").value(sum.applyAsLong(status -> status.damage().isEmpty() ? 0 : 1));
+    out.name("disposals").value(disposals.count());
+    buckets.writeCounts(out);
+    out.endObject();
+  }
+
+  /** Only on request, because an outage would fail the probes of all servers at once. */
+  @Override
+  public Optional<Problem> problem(MonitorRequest request) {
+    if (!request.flag("archives")) {
+      return Optional.empty();
+    }
+    for (ArchiveStatus status : statuses()) {
+      if (!status.damage().isEmpty()) {
+        return problem(status.damage(), "put the object back, or delete its messages");
+      } else if (status.progress().isContested()) {
+        return problem(status.progress().problem(), "stop one copy; see the guide to archives");
+      }
+    }
+    long lag = statuses().stream().mapToLong(status -> status.progress().lagBytes()).sum();
+    return buckets
+        .failure()
+        .map(text -> text + "; " + lag + " bytes wait for their upload")
+        .flatMap(text -> problem(text, "check the archive; uploads and reads go on by themselves"));
+  }
+
+  private static Optional<Problem> problem(String text, String remedy) {
+    return Optional.of(new Problem("JetStream: " + text).remedy(remedy));
+  }
+}

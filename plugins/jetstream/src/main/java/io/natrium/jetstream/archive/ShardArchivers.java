@@ -1,0 +1,98 @@
+package io.natrium.jetstream.archive;
+
+import io.natrium.jetstream.cold.ColdReads;
+import io.natrium.jetstream.config.ArchivePolicy;
+import io.natrium.jetstream.shard.Shard;
+import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.stream.StreamState;
+import io.natrium.jetstream.stream.StreamTable;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Gives each stream of a file shard an {@link Archiver} while it leads. Owner: the shard. */
+final class ShardArchivers implements StreamTable.Listener {
+  private static final long RESTART_MILLIS = 1_000;
+
+  private final Archiving server;
+  private final Shard shard;
+  private final StreamTable.Listener next;
+  private final ColdReads reads;
+  private final Map<Stream, Archiver> archivers = new HashMap<>();
+
+  ShardArchivers(Archiving server, Shard shard, StreamTable.Listener next) {
+    this.server = server;
+    this.shard = shard;
+    this.next = next;
+    reads = new ColdReads(server.buckets(), shard, shard.fileShards());
+  }
+
+  @Override
+  public Stream make(long number, StreamState state) {
+    Stream stream = next.make(number, state);
+    stream.messages().catalog().connect(reads, stream.expiry()::wake);
+    return stream;
+  }
+
+  @Override
+  public void changed(Stream stream) {
+    next.changed(stream);
+    server.found(stream.messages().catalog().lineage());
+    review(stream);
+  }
+
+  private void review(Stream stream) {
+    boolean usesArchive =
+        stream.messages().catalog().lineage().exists()
+            || ArchivePolicy.of(stream.config()).isPresent();
+    if (!usesArchive || !stream.decides()) {
+      end(stream);
+      return;
+    }
+    Archiver archiver = archivers.get(stream);
+    if (archiver == null) {
+      archiver = new Archiver(server, shard, stream, () -> restart(stream));
+      archivers.put(stream, archiver);
+      server.working().add(archiver);
+      archiver.start();
+    }
+    archiver.configure();
+  }
+
+  private void restart(Stream stream) {
+    end(stream);
+    Runnable again =
+        () -> {
+          if (shard.table().find(stream.number()) == stream) {
+            review(stream);
+          }
+        };
+    server.buckets().later(RESTART_MILLIS, () -> shard.execute(again));
+  }
+
+  private void end(Stream stream) {
+    Archiver archiver = archivers.remove(stream);
+    if (archiver != null) {
+      archiver.end();
+      server.working().remove(archiver);
+    }
+  }
+
+  @Override
+  public void removed(Stream stream) {
+    end(stream);
+    if (stream.isEnding() && stream.config().isRestoring() && stream.replica() == null) {
+      server.dispose(shard, stream); // a start deletes half a restore without a request
+    }
+    next.removed(stream);
+  }
+
+  @Override
+  public void rejected() {
+    next.rejected();
+  }
+
+  @Override
+  public void alarm(Stream stream, long time) {
+    next.alarm(stream, time);
+  }
+}

@@ -1,0 +1,30 @@
+package io.natrium.jetstream.archive;
+
+import java.util.ArrayDeque;
+
+/** Limits the uploads to one archive, each of which is on the heap. Thread: any. */
+final class Slots {
+  private static final int COUNT = 4;
+
+  // guarded by this
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private int free = COUNT;
+
+  /** Runs a task, which must not block, once it has a slot. First come, first served. */
+  synchronized void acquire(Runnable granted) {
+    waiting.add(granted);
+    grant();
+  }
+
+  synchronized void release() {
+    free++;
+    grant();
+  }
+
+  private void grant() {
+    while (free > 0 && !waiting.isEmpty()) {
+      free--;
+      waiting.remove().run();
+    }
+  }
+}

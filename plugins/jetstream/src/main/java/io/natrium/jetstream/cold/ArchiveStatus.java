@@ -1,0 +1,30 @@
+package io.natrium.jetstream.cold;
+
+import io.natrium.spi.json.JsonOut;
+
+/**
+ * The archive of a stream at one moment. Immutable.
+ *
+ * @param localBytes the messages that are not archived, as the limits count them
+ * @param remoteBytes the others
+ * @param storedBytes what their objects take
+ * @param chunks number of those
+ * @param damage names an object that is missing or damaged, empty if none is known
+ */
+public record ArchiveStatus(
+    long localBytes,
+    long remoteBytes,
+    long storedBytes,
+    long chunks,
+    Upkeep.Progress progress,
+    String damage) {
+
+  /** Writes the field {@code archive} of a stream's state. */
+  public void write(JsonOut out) {
+    out.name("archive").beginObject().optional("name", progress.archive());
+    out.name("local_bytes").value(localBytes).name("remote_bytes").value(remoteBytes);
+    out.name("stored_bytes").value(storedBytes).name("chunks").value(chunks);
+    out.name("lag_bytes").value(progress.lagBytes()).name("lag").value(progress.lagNanos());
+    out.optional("error", damage.isEmpty() ? progress.problem() : damage).endObject();
+  }
+}

@@ -1,0 +1,301 @@
+package io.natrium.jetstream.cold;
+
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
+import io.natrium.shared.log.chunk.ChunkMessage;
+import io.natrium.shared.log.chunk.CorruptChunkException;
+import io.natrium.shared.log.chunk.MessageBlock;
+import io.natrium.shared.log.chunk.Spans;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cache of archived messages for the streams of a shard. A miss fetches one {@linkplain Spans
+ * span} with one request. A reader that goes on from span to span is read ahead of, also into the
+ * next chunk. Nothing here waits for an archive. Owner: the shard.
+ */
+public final class ColdReads {
+  /** For so long reads of a span fail without another request. */
+  private static final long FAILURE_MILLIS = 500;
+
+  /** A span leaves when nobody has read it for about so long. */
+  private static final long IDLE_MILLIS = 15_000;
+
+  private static final int MAX_AHEAD = 32;
+
+  private static final class Span {
+    final Catalog catalog;
+    final ArchivedChunk chunk;
+    final int number;
+    final List<Runnable> waiting = new ArrayList<>(1);
+
+    /** Empty until it is loaded, and after a failure. */
+    List<MessageBlock> blocks = List.of();
+
+    /** The block that was read last. */
+    int recent;
+
+    /** Bytes of heap; a guess until it is loaded. */
+    long cost;
+
+    /** How many spans in a row were read up to this one; 0 until it is read. */
+    int streak;
+
+    boolean isDone;
+    boolean isIdle;
+
+    Span(Catalog catalog, ArchivedChunk chunk, int number) {
+      this.catalog = catalog;
+      this.chunk = chunk;
+      this.number = number;
+      cost = Math.max(Spans.BYTES, chunk.spans.length(number));
+    }
+
+    boolean has(ArchivedChunk of, int ordinal) {
+      return chunk == of
+          && chunk.spans.first(number) <= ordinal
+          && ordinal < chunk.spans.first(number + 1);
+    }
+
+    Key key() {
+      return new Key(chunk, number);
+    }
+  }
+
+  private record Key(ArchivedChunk chunk, int span) {}
+
+  private final Buckets buckets;
+  private final Executor shard;
+  private final long capacity;
+
+  /** The least recently used first. */
+  private final Map<Key, Span> spans = new LinkedHashMap<>(16, 0.75f, true);
+
+  private final ArrayDeque<Span> queued = new ArrayDeque<>();
+  private final ChunkMessage found = new ChunkMessage();
+  private @Nullable Span recent;
+
+  /** Bytes of the spans that are loaded, of those that are coming, and of the unread loaded. */
+  private long size;
+
+  private long inFlight;
+  private long unread;
+  private boolean isTidyScheduled;
+
+  /** Makes the cache of one of so many shards. */
+  public ColdReads(Buckets buckets, Executor shard, int shards) {
+    this.buckets = buckets;
+    this.shard = shard;
+    long all = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 12);
+    capacity = Math.max(4L * Spans.BYTES, all / shards);
+  }
+
+  Buckets buckets() {
+    return buckets;
+  }
+
+  void later(long millis, Runnable task) {
+    buckets.later(millis, () -> shard.execute(task));
+  }
+
+  <T> void onShard(CompletionStage<T> stage, Consumer<T> then, Consumer<Throwable> otherwise) {
+    stage.whenComplete(
+        (result, failure) ->
+            shard.execute(
+                failure == null ? () -> then.accept(result) : () -> otherwise.accept(failure)));
+  }
+
+  private @Nullable Span find(ArchivedChunk chunk, int ordinal) {
+    if (recent == null || !recent.has(chunk, ordinal)) {
+      recent = spans.get(new Key(chunk, chunk.spans.of(ordinal)));
+    }
+    return recent;
+  }
+
+  boolean isCached(ArchivedChunk chunk, int ordinal) {
+    Span span = find(chunk, ordinal);
+    return span != null && !span.blocks.isEmpty();
+  }
+
+  boolean load(Catalog catalog, long position, Runnable whenLoaded) {
+    Span span = want(catalog, position);
+    if (!span.isDone) {
+      span.waiting.add(whenLoaded);
+    }
+    return span.isDone;
+  }
+
+  boolean read(Catalog catalog, long position, Record into) {
+    Span span = want(catalog, position);
+    if (span.blocks.isEmpty()) {
+      return false;
+    }
+    int ordinal = Catalog.ordinal(position);
+    while (ordinal < span.blocks.get(span.recent).first()) {
+      span.recent--;
+    }
+    while (ordinal >= span.blocks.get(span.recent).limit()) {
+      span.recent++;
+    }
+    span.blocks.get(span.recent).read(ordinal, found);
+    into.set(RecordType.MESSAGE, into.stream(), found.sequence(), found.time());
+    into.with(found.message());
+    return true;
+  }
+
+  private Span want(Catalog catalog, long position) {
+    ArchivedChunk chunk = catalog.at(position);
+    int ordinal = Catalog.ordinal(position);
+    Span span = find(chunk, ordinal);
+    if (span == null) {
+      span = request(catalog, new Key(chunk, chunk.spans.of(ordinal)));
+    }
+    span.isIdle = false;
+    if (span.streak == 0) {
+      unread -= span.blocks.isEmpty() ? 0 : span.cost;
+      Key before = neighbour(catalog, span.key(), -1);
+      Span former = before == null ? null : spans.get(before);
+      span.streak = former == null ? 1 : Math.min(MAX_AHEAD, former.streak + 1);
+      readAhead(span);
+    }
+    return span;
+  }
+
+  private static @Nullable Key neighbour(Catalog catalog, Key of, int step) {
+    int number = of.span() + step;
+    if (number >= 0 && number < of.chunk().spans.size()) {
+      return new Key(of.chunk(), number);
+    }
+    ArchivedChunk other =
+        step > 0 ? catalog.chunks().higher(of.chunk()) : catalog.chunks().lower(of.chunk());
+    return other == null ? null : new Key(other, step > 0 ? 0 : other.spans.size() - 1);
+  }
+
+  /** What is read ahead takes half of the cache at most, so that it stays until its turn. */
+  private void readAhead(Span current) {
+    Key next = neighbour(current.catalog, current.key(), 1);
+    for (int left = Math.min(MAX_AHEAD, 4 * (current.streak - 1));
+        left > 0 && next != null && inFlight + unread < capacity / 2;
+        left--) {
+      if (!spans.containsKey(next)) {
+        request(current.catalog, next);
+      }
+      next = neighbour(current.catalog, next, 1);
+    }
+  }
+
+  private Span request(Catalog catalog, Key key) {
+    Span span = new Span(catalog, key.chunk(), key.span());
+    spans.put(key, span);
+    queued.add(span);
+    start();
+    return span;
+  }
+
+  private void start() {
+    while (!queued.isEmpty() && inFlight < capacity / 2) {
+      Span span = queued.remove();
+      inFlight += span.cost;
+      onShard(fetch(span), blocks -> loaded(span, blocks), failure -> failed(span, failure));
+    }
+  }
+
+  private CompletableFuture<List<MessageBlock>> fetch(Span span) {
+    ChunkObject object = span.chunk.object();
+    Spans all = span.chunk.spans;
+    int number = span.number;
+    return buckets
+        .get(object.archive(), name(span), all.offset(number), all.length(number))
+        .thenCompose(
+            bytes ->
+                buckets.work(() -> all.decode(number, bytes, object.descriptor(), object.key())));
+  }
+
+  private static String name(Span span) {
+    return span.catalog.lineage().prefix() + span.chunk.object().name();
+  }
+
+  private static String damage(Span span) {
+    return "object " + name(span) + " is damaged from byte " + span.chunk.spans.offset(span.number);
+  }
+
+  private void loaded(Span span, List<MessageBlock> blocks) {
+    inFlight -= span.cost;
+    span.cost = blocks.stream().mapToLong(block -> 64L + block.bytes().length).sum();
+    if (size + span.cost > capacity) {
+      for (Span oldest : List.copyOf(spans.values())) {
+        if (size + span.cost > capacity && !oldest.blocks.isEmpty()) {
+          remove(oldest);
+        }
+      }
+    }
+    span.blocks = blocks;
+    size += span.cost;
+    unread += span.streak == 0 ? span.cost : 0;
+    spans.put(span.key(), span); // as the most recently used
+    if (span.catalog.hasDamage()) {
+      span.catalog.mended(span.chunk, damage(span));
+      span.catalog.mended(span.chunk, Buckets.missing(name(span)));
+    }
+    tidyLater();
+    end(span);
+  }
+
+  private void failed(Span span, Throwable failure) {
+    inFlight -= span.cost;
+    Throwable cause = Buckets.cause(failure);
+    if (cause instanceof DamagedObjectException || cause instanceof CorruptChunkException) {
+      String missing = Buckets.missing(name(span));
+      span.catalog.damaged(span.chunk, missing.equals(cause.getMessage()) ? missing : damage(span));
+    } // else the buckets have reported it
+    if (span.streak == 0) {
+      remove(span);
+    } else {
+      later(FAILURE_MILLIS, () -> remove(span));
+    }
+    end(span);
+  }
+
+  private void end(Span span) {
+    span.isDone = true;
+    start();
+    span.waiting.forEach(shard::execute); // each apart, so that one that fails strands no other
+    span.waiting.clear();
+  }
+
+  private void remove(Span span) {
+    if (spans.remove(span.key(), span) && !span.blocks.isEmpty()) {
+      size -= span.cost;
+      unread -= span.streak == 0 ? span.cost : 0;
+    }
+    recent = null;
+  }
+
+  private void tidyLater() {
+    if (!isTidyScheduled) {
+      isTidyScheduled = true;
+      later(IDLE_MILLIS / 2, this::tidy);
+    }
+  }
+
+  private void tidy() {
+    isTidyScheduled = false;
+    for (Span span : List.copyOf(spans.values())) {
+      if (!span.blocks.isEmpty() && (span.isIdle || span.chunk.live() == 0)) {
+        remove(span);
+      }
+      span.isIdle = true;
+    }
+    if (size > 0) {
+      tidyLater();
+    }
+  }
+}

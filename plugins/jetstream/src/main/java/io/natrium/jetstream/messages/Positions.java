@@ -1,0 +1,36 @@
+package io.natrium.jetstream.messages;
+
+import io.natrium.jetstream.cold.Catalog;
+import io.natrium.jetstream.index.MessageIndex;
+import io.natrium.shared.log.RecordLog;
+import org.jspecify.annotations.NullMarked;
+
+/** Tells the log or the archive, whichever has a message, that it is gone. Owner: the shard. */
+@NullMarked
+record Positions(RecordLog log, long stream, Catalog catalog) {
+  /** A message has left the index. */
+  void detached(MessageIndex.Entry message) {
+    if (Catalog.holds(message.position)) {
+      catalog.count(catalog.at(message.position), -message.size);
+    }
+  }
+
+  /**
+   * Frees the place of a message.
+   *
+   * @param erased its sequence if its data is to be overwritten, else 0
+   */
+  void release(long position, long erased) {
+    if (Catalog.holds(position)) {
+      if (erased != 0) {
+        catalog.at(position).erased();
+        log.eraseCopies(stream, erased);
+      }
+      catalog.release(position);
+    } else if (erased != 0) {
+      log.erase(position);
+    } else {
+      log.release(position);
+    }
+  }
+}

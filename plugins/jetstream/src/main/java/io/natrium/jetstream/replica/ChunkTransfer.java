@@ -1,0 +1,145 @@
+package io.natrium.jetstream.replica;
+
+import io.natrium.jetstream.cold.ArchivedChunk;
+import io.natrium.jetstream.cold.Catalog;
+import io.natrium.jetstream.cold.ChunkObject;
+import io.natrium.jetstream.stream.ArchiveRecord;
+import io.natrium.jetstream.stream.Stream;
+import io.natrium.shared.log.Packed;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.raft.PieceSource.Outcome;
+import io.natrium.shared.raft.Records;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The archived chunks in a snapshot. A follower gets their footers, never their blocks. Its wish
+ * says which chunks it has, and the last piece lists them all. Owner: the shard.
+ */
+@NullMarked
+final class ChunkTransfer {
+  private static final Logger LOG = LoggerFactory.getLogger(ChunkTransfer.class);
+  private static final int MAX_WISHED = 1024;
+
+  private final Stream stream;
+  private final Catalog catalog;
+
+  /** The ids that the last listing has shown to be missing. */
+  private final NavigableSet<Long> lacking = new TreeSet<>();
+
+  /** The listing in the present piece. */
+  private Map<Long, Boolean> listed = Map.of();
+
+  ChunkTransfer(Stream stream) {
+    this.stream = stream;
+    catalog = stream.messages().catalog();
+  }
+
+  /** Appends to a wish, behind the part of the message ids. */
+  void wish(Packed to) {
+    if (!catalog.byId().isEmpty()) {
+      to.put(catalog.byId().lastKey());
+      lacking.stream().limit(MAX_WISHED).forEach(to::put);
+    }
+  }
+
+  /** Begins to choose the chunks for a piece. */
+  Wanted wanted(byte[] wish) {
+    return new Wanted(IdTransfer.behind(wish));
+  }
+
+  /** Adds the lineage and the ids of all chunks to the last piece. */
+  void list(Records piece) {
+    if (catalog.lineage().exists()) {
+      piece.add(ArchiveRecord.listing(0, catalog.lineage(), catalog.chunks()));
+    }
+  }
+
+  /** Notes a record of a piece that is applied; returns its chunk, if it has one. */
+  Optional<ChunkObject> installed(Record record) {
+    Optional<ChunkObject> chunk = ArchiveRecord.chunkOf(record);
+    chunk.ifPresentOrElse(
+        object -> lacking.remove(object.id()), () -> listed = ArchiveRecord.listed(record));
+    return chunk;
+  }
+
+  /** Ends the last piece: removes the chunks that the leader does not have, with their messages. */
+  void adopt() {
+    for (ArchivedChunk chunk : List.copyOf(catalog.chunks())) {
+      Boolean hasErased = listed.get(chunk.object().id());
+      if (hasErased == null) {
+        ArchiveRecord.messagesOf(stream).removeAll(chunk);
+      } else if (hasErased) {
+        chunk.erased();
+      }
+    }
+    lacking.clear();
+    listed.keySet().stream().filter(id -> !catalog.byId().containsKey(id)).forEach(lacking::add);
+    listed = Map.of();
+  }
+
+  boolean isComplete() {
+    return lacking.isEmpty();
+  }
+
+  /** The chunks of one piece. */
+  final class Wanted {
+    private final NavigableSet<Long> named = new TreeSet<>();
+    private final Set<ArchivedChunk> sent = new HashSet<>();
+
+    /** The follower has the chunks up to this id, except for those that it names. */
+    private long highest;
+
+    private Wanted(Packed wish) {
+      highest = wish.get();
+      while (wish.hasMore() && named.size() < MAX_WISHED) {
+        named.add(wish.get());
+      }
+    }
+
+    /** A chunk that the follower lacks and the piece does not have yet; null if there is none. */
+    @Nullable ArchivedChunk next() {
+      for (; !named.isEmpty(); named.pollFirst()) {
+        ArchivedChunk chunk = catalog.byId().get(named.first());
+        if (chunk != null && !sent.contains(chunk)) {
+          return chunk;
+        }
+      }
+      for (ArchivedChunk chunk : catalog.byId().tailMap(highest, false).values()) {
+        if (!sent.contains(chunk)) {
+          return chunk;
+        }
+        highest = chunk.object().id();
+      }
+      return null;
+    }
+
+    /** Adds a chunk to a piece, unless that has it. */
+    Outcome add(ArchivedChunk chunk, Records piece, Runnable whenLoaded) {
+      if (sent.contains(chunk)) {
+        return Outcome.FILLED;
+      } else if (!chunk.load(whenLoaded)) {
+        return Outcome.LOADING;
+      }
+      try {
+        piece.add(
+            ArchiveRecord.chunk(0, catalog.lineage().prefix(), chunk.state(), chunk.footer()));
+      } catch (IOException e) {
+        LOG.debug("Cannot read a footer for a snapshot", e); // the log has reported the cause
+        return Outcome.FAILED;
+      }
+      sent.add(chunk);
+      return Outcome.FILLED;
+    }
+  }
+}
