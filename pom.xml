@@ -52,6 +52,7 @@
     <module>plugins/auth-jwt</module>
     <module>plugins/opentelemetry</module>
     <module>plugins/quotas</module>
+    <module>plugins/store-s3</module>
     <module>distribution/launcher</module>
     <module>distribution/maven-plugin</module>
     <module>distribution/archetype</module>
@@ -83,6 +84,8 @@
     <caffeine.version>3.3.1</caffeine.version>
     <aircompressor.version>2.0.3</aircompressor.version>
     <microraft.version>0.9</microraft.version>
+    <aws-lightweight-client.version>0.1.24</aws-lightweight-client.version>
+    <s3proxy.version>2.6.0</s3proxy.version>
     <bouncycastle.version>1.84</bouncycastle.version>
     <slf4j.version>2.0.17</slf4j.version>
     <jackson.version>3.0.3</jackson.version>
@@ -225,6 +228,11 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-plugin-quotas</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-store-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

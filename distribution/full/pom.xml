@@ -77,6 +77,10 @@
       <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-quotas</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-store-s3</artifactId>
+    </dependency>
     <!-- The native TLS engine, in the jar of tcp. -->
     <dependency>
       <groupId>io.netty</groupId>

@@ -40,6 +40,7 @@
       <excludes>
         <exclude>*-opentelemetry-*</exclude>
         <exclude>*-quotas-*</exclude>
+        <exclude>*-store-s3-*</exclude>
       </excludes>
     </fileSet>
     <!-- A server does not look at these until "natrium plugin install" copies one. -->
@@ -51,6 +52,7 @@
       <includes>
         <include>*-opentelemetry-*</include>
         <include>*-quotas-*</include>
+        <include>*-store-s3-*</include>
       </includes>
     </fileSet>
     <fileSet>

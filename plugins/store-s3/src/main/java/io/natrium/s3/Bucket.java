@@ -1,0 +1,94 @@
+package io.natrium.s3;
+
+import io.natrium.spi.config.ConfigFields;
+import io.natrium.spi.store.ArchiveStore;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * A bucket of S3. There is no default endpoint, so the server contacts only what the operator has
+ * named. Immutable.
+ *
+ * @param url what the key of an object follows
+ * @param prefix what all keys begin with; empty, or with a slash at the end
+ * @param caFile authorities in place of the JDK's, empty for none
+ * @param timeout for how long the server may be silent
+ */
+record Bucket(
+    String url, String region, String prefix, String caFile, Duration timeout, Login login)
+    implements Place {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration MAX_TIMEOUT = Duration.ofMinutes(2);
+  private static final int MAX_PREFIX = 256;
+
+  static Bucket read(ConfigFields fields, Map<String, String> environment) {
+    String name = required(fields, "bucket", "");
+    if (!name.isEmpty() && !name.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
+      fields.error("bucket", "bucket is 3 to 63 lower-case letters, digits, dots and hyphens");
+    }
+    URI endpoint = endpoint(fields, "endpoint");
+    boolean isAmazon = String.valueOf(endpoint.getHost()).endsWith(".amazonaws.com");
+    boolean isPathStyle = fields.bool("path_style").orElse(!isAmazon || name.contains("."));
+    String url =
+        isPathStyle
+            ? endpoint + name + "/"
+            : endpoint.getScheme() + "://" + name + "." + endpoint.getRawAuthority() + "/";
+    String prefix = fields.text("prefix").orElse("").replaceFirst("/$", "");
+    if (!prefix.isEmpty() && (!ObjectNames.isValid(prefix) || prefix.length() > MAX_PREFIX)) {
+      fields.error("prefix", "prefix is a path of letters, digits and -_., such as \"nats/east\"");
+    }
+    Duration timeout = fields.duration("timeout").orElse(TIMEOUT);
+    if (timeout.toMillis() <= 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
+      fields.error("timeout", "timeout is a positive duration of up to two minutes");
+    }
+    if (fields.has("ca_file") && "http".equals(endpoint.getScheme())) {
+      fields.error("ca_file", "ca_file needs an endpoint with https");
+    }
+    return new Bucket(
+        url,
+        required(fields, "region", isAmazon ? "" : "us-east-1"),
+        prefix.isEmpty() ? "" : prefix + "/",
+        fields.text("ca_file").orElse(""),
+        timeout,
+        Login.read(fields, environment));
+  }
+
+  static String required(ConfigFields fields, String key, String otherwise) {
+    String text = fields.text(key).orElse(otherwise);
+    if (text.isEmpty()) {
+      fields.error(key, "the archive needs " + key);
+    }
+    return text;
+  }
+
+  /** Leaves a default port out, as the header Host does that the signature covers. */
+  static URI endpoint(ConfigFields fields, String key) {
+    String text = fields.text(key).orElse("");
+    if (text.matches("https?://([a-zA-Z0-9][a-zA-Z0-9.-]*|\\[[0-9a-fA-F:]+])(:[0-9]{1,5})?/?")) {
+      try {
+        String defaultPort = text.startsWith("https") ? "(:443)?/?$" : "(:80)?/?$";
+        return new URI(text.replaceFirst(defaultPort, "/"));
+      } catch (URISyntaxException malformed) {
+        // reported below, without the text, which may have a password
+      }
+    }
+    fields.error(key, key + " is a URL without a path, such as \"https://s3.example.com:9000\"");
+    return URI.create("invalid:/");
+  }
+
+  @Override
+  public Function<Requests, ArchiveStore> prepare() throws IOException {
+    Optional<SSLSocketFactory> tls = Http.trusting(caFile);
+    return requests -> {
+      Http http = new Http(tls, requests);
+      return new S3Store(this, http, login.identity(http, timeout));
+    };
+  }
+}

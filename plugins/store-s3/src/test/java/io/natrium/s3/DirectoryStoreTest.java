@@ -1,0 +1,60 @@
+package io.natrium.s3;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.junit.contract.ArchiveStoreContract;
+import io.natrium.spi.store.ArchiveStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DirectoryStoreTest extends ArchiveStoreContract {
+  private final Stores stores = new Stores();
+  @TempDir private Path root;
+
+  @AfterEach
+  void close() {
+    stores.close();
+  }
+
+  @Override
+  protected ArchiveStore store() throws IOException {
+    return stores.open("directory=" + root);
+  }
+
+  @Override
+  protected ArchiveStore absentStore() throws IOException {
+    return stores.open("directory=" + root.resolve("unmounted"));
+  }
+
+  @Test
+  void rejectsNamesThatLeaveItsDirectory() throws Exception {
+    ArchiveStore inner = stores.open("directory=" + Files.createDirectory(root.resolve("inner")));
+    for (String name : List.of("../x", root.resolve("x").toString(), "a//b", ".x", "")) {
+      assertThrows(
+          ExecutionException.class, () -> inner.put(name, new byte[1]).toCompletableFuture().get());
+    }
+    assertFalse(Files.exists(root.resolve("x")));
+  }
+
+  @Test
+  void deletesTheDraftsOfACrashAndEmptyFolders() throws Exception {
+    store().put("a/b/c", new byte[1]).toCompletableFuture().get();
+    Path draft = Files.write(root.resolve("a/b/.draft-1"), new byte[1]);
+    assertEquals(1, store().list("", "").toCompletableFuture().get().items().size());
+    assertTrue(Files.exists(draft));
+    Files.setLastModifiedTime(draft, FileTime.fromMillis(0));
+    store().list("a/b/", "").toCompletableFuture().get();
+    store().delete("a/b/c").toCompletableFuture().get();
+    assertFalse(Files.exists(root.resolve("a")));
+  }
+}
