@@ -17,6 +17,7 @@ import io.natrium.monitoring.MonitoringPlugin;
 import io.natrium.mqtt.MqttPlugin;
 import io.natrium.opentelemetry.OpenTelemetryPlugin;
 import io.natrium.quotas.QuotasPlugin;
+import io.natrium.s3.S3Plugin;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.websocket.WebsocketPlugin;
 import java.io.File;
@@ -137,6 +138,7 @@ class SnippetsTest {
         .pluginWhenConfigured("mqtt", new MqttPlugin())
         .pluginWhenConfigured("opentelemetry", new OpenTelemetryPlugin())
         .pluginWhenConfigured("quotas", new QuotasPlugin())
+        .pluginWhenConfigured("store-s3", new S3Plugin())
         .pluginWhenConfigured("websocket", new WebsocketPlugin())
         .test();
   }
