@@ -24,7 +24,8 @@ var (
 	messages = flag.Int("messages", 0, "fill: messages to publish; drain: messages to process")
 	first    = flag.Int("first", 0, "fill: how many messages each key has had")
 	bursts   = flag.Bool("bursts", false, "fill: a key's messages come close together, not at random")
-	sleep    = flag.Duration("sleep", 0, "drain: the work for each message; with it, workers pull one at a time")
+	sleep    = flag.Duration("sleep", 0, "drain: the work for each message")
+	prefetch = flag.Int("prefetch", 100, "drain: messages that each worker asks for in advance")
 	output   = flag.String("log", "", "work: the file for the deliveries")
 )
 
@@ -130,15 +131,7 @@ func drain() {
 	}
 	start := time.Now()
 	for _, source := range sources {
-		go func() {
-			if *sleep == 0 {
-				must(source.Consume(handle, jetstream.PullMaxMessages(100)))
-				return
-			}
-			for {
-				handle(must(source.Next(jetstream.FetchMaxWait(time.Minute))))
-			}
-		}()
+		must(source.Consume(handle, jetstream.PullMaxMessages(*prefetch)))
 	}
 	fmt.Println(int(float64(*messages) / (<-finished).Sub(start).Seconds()))
 }

@@ -165,7 +165,7 @@ def speed(options: argparse.Namespace) -> None:
         ratio = statistics.median(run[1][0] / run[0][0] for run in runs)
         check(f"the median ratio of ordered to {what} is at least {least}", ratio >= least, f"{ratio:.2f}, load average {os.getloadavg()[0]:.1f}")
 
-    fast, slow = {"workers": 8, "messages": options.messages}, {"workers": 64, "sleep": "5ms"}
+    fast, slow = {"workers": 8, "messages": options.messages}, {"workers": 64, "sleep": "5ms", "prefetch": options.prefetch}
     compare("plain", 0.8, options.rounds, [({}, fast), (ordered, fast)])
     if options.replicas == 1:
         compare("max_ack_pending 1", 40, 3, [({"max_ack_pending": 1}, {**slow, "messages": 300}), (ordered, {**slow, "messages": 20_000})])
@@ -179,6 +179,7 @@ parser.add_argument("--plain", action="store_true", help="kills: use a plain con
 parser.add_argument("--per-key", type=int, default=3, help="kills: messages of each key before each kill")
 parser.add_argument("--replicas", type=int, default=1, choices=[1, 3], help="speed")
 parser.add_argument("--messages", type=int, default=300_000, help="speed")
+parser.add_argument("--prefetch", type=int, default=10, help="speed: messages that a sleeping worker asks for in advance")
 parser.add_argument("--rounds", type=int, default=5, help="speed")
 chosen = parser.parse_args()
 {"kills": kills, "speed": speed}[chosen.command](chosen)
