@@ -32,6 +32,9 @@ final class PendingMessages {
   /** The nodes of {@link KeyQueues}; empty unless the consumer has set one. */
   private int[] nodes = {};
 
+  /** The slot that the last search has found. One step looks a message up several times. */
+  private int recent;
+
   private int held;
   private int head;
   private int slots;
@@ -206,12 +209,16 @@ final class PendingMessages {
     if (guess >= 0 && guess < slots && sequences[index((int) guess)] == sequence) {
       return present((int) guess);
     }
+    if (recent < slots && sequences[index(recent)] == sequence) {
+      return present(recent);
+    }
     int low = 0;
     int high = (int) Math.min(slots - 1L, guess);
     while (low <= high) {
       int middle = (low + high) >>> 1;
       long found = sequences[index(middle)];
       if (found == sequence) {
+        recent = middle;
         return present(middle);
       }
       if (found < sequence) {

@@ -17,12 +17,15 @@ final class UnstoredAcks {
   private static final long DELAY = 100_000_000;
 
   /** For so long a message may wait while the consumer has others to deliver. */
-  private static final long BUSY_DELAY = 2_000_000;
+  private static final long BUSY_DELAY = 20_000_000;
 
   private static final long RETRY = 1_000_000_000;
 
   /** Bounds the nodes that a fast consumer keeps. */
   private static final int MAX_UNASKED = 8192;
+
+  /** The same while a message waits: each node blocks a key, so ever more would wait. */
+  private static final int MAX_UNASKED_IF_AWAITED = 2048;
 
   private final ConsumerLog log;
   private final IntConsumer free;
@@ -87,7 +90,8 @@ final class UnstoredAcks {
     if (awaited > 0 && !isFailing) {
       due = Math.min(due, now + BUSY_DELAY);
     }
-    if (now >= due || !isFailing && (isUrgent || nodes.size() >= MAX_UNASKED)) {
+    int max = awaited > 0 ? MAX_UNASKED_IF_AWAITED : MAX_UNASKED;
+    if (now >= due || !isFailing && (isUrgent || nodes.size() >= max)) {
       due = NEVER;
       isAsking = true;
       asked = nodes.size();
