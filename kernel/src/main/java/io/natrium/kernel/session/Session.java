@@ -22,7 +22,6 @@ import io.natrium.spi.link.LeafPort;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.transport.CloseCause;
-import io.natrium.spi.transport.PeerInfo;
 import io.natrium.spi.transport.StreamChannel;
 import java.time.Duration;
 import java.time.Instant;
@@ -148,15 +147,7 @@ public final class Session implements SubscriptionOwner, Publisher {
   }
 
   private String address() {
-    PeerInfo peer = channel.peer();
-    String forwarded = peer.attributes().get(PeerInfo.FORWARDED_FOR);
-    String host = peer.host() + ':' + peer.port();
-    if (forwarded != null) {
-      host = (forwarded.indexOf(':') >= 0 ? '[' + forwarded + ']' : forwarded) + '/' + host;
-    }
-    String client =
-        protocol.equals("mqtt") ? " - mid:" : peer.scheme().equals("ws") ? " - wid:" : " - cid:";
-    return host + (isLeafNode() ? " - lid:" : client) + id;
+    return SessionLabel.address(channel.peer(), protocol, isLeafNode(), id);
   }
 
   /** Adds to the label what CONNECT said of the client, and its user. */
