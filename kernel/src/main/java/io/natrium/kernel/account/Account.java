@@ -5,6 +5,7 @@ import io.natrium.spi.Registration;
 import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.AccountLimits;
 import io.natrium.spi.account.AccountSpec;
+import io.natrium.spi.account.ReadLimit;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ public final class Account {
   private volatile Instant updated = Instant.now();
   private volatile AccountSpec spec;
   private volatile MappingTable mappings;
+  private volatile boolean limitsReads;
   private volatile List<AccountImport> imports = List.of();
   private volatile List<StreamImport> streamImports = List.of();
   private final List<Runnable> importers = new CopyOnWriteArrayList<>();
@@ -132,7 +134,13 @@ public final class Account {
     return streamImports;
   }
 
+  /** Whether subscribe permissions also hold for stored messages. */
+  public boolean limitsReads() {
+    return limitsReads;
+  }
+
   void specify(AccountSpec newSpec, MappingTable newMappings) {
+    limitsReads = ReadLimit.appliesIn(newSpec);
     spec = newSpec;
     mappings = newMappings;
     imports = newSpec.imports();

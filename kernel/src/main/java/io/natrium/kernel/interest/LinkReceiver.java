@@ -2,9 +2,11 @@ package io.natrium.kernel.interest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.link.LinkHeads;
 import io.natrium.spi.link.LinkRole;
 import java.util.Arrays;
+import java.util.function.Supplier;
 
 /**
  * The server at the other end of a link, within one account. Thread: any; ended by the loop of the
@@ -36,6 +38,7 @@ public final class LinkReceiver implements DeliveryFilter {
   private volatile int rank;
   private volatile LinkHeads heads;
   private volatile Meter meter = (messages, bytes) -> {};
+  private volatile Supplier<ReadLimit> readLimit = () -> null;
 
   /** Counts what an account sends over links of one kind. Thread: any. */
   public interface Meter {
@@ -142,6 +145,15 @@ public final class LinkReceiver implements DeliveryFilter {
     return role;
   }
 
+  /** The stored subjects whose messages the server may be delivered, null for all. */
+  public ReadLimit readLimit() {
+    return readLimit.get();
+  }
+
+  public void readLimit(Supplier<ReadLimit> current) {
+    readLimit = current;
+  }
+
   public Meter meter() {
     return meter;
   }
@@ -179,6 +191,7 @@ public final class LinkReceiver implements DeliveryFilter {
   /** Ends it, see {@link SubscriptionIndex#end}. */
   void end() {
     heads = ENDED;
+    readLimit = () -> ReadLimit.NOTHING; // lets go of the link
   }
 
   /** True if the link is lost. */

@@ -2,6 +2,7 @@ package io.natrium.kernel.interest;
 
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.trace.TracePeer;
+import io.natrium.spi.account.ReadLimit;
 
 /** The holder of subscriptions, as delivery calls it back. Thread: any; must not block. */
 public interface SubscriptionOwner {
@@ -14,6 +15,11 @@ public interface SubscriptionOwner {
 
   /** The buffer is over its limit: the connection is a slow consumer and has to be closed. */
   default void onOverflow(OutboundBuffer outbound) {}
+
+  /** The stored subjects whose messages it may be delivered, null for all. */
+  default ReadLimit readLimit() {
+    return null;
+  }
 
   /** The receiver that traces show, null for none. */
   default TracePeer peer() {

@@ -19,6 +19,7 @@ import io.natrium.kernel.session.WriteDeadline;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.kernel.trace.PeerKind;
 import io.natrium.kernel.trace.TracePeer;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.link.InterestListener;
 import io.natrium.spi.link.LeafTerms;
 import io.natrium.spi.link.LinkAccount;
@@ -168,6 +169,17 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   @Override
   public void introduce(String server, boolean traces) {
     peer = new TracePeer(kind(), id, server, "", traces);
+  }
+
+  /** The stored subjects that the other server may read in an account, null for all. */
+  ReadLimit readLimit(Account in) {
+    if (!in.limitsReads()) {
+      return null;
+    }
+    if (leaf != null) {
+      return leaf.session().authorization().readLimit(in);
+    }
+    return heads().appliesReadLimits() ? null : ReadLimit.NOTHING;
   }
 
   private PeerKind kind() {

@@ -8,10 +8,12 @@ import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionTable;
 import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.kernel.permission.LimitedReads;
 import io.natrium.kernel.route.FanOut;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.route.Publisher;
 import io.natrium.kernel.trace.MessageTrace;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.link.InterestListener;
 import io.natrium.spi.link.LinkAccount;
 import io.natrium.spi.link.LinkRole;
@@ -83,6 +85,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
     account = current;
     prefixed = null;
     receiver.meter(current.past().over(link.role()));
+    receiver.readLimit(() -> link.readLimit(current));
     interests.forEach(account.index()::add);
     origins.values().forEach(part -> part.follow(current));
   }
@@ -153,10 +156,15 @@ final class LinkedAccount implements LinkAccount, Publisher {
   }
 
   /** Publishes to some queue groups and some subscriptions; null stands for all of either. */
-  PublishResult publish(
-      Message message, List<byte[]> queues, Predicate<SubscriptionEntry> receivers) {
+  PublishResult publish(Message sent, List<byte[]> queues, Predicate<SubscriptionEntry> receivers) {
     if (account == null) {
       return PublishResult.NO_INTEREST;
+    }
+    ReadLimit reads = link.readLimit(account);
+    Message message =
+        reads == null ? sent : LimitedReads.apply(reads, sent, link.limits().maxPayload());
+    if (message == null) {
+      return PublishResult.NO_INTEREST; // DENIED would let any client close the connection
     }
     FanOut fanOut = link.context().fanOut();
     Publication publication = link.publication();
@@ -245,6 +253,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
     int size = first.payloadLength();
     if (times * stride < SHORTEST_ROW
         || account == null
+        || isLimitedIn(account)
         || isReturnedReply(first)
         || payload != tail + Wire.digits(size) + 2
         || buffer[payload - 2] != '\r') {
@@ -314,6 +323,11 @@ final class LinkedAccount implements LinkAccount, Publisher {
   @Override
   public String requestInfo(boolean detailed, boolean server) {
     return link.leaf() == null ? null : link.leaf().session().requestInfo(detailed, server);
+  }
+
+  @Override
+  public boolean isLimitedIn(Account other) {
+    return link.readLimit(other) != null;
   }
 
   @Override

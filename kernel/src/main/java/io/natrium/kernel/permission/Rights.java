@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.interest.ByteKey;
 import io.natrium.kernel.interest.DeliveryFilter;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.auth.ResponseRule;
 import io.natrium.spi.auth.SubjectRules;
@@ -24,6 +25,10 @@ public final class Rights {
   private final SubjectTree subscribeDeny;
   private final List<byte[]> denied;
   private final ResponseRule responses;
+  private final Optional<SubjectRules> subscribe;
+
+  /** Made at its first use, because most accounts need none. Threads may each make their own. */
+  private volatile Optional<ReadLimit> readLimit;
 
   private Rights(Permissions source) {
     this.publishAllow =
@@ -37,6 +42,7 @@ public final class Rights {
       denied.add(pattern.strip().split("\\s+")[0].getBytes(UTF_8));
     }
     this.responses = source.responses().orElse(null);
+    this.subscribe = source.subscribe();
   }
 
   private static SubjectTree deny(Optional<SubjectRules> rules) {
@@ -54,6 +60,14 @@ public final class Rights {
   /** True if some publish is denied. */
   boolean restrictsPublish() {
     return publishAllow != null || publishDeny != null;
+  }
+
+  /** The stored subjects that these permissions allow to read, null for all. */
+  public ReadLimit readLimit() {
+    if (readLimit == null) {
+      readLimit = subscribe.flatMap(ReadLimit::of);
+    }
+    return readLimit.orElse(null);
   }
 
   ResponseRule responses() {

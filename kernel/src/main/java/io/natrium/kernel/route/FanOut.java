@@ -20,6 +20,7 @@ import io.natrium.kernel.outbound.Frame;
 import io.natrium.kernel.outbound.MessageRun;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.trace.MessageTrace;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
@@ -119,6 +120,11 @@ public final class FanOut {
       int replyLength) {
     Target receiver = logged ? null : FrameRow.receiver(match, message);
     if (receiver == null) {
+      return false;
+    }
+    ReadLimit limit = receiver.entry().owner().readLimit();
+    if (limit != null
+        && !limit.allows(message.buffer(), message.subjectOffset(), message.subjectLength())) {
       return false;
     }
     if (runMatch != null || row.isOver(receiver)) {
@@ -320,7 +326,7 @@ public final class FanOut {
     if (!entry.isWire()) {
       return entry.importTarget() instanceof ImportRoute route
           ? cross(route, publisher, publication)
-          : deliverToSink(target, publication, publisher);
+          : !isWithheld(entry, publication) && deliverToSink(target, publication, publisher);
     }
     if (publisher.dropsWhenStalled() && outbound.stalled()) {
       return false;
@@ -347,7 +353,7 @@ public final class FanOut {
   private boolean append(
       Publisher publisher, SubscriptionEntry entry, Publication publication, Frame frame) {
     Message message = publication.message();
-    int bits = entry.outbound().append(entry, frame);
+    int bits = isWithheld(entry, publication) ? 0 : entry.outbound().append(entry, frame);
     if (bits == 0) {
       return false;
     }
@@ -361,6 +367,13 @@ public final class FanOut {
     }
     settle(bits, entry, publisher);
     return true;
+  }
+
+  /** True if a consumer delivers a message whose own subject the receiver may not read. */
+  private static boolean isWithheld(SubscriptionEntry entry, Publication publication) {
+    return publication.isReaddressed()
+        && publication.isBeyond(
+            entry.link() == null ? entry.owner().readLimit() : entry.link().readLimit());
   }
 
   private static void log(SubscriptionEntry entry, Message message, Frame frame) {

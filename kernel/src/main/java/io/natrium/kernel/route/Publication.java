@@ -1,5 +1,6 @@
 package io.natrium.kernel.route;
 
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Wire;
 import java.util.Arrays;
@@ -80,6 +81,11 @@ public final class Publication {
   /** True if receivers are shown another subject than the one they subscribed to. */
   boolean isReaddressed() {
     return shownLength > 0;
+  }
+
+  /** True if the subject that a readdressed message shows is beyond a limit; null for none. */
+  boolean isBeyond(ReadLimit limit) {
+    return limit != null && !limit.allows(shown, shownOffset, shownLength);
   }
 
   /** Copies the shown subject; gives its length. */

@@ -1,5 +1,6 @@
 package io.natrium.kernel.route;
 
+import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.kernel.outbound.OutboundBuffer;
 
@@ -38,5 +39,10 @@ public interface Publisher {
   /** Nanoseconds of a round trip to the client, 0 while unknown. */
   default long roundTrip() {
     return 0;
+  }
+
+  /** True if an account limits reads, and the publisher may not subscribe to everything. */
+  default boolean isLimitedIn(Account account) {
+    return false;
   }
 }

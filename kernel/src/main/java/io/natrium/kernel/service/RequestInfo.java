@@ -2,6 +2,7 @@ package io.natrium.kernel.service;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
@@ -61,6 +62,12 @@ final class RequestInfo {
   static String withReply(String info, String reply) {
     String start = info.length() > 2 ? info.substring(0, info.length() - 1) + ',' : "{";
     return start + "\"reply\":" + new JsonOut().value(reply).text() + '}';
+  }
+
+  /** Tells JetStream at another server that this one has applied the requester's read limit. */
+  static String withReadLimits(String info) {
+    String start = info.length() > 2 ? info.substring(0, info.length() - 1) + ',' : "{";
+    return start + '"' + ReadLimit.APPLIED + "\":true}";
   }
 
   static byte[] set(Message message, String value) {

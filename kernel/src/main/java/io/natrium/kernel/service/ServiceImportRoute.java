@@ -9,12 +9,14 @@ import io.natrium.kernel.account.PendingReplies;
 import io.natrium.kernel.account.ServiceImport;
 import io.natrium.kernel.interest.ByteKey;
 import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.kernel.permission.LimitedReads;
 import io.natrium.kernel.route.FanOut;
 import io.natrium.kernel.route.ImportRoute;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.route.Publisher;
 import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.spi.account.AccountExport;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
@@ -57,9 +59,13 @@ final class ServiceImportRoute extends ImportRoute {
   }
 
   @Override
-  protected boolean cross(FanOut via, Publisher publisher, Message message, Publication room) {
+  protected boolean cross(FanOut via, Publisher publisher, Message sent, Publication room) {
     Account to = service.to();
-    byte[] subject = mapped(to, service.remote(message.subject()).getBytes(UTF_8));
+    byte[] subject = mapped(to, service.remote(sent.subject()).getBytes(UTF_8));
+    Message message = publisher.isLimitedIn(to) ? readingNothing(sent, subject) : sent;
+    if (message == null) {
+      return false;
+    }
     ServiceTiming timing = ServiceTiming.begin(service, from, publisher, message);
     if (message.replyLength() == 0 && timing != null) {
       timing.badRequest(via);
@@ -92,6 +98,16 @@ final class ServiceImportRoute extends ImportRoute {
       }
     }
     return delivered;
+  }
+
+  /** Permissions name the subjects of the requester's account, so they prove nothing here. */
+  private static Message readingNothing(Message sent, byte[] subject) {
+    Message there =
+        Message.of(new String(subject, UTF_8), sent.reply(), sent.headers(), sent.payload());
+    Message allowed = LimitedReads.apply(ReadLimit.NOTHING, there, Integer.MAX_VALUE);
+    return allowed == null
+        ? null
+        : Message.of(sent.subject(), sent.reply(), allowed.headers(), sent.payload());
   }
 
   /** Maps a subject by the mappings of an account; {@link MappingTable#DROPPED} if it is lost. */
@@ -161,6 +177,9 @@ final class ServiceImportRoute extends ImportRoute {
       if (RequestInfo.needsReply(subject, message)) {
         info = RequestInfo.withReply(info == null ? onlyAccount() : info, message.reply());
       }
+    }
+    if (info != null && toSystem && from.limitsReads()) {
+      info = RequestInfo.withReadLimits(info);
     }
     return info == null ? null : RequestInfo.set(message, info);
   }

@@ -5,6 +5,7 @@ import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.kernel.permission.ReservedSubjects;
 import io.natrium.kernel.permission.Rights;
 import io.natrium.spi.account.AccountLimits;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.Credentials;
@@ -114,6 +115,11 @@ public final class Authorization {
 
   Rights rights() {
     return rights;
+  }
+
+  /** The stored subjects that the client may read in an account, null for all. Thread: any. */
+  public ReadLimit readLimit(Account in) {
+    return in != null && in.limitsReads() ? rights.readLimit() : null;
   }
 
   /** Null if the client may publish to every subject. */

@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.kernel.account.PublishHooks;
 import io.natrium.kernel.intercept.InterceptorRule;
 import io.natrium.kernel.interest.MatchResult;
+import io.natrium.kernel.permission.LimitedReads;
 import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.kernel.permission.ReservedSubjects;
 import io.natrium.kernel.route.Publication;
 import io.natrium.kernel.trace.MessageTrace;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.intercept.PublishLimiter;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
@@ -27,6 +29,7 @@ public final class PublishPipeline {
 
   private static final Logger LOG = LoggerFactory.getLogger(PublishPipeline.class);
   private static final String VIOLATION = "Permissions Violation for Publish to ";
+  private static final String UNREADABLE = ": it could read beyond the subscribe permissions";
   private static final String TOO_LARGE = ": an interceptor made it exceed max_payload";
 
   /** Tells the client, in its protocol, the results of publishes. Thread: the loop. */
@@ -95,6 +98,19 @@ public final class PublishPipeline {
     int verdict = judge(message, traced);
     if (verdict == PublishGuard.DENIED) {
       return PublishResult.DENIED;
+    }
+    ReadLimit reads = session.readLimit();
+    if (reads != null) {
+      Message allowed = LimitedReads.apply(reads, message, session.limits().maxPayload());
+      if (allowed == null) {
+        deny(VIOLATION + Quoted.of(message.subject()) + UNREADABLE, traced);
+        return PublishResult.DENIED;
+      }
+      if (allowed != message) {
+        routed = new Publication();
+        routed.encode(allowed);
+        message = routed.message();
+      }
     }
     boolean limited = isLimited();
     if (limited) {
@@ -238,13 +254,24 @@ public final class PublishPipeline {
    * their number. The stride is the distance from each message to the next.
    */
   public int publishAgain(MatchResult match, Publication publication, int times, int stride) {
-    int most = isLimited() ? 0 : traces.untraced(publication.message(), times, stride);
+    int most =
+        isLimited() || mayRead(publication.message())
+            ? 0
+            : traces.untraced(publication.message(), times, stride);
     if (most == 0) {
       return 0;
     }
     int routed = match.isEmpty() ? most : session.route(match, publication, most, stride);
     count(publication.message(), routed);
     return routed;
+  }
+
+  /** Messages of one form differ in their headers and payloads, which decide what they read. */
+  private boolean mayRead(Message message) {
+    return session.readLimit() != null
+        && (message.replyLength() > 0
+            || message.headerLength() > 0
+            || message.buffer()[message.subjectOffset()] == '$');
   }
 
   private void count(Message message, int times) {

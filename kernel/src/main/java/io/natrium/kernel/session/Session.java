@@ -18,6 +18,7 @@ import io.natrium.kernel.trace.MessageTrace;
 import io.natrium.kernel.trace.PeerKind;
 import io.natrium.kernel.trace.TracePeer;
 import io.natrium.spi.Registration;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.link.LeafPort;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.MessageSink;
@@ -190,6 +191,16 @@ public final class Session implements SubscriptionOwner, Publisher {
   @Override
   public String requestInfo(boolean detailed, boolean server) {
     return authorization.info(this, detailed, server);
+  }
+
+  @Override
+  public boolean isLimitedIn(Account other) {
+    return authorization.readLimit(other) != null;
+  }
+
+  @Override
+  public ReadLimit readLimit() {
+    return authorization.readLimit(account());
   }
 
   @Override

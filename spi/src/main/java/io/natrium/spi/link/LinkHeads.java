@@ -24,4 +24,12 @@ public interface LinkHeads {
   default boolean allows(byte[] buffer, int offset, int length) {
     return true;
   }
+
+  /**
+   * Says whether the server at the end of a route or gateway applies the read limits of its
+   * clients. One that does not can read no stored message of an account that has them. Thread: any.
+   */
+  default boolean appliesReadLimits() {
+    return false;
+  }
 }

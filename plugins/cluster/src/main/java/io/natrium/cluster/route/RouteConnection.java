@@ -51,6 +51,7 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
   private volatile String account = "";
   private volatile Predicate<String> carried = name -> false;
   private volatile RouteInfo info;
+  private volatile boolean appliesReadLimits;
 
   /**
    * Makes the handler of a connection.
@@ -108,6 +109,11 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
   }
 
   /** Interest with a wildcard may cover a subject that is not exported. */
+  @Override
+  public boolean appliesReadLimits() {
+    return appliesReadLimits;
+  }
+
   @Override
   public boolean allows(byte[] buffer, int offset, int length) {
     return accepted.allows(buffer, offset, length);
@@ -268,6 +274,7 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
     Admitted admitted = (Admitted) admission;
     state = State.ESTABLISHED;
     link().introduce(info.name(), info.protocol() >= ServerFields.TRACING);
+    appliesReadLimits = ServerFields.appliesReadLimits(info.fields());
     if (target != null) {
       send(
           mesh.ownInfo()

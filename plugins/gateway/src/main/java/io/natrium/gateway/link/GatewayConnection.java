@@ -3,7 +3,9 @@ package io.natrium.gateway.link;
 import io.natrium.gateway.config.GatewayOptions;
 import io.natrium.shared.link.Dialect;
 import io.natrium.shared.link.LinkConnection;
+import io.natrium.shared.link.ServerFields;
 import io.natrium.shared.link.Verb;
+import io.natrium.spi.link.LinkHeads;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.link.LinkSpec;
 import io.natrium.spi.transport.StreamChannel;
@@ -29,6 +31,8 @@ public abstract sealed class GatewayConnection extends LinkConnection
 
   /** Null until the other server has said who it is. */
   private volatile GatewayInfo peer;
+
+  private volatile boolean appliesReadLimits;
 
   GatewayConnection(Supercluster supercluster) {
     super("Gateway");
@@ -61,8 +65,7 @@ public abstract sealed class GatewayConnection extends LinkConnection
 
   void attach(StreamChannel opened) {
     GatewayOptions options = supercluster.options();
-    LinkSpec spec =
-        new LinkSpec(LinkRole.GATEWAY, Dialect.ALL_ACCOUNTS::head, options.timing().writes());
+    LinkSpec spec = new LinkSpec(LinkRole.GATEWAY, new Heads(), options.timing().writes());
     attach(opened, supercluster.links().open(spec, opened), options.access().timeout());
   }
 
@@ -75,6 +78,7 @@ public abstract sealed class GatewayConnection extends LinkConnection
     }
     peer = told;
     link().introduce(told.serverName(), told.traces());
+    appliesReadLimits = ServerFields.appliesReadLimits(told.fields());
     establish(Dialect.ALL_ACCOUNTS, supercluster.pings());
     return true;
   }
@@ -99,5 +103,18 @@ public abstract sealed class GatewayConnection extends LinkConnection
   @Override
   protected void closed(String why) {
     LOG.info("{} - gid:{} - Gateway connection closed: {}", label(), id(), why);
+  }
+
+  private final class Heads implements LinkHeads {
+
+    @Override
+    public byte[] head(String account, boolean headers) {
+      return Dialect.ALL_ACCOUNTS.head(account, headers);
+    }
+
+    @Override
+    public boolean appliesReadLimits() {
+      return appliesReadLimits;
+    }
   }
 }

@@ -4,13 +4,13 @@ import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.Accounts;
+import io.natrium.spi.account.ReadLimit;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
-import java.util.function.UnaryOperator;
 
 /** All accounts, and what they have reserved together. Thread: any. */
 final class ApiAccounts implements ToLongFunction<Storage> {
@@ -18,7 +18,7 @@ final class ApiAccounts implements ToLongFunction<Storage> {
   private final Function<String, Optional<JetStreamAccount>> served;
   private final Map<String, ApiAccount> accounts = new ConcurrentHashMap<>();
   private volatile String system = "";
-  private volatile UnaryOperator<String> labels = name -> name;
+  private volatile Function<String, Optional<AccountSpec>> specs = name -> Optional.empty();
 
   /** Makes the accounts; {@code served} is empty for those that may not use JetStream. */
   ApiAccounts(Function<String, Optional<JetStreamAccount>> served) {
@@ -43,13 +43,23 @@ final class ApiAccounts implements ToLongFunction<Storage> {
     system = name;
   }
 
-  void labelBy(Accounts inServer) {
-    labels = name -> inServer.spec(name).map(AccountSpec::label).orElse(name);
+  void specifyBy(Accounts inServer) {
+    specs = inServer::spec;
   }
 
   /** The name of an account for people. */
   String label(String name) {
-    return labels.apply(name);
+    return specs.apply(name).map(AccountSpec::label).orElse(name);
+  }
+
+  /** Whether subscribe permissions hold for the stored messages of an account. */
+  boolean limitsReads(ApiAccount account) {
+    return specs.apply(account.name()).filter(ReadLimit::appliesIn).isPresent();
+  }
+
+  /** A request as it is, or without the right to read if it needs a limit and may lack it. */
+  ApiRequest limited(ApiAccount account, ApiRequest request, boolean isChecked) {
+    return isChecked || !limitsReads(account) ? request : request.readingNothing();
   }
 
   /** The account of the server itself, empty if it has none. */

@@ -2,6 +2,7 @@ package io.natrium.jetstream.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.HeaderBlock;
@@ -28,6 +29,20 @@ record ApiRequest(String subject, String reply, String headers, String body) {
         new String(message.buffer(), message.payloadOffset(), message.payloadLength(), UTF_8);
     return new ApiRequest(
         message.subject().substring(prefix), message.reply(), HeaderBlock.of(message), body);
+  }
+
+  /** The same request of somebody who may read no stored message. */
+  ApiRequest readingNothing() {
+    return new ApiRequest(subject, reply, ReadLimit.NOTHING.addTo(headers), body);
+  }
+
+  /**
+   * Whether it could read, and the server may have published it for a client, as it does with
+   * answers, republished messages, deliveries and MQTT wills. None of these has a client's reply
+   * subject.
+   */
+  boolean mayBeRelayedRead(Endpoint endpoint) {
+    return reply == null ? ReadRule.of(endpoint).redirects() : reply.startsWith("$JS.");
   }
 
   /** Characters of all its parts. */

@@ -10,6 +10,7 @@ import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.ControlThread;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.PeerCalls;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,7 +184,9 @@ final class ClusterResponder implements Responder {
         "headers",
         request.headers(),
         "body",
-        request.body());
+        request.body(),
+        ReadLimit.APPLIED,
+        true);
   }
 
   private static Reply reply(JsonObject result) {
@@ -212,7 +215,7 @@ final class ClusterResponder implements Responder {
             account ->
                 responder.answer(
                     account,
-                    request,
+                    accounts.limited(account, request, fields.flag(ReadLimit.APPLIED)),
                     responder
                         .find(account, request.subject())
                         .orElseThrow(ErrorCode.REQUIRED_API_LEVEL::exception)),

@@ -9,6 +9,7 @@ import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
@@ -141,7 +142,7 @@ public final class JetStreamApi {
 
   private List<Registration> offer(Accounts inServer) {
     accounts.systemIs(inServer.system());
-    accounts.labelBy(inServer);
+    accounts.specifyBy(inServer);
     ApiSubjects subjects = new ApiSubjects(inServer);
     subjects.offer(this::sink);
     String domain = options.get().domain();
@@ -166,7 +167,11 @@ public final class JetStreamApi {
   private void takeLent(ClusterResponder clustered, ApiAccount system, Message message) {
     ApiRequest request = ApiRequest.of(message, ApiSubjects.PREFIX.length());
     if (request.isForeignTo(system.name())) {
-      clustered.resolve(request.origin()).thenAccept(account -> take(account, request, system));
+      boolean isChecked = Boolean.TRUE.equals(request.client().members().get(ReadLimit.APPLIED));
+      clustered
+          .resolve(request.origin())
+          .thenAccept(
+              account -> take(account, accounts.limited(account, request, isChecked), system));
     } else {
       systemRequests.ifUnclaimed(request, () -> take(system, request, system));
     }
@@ -243,6 +248,8 @@ public final class JetStreamApi {
   private CompletionStage<?> answer(
       ApiAccount account, ApiRequest request, Endpoints.Match found, ApiAccount via) {
     return CompletableFuture.completedStage(request)
+        .thenApply(
+            taken -> accounts.limited(account, taken, !taken.mayBeRelayedRead(found.endpoint())))
         .thenCompose(taken -> responder.answer(account, taken, found))
         .exceptionally(failure -> Reply.error(found.endpoint(), failure))
         .thenAcceptAsync(reply -> send(account, request, reply, via), executor)
@@ -269,7 +276,9 @@ public final class JetStreamApi {
               out.name("client").raw(client == null ? "null" : client);
               out.name("subject").value(ApiSubjects.PREFIX + request.subject());
               out.optional("request", request.body());
-              out.name("response").value(reply.response());
+              // Whoever may subscribe to advisories would read the messages in answers.
+              boolean isSecret = !reply.isError() && accounts.limitsReads(account);
+              out.name("response").value(isSecret ? "{}" : reply.response());
             });
     reply.extras().sent();
   }

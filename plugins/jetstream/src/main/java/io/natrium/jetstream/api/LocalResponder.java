@@ -1,8 +1,10 @@
 package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Reads;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.spi.account.ReadLimit;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -31,11 +33,21 @@ record LocalResponder(
   public CompletionStage<Reply> answer(
       ApiAccount account, ApiRequest request, Endpoints.Match found) {
     ApiCall call = call(account, request, found);
-    return found
-        .endpoint()
+    Optional<Reads> reads = ReadLimit.in(request.headers()).map(Reads::new);
+    if (reads.isEmpty()) {
+      return answer(found.endpoint(), call);
+    }
+    ReadRule rule = ReadRule.of(found.endpoint());
+    return rule.checkRequest(call, reads.get())
+        .thenComposeAsync(allowed -> answer(found.endpoint(), call), executor)
+        .thenApply(reply -> rule.checkAnswer(call, reads.get(), reply));
+  }
+
+  private CompletionStage<Reply> answer(Endpoint endpoint, ApiCall call) {
+    return endpoint
         .handler()
         .answer(call)
-        .thenApplyAsync(fields -> Reply.of(found.endpoint(), fields, call.extras()), executor);
+        .thenApplyAsync(fields -> Reply.of(endpoint, fields, call.extras()), executor);
   }
 
   /** The request as its endpoint sees it. Rejects what no endpoint may answer. */

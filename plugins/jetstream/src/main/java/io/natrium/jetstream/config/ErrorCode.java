@@ -237,7 +237,8 @@ public enum ErrorCode {
   CONSUMER_STREAM_IDENTITY_MISMATCH(400, 10225, "consumer's stream identity does not match: {}"),
   STREAM_RECONFIGURE_IN_PROGRESS(400, 10226, "stream reconfiguration already in progress"),
   MESSAGE_SOURCE_HEADER_NOT_ALLOWED(400, 10227, "message stream source header is not allowed"),
-  SOURCE_CONSUMER_STALLED(500, 10228, "stream source consumer stalled on flow control");
+  SOURCE_CONSUMER_STALLED(500, 10228, "stream source consumer stalled on flow control"),
+  READ_NOT_PERMITTED(403, 19001, "no permission to read {}");
 
   private final int code;
   private final int number;

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.config;
 
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.session.HeaderBlock;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,6 +29,9 @@ public final class Versions {
    */
   public static boolean suffice(String headers) {
     String level = headers.isEmpty() ? null : HeaderBlock.value(headers, "Nats-Required-Api-Level");
+    if (level != null && level.startsWith(ReadLimit.LEVEL)) {
+      level = level.replace(ReadLimit.LEVEL, ""); // once for each limit
+    }
     return level == null || level.matches("[0-9]{1,9}") && Integer.parseInt(level) <= LEVEL;
   }
 

@@ -2,8 +2,11 @@ package io.natrium.jetstream.consumer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.config.Reads;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.ingest.Requester;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.ArrayList;
@@ -47,7 +50,7 @@ final class ConsumerTraffic {
             .acknowledge(what, argument, sequence, address.number(), address.deliveries(), now);
     if (message.replyLength() > 0) {
       if (what == Acknowledgement.NEXT) {
-        to.consumer().pull(reply(message), Requester.of(message), argument, now);
+        pull(to, message, argument, now);
       } else if (known) {
         to.confirm(reply(message));
       }
@@ -69,9 +72,22 @@ final class ConsumerTraffic {
       }
       String body =
           new String(message.buffer(), message.payloadOffset(), message.payloadLength(), UTF_8);
-      to.consumer().pull(reply(message), Requester.of(message), body, now);
+      pull(to, message, body, now);
       to.onMessage(now);
     }
+  }
+
+  private void pull(ScheduledConsumer from, Message request, String body, long now) {
+    if (request.headerLength() > 0) {
+      try {
+        ReadLimit.in(HeaderBlock.of(request))
+            .ifPresent(limit -> new Reads(limit).require(from.config(), consumers.config()));
+      } catch (ApiException refusal) {
+        Status.send(outlet, reply(request), Reads.status(refusal));
+        return;
+      }
+    }
+    from.consumer().pull(reply(request), Requester.of(request), body, now);
   }
 
   /** Takes the waiting pull requests from the consumers, and keeps new ones with them. */

@@ -3,6 +3,7 @@ package io.natrium.jetstream.direct;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.config.Reads;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.direct.WaitingGets.Lane;
 import io.natrium.jetstream.direct.WaitingGets.Rest;
@@ -15,11 +16,13 @@ import io.natrium.jetstream.objects.VersionGets;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.log.Record;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
@@ -198,6 +201,14 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     } else if (request.isContradictory()) {
       return status(message, "408 Bad Request");
     }
+    try {
+      Optional<ReadLimit> limit = ReadLimit.in(HeaderBlock.of(message));
+      if (limit.isPresent()) {
+        new Reads(limit.get()).require(request.subjectsRead());
+      }
+    } catch (ApiException refusal) {
+      return status(message, Reads.status(refusal));
+    }
     return request.multiLast().isEmpty()
         ? get(message, request, lane)
         : getLasts(message, request, lane, isLoaded);
@@ -306,6 +317,10 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   }
 
   private Rest sendRecord(Message message, DirectRequest request) {
+    Optional<ReadLimit> limit = ReadLimit.in(HeaderBlock.of(message));
+    if (limit.isPresent() && !limit.get().covers(record.message().subject())) {
+      return status(message, Reads.status(Reads.refusal(record.sequence())));
+    }
     byte[] reply = DirectAnswer.reply(message);
     reply(
         request.noHeaders()

@@ -3,6 +3,7 @@ package io.natrium.jetstream.direct;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.JsonFields;
+import io.natrium.jetstream.objects.VersionGets;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;
 import java.time.Instant;
@@ -104,5 +105,16 @@ record DirectRequest(
         || last && (since.isPresent() || !nextOf.isEmpty() || batch > 0 || multi)
         || !nextOf.isEmpty() && multi
         || upToSequence > 0 && upToTime.isPresent();
+  }
+
+  /** The filters that cover all it can be answered with; none for one message by its position. */
+  List<String> subjectsRead() {
+    if (!lastOf.isEmpty()) {
+      return VersionGets.subjectsRead(lastOf);
+    }
+    if (!multiLast.isEmpty()) {
+      return multiLast;
+    }
+    return nextOf.isEmpty() && batch == 0 ? List.of() : List.of(nextOf);
   }
 }

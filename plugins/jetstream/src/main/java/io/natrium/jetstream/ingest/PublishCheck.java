@@ -17,6 +17,7 @@ import static io.natrium.jetstream.ingest.PublishHeader.TTL;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Reads;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.DuplicateWindow;
 import io.natrium.jetstream.index.SubjectIndex;
@@ -25,6 +26,7 @@ import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.util.List;
@@ -314,7 +316,10 @@ public final class PublishCheck {
       return error;
     }
     if (headers.has(EXPECTED_STREAM) && !headers.text(EXPECTED_STREAM).equals(config.name())) {
-      return ErrorCode.STREAM_NOT_MATCH.with();
+      String expected = headers.text(EXPECTED_STREAM);
+      return expected.startsWith(ReadLimit.REFUSED)
+          ? Reads.refusal(expected.substring(ReadLimit.REFUSED.length()))
+          : ErrorCode.STREAM_NOT_MATCH.with();
     }
     if (headers.has(TTL) && !config.allowMsgTtl() && headers.ttl() != PublishHeaders.INVALID) {
       return ErrorCode.MESSAGE_TTL_DISABLED.with();

@@ -57,6 +57,17 @@ public final class VersionGets {
     };
   }
 
+  /** The subjects that a get of the last message of a subject reveals: itself, and an object's. */
+  public static List<String> subjectsRead(String subject) {
+    int token = subject.lastIndexOf('.') + 1;
+    String last = subject.substring(token);
+    VersionName name =
+        subject.startsWith(PREFIX) && VersionName.isEncoded(last) ? VersionName.parse(last) : null;
+    return name == null
+        ? List.of(subject)
+        : List.of(subject, subject.substring(0, token) + name.object());
+  }
+
   private static long version(
       Bucket bucket, VersionName name, String subject, LongPredicate load, Record into) {
     Version version =

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.options;
 
 import io.natrium.jetstream.config.AccountLimits;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.config.ConfigBoolean;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigMap;
@@ -74,6 +75,14 @@ public final class AccountLimitsReader {
   }
 
   private AccountLimits limits(ConfigFields fields) {
+    // The kernel applies it.
+    if (fields.bool("check_subscribe_permissions").orElse(false)
+        && fields.text("cluster_traffic").orElse("").equals("owner")) {
+      fields.error(
+          ReadLimit.OPTION,
+          ReadLimit.OPTION
+              + " needs \"cluster_traffic: system\": users could read the replication");
+    }
     Optional<ConfigMap> tiers =
         fields.value("tiers").filter(ConfigMap.class::isInstance).map(ConfigMap.class::cast);
     if (tiers.isPresent()) {

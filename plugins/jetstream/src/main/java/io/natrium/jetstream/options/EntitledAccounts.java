@@ -2,6 +2,7 @@ package io.natrium.jetstream.options;
 
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.spi.account.Accounts;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.config.Problems;
 import java.util.Optional;
@@ -36,6 +37,7 @@ public final class EntitledAccounts {
   public boolean carriesOwnTraffic(String name) {
     return accounts
         .spec(name)
+        .filter(spec -> !ReadLimit.appliesIn(spec)) // its users could subscribe to that traffic
         .flatMap(spec -> spec.jetStream())
         .filter(AccountLimitsReader::hasOwnTraffic)
         .isPresent();

@@ -1,6 +1,8 @@
 package io.natrium.shared.link;
 
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.config.HostPort;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.plugin.ServerProfile;
 import java.util.LinkedHashMap;
@@ -13,7 +15,15 @@ public final class ServerFields {
   /** The level of the protocol from which on servers go on with traces. */
   public static final int TRACING = 3;
 
+  /** Stands in the description of the build, so that INFO has only the fields of nats-server's. */
+  private static final String READ_LIMITS = '+' + ReadLimit.APPLIED;
+
   private ServerFields() {}
+
+  /** Whether the server with this INFO applies the read limits of its clients. */
+  public static boolean appliesReadLimits(JsonObject info) {
+    return info.members().get("go") instanceof String build && build.contains(READ_LIMITS);
+  }
 
   /** The fields in their order, in a map to which the caller adds. */
   public static Map<String, Object> of(
@@ -26,7 +36,7 @@ public final class ServerFields {
     fields.put("server_name", server.name());
     fields.put("version", server.version());
     fields.put("proto", TRACING);
-    fields.put("go", "java" + Runtime.version().feature());
+    fields.put("go", "java" + Runtime.version().feature() + READ_LIMITS);
     fields.put("host", address.host());
     fields.put("port", address.port());
     fields.put("headers", true);

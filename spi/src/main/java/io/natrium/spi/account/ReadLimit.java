@@ -1,0 +1,160 @@
+package io.natrium.spi.account;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.spi.Preview;
+import io.natrium.spi.auth.SubjectRules;
+import io.natrium.spi.config.ConfigFields;
+import io.natrium.spi.config.ConfigMap;
+import io.natrium.spi.config.Problems;
+import io.natrium.spi.session.HeaderBlock;
+import io.natrium.spi.subject.Subjects;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The stored subjects that a requester may read, in an account that checks subscribe permissions.
+ * The requester's server writes it into the headers of a request, and the server that has the
+ * stream applies it. Each further limit in the header can only take subjects away, so a client
+ * gains nothing by writing one. Immutable.
+ */
+@Preview
+public final class ReadLimit {
+
+  /** The key in the {@code jetstream} block of an account that switches the checks on. */
+  public static final String OPTION = "check_subscribe_permissions";
+
+  /** The field by which a server tells another that it has limited the request if it had to. */
+  public static final String APPLIED = "natrium_read_limits";
+
+  /**
+   * What {@code Nats-Expected-Stream} begins with in a publish that would have read a subject
+   * beyond the limit. The subject follows. No stream has such a name, so none stores the message.
+   */
+  public static final String REFUSED = "not readable: ";
+
+  /**
+   * What stands before the number in {@code Nats-Required-Api-Level} of a limited request. A server
+   * that does not know limits refuses such a level.
+   */
+  public static final String LEVEL = "read-limit ";
+
+  /** The limit of a requester whose permissions are unknown. */
+  public static final ReadLimit NOTHING = new ReadLimit("|");
+
+  private static final String HEADER = "Natrium-Read-Limit";
+  private static final String LEVEL_HEADER = "Nats-Required-Api-Level";
+  private static final String TAG = "natrium." + OPTION;
+  private static final int MAX_LENGTH = 64 << 10;
+
+  /** MQTT stores the messages of all topics under other subjects. */
+  private static final String MQTT = "$MQTT.>";
+
+  private record Rules(byte[][] allow, byte[][] deny) {}
+
+  /** Words: {@code +allowed}, {@code -denied}, and {@code |} after the rules of one user. */
+  private final String text;
+
+  private final List<Rules> all = new ArrayList<>();
+
+  private ReadLimit(String text) {
+    this.text = text;
+    List<byte[]> allow = new ArrayList<>();
+    List<byte[]> deny = new ArrayList<>();
+    for (String word : text.split(" ")) {
+      if (word.equals("|")) {
+        all.add(new Rules(allow.toArray(byte[][]::new), deny.toArray(byte[][]::new)));
+        allow.clear();
+        deny.clear();
+      } else if (word.length() > 1 && Subjects.isValid(word.substring(1))) {
+        (word.charAt(0) == '+' ? allow : deny).add(word.substring(1).getBytes(UTF_8));
+      }
+    }
+  }
+
+  /** Whether an account has the option, or its JWT the tag {@code natrium.} and the option. */
+  public static boolean appliesIn(AccountSpec account) {
+    return account.token().tags().contains(TAG)
+        || (account.jetStream().orElse(null) instanceof ConfigMap block
+            && ConfigFields.of(block, new Problems()).bool(OPTION).orElse(false));
+  }
+
+  /**
+   * The limit of a user with these subscribe permissions; empty if it may subscribe to everything.
+   * Rules for queue groups do not count, because a read is made outside of any group.
+   */
+  public static Optional<ReadLimit> of(SubjectRules subscribe) {
+    List<String> allow = withoutQueues(subscribe.allow().orElse(List.of(">")));
+    List<String> deny = withoutQueues(subscribe.deny());
+    if (allow.contains(">") && deny.isEmpty()) {
+      return Optional.empty();
+    }
+    StringBuilder words = new StringBuilder();
+    allow.forEach(subject -> words.append('+').append(subject).append(' '));
+    deny.forEach(subject -> words.append('-').append(subject).append(' '));
+    return Optional.of(new ReadLimit(words + "-" + MQTT + " |"));
+  }
+
+  private static List<String> withoutQueues(List<String> rules) {
+    return rules.stream().map(String::strip).filter(rule -> rule.split("\\s").length == 1).toList();
+  }
+
+  /** The limit in the header block of a request; empty if it has none. */
+  public static Optional<ReadLimit> in(String headers) {
+    return Optional.ofNullable(headers.isEmpty() ? null : HeaderBlock.value(headers, HEADER))
+        .map(text -> text.length() > MAX_LENGTH || !isWhole(text) ? NOTHING : new ReadLimit(text));
+  }
+
+  private static boolean isWhole(String text) {
+    return text.equals("|") || text.endsWith(" |");
+  }
+
+  /** A header block with this limit in addition to any that it has. */
+  public String addTo(String headers) {
+    String former = HeaderBlock.value(headers, HEADER);
+    String level = HeaderBlock.value(headers, LEVEL_HEADER);
+    String limited = with(headers, HEADER, former == null ? text : text + ' ' + former);
+    return with(limited, LEVEL_HEADER, LEVEL + (level == null ? "0" : level));
+  }
+
+  private static String with(String headers, String name, String value) {
+    return new String(HeaderBlock.with(headers, name, value), ISO_8859_1);
+  }
+
+  /** Whether every subject that a filter matches may be read. False if it is not valid. */
+  public boolean covers(String filter) {
+    if (!Subjects.isValid(filter)) {
+      return false;
+    }
+    byte[] bytes = filter.getBytes(UTF_8);
+    return all.stream().allMatch(rules -> covers(rules, bytes));
+  }
+
+  private static boolean covers(Rules rules, byte[] filter) {
+    for (byte[] denied : rules.deny()) {
+      if (Subjects.overlap(denied, filter)) {
+        return false;
+      }
+    }
+    for (byte[] allowed : rules.allow()) {
+      if (Subjects.covers(allowed, filter)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether a message with this subject may be read. Allocates nothing. */
+  public boolean allows(byte[] bytes, int offset, int length) {
+    for (int i = 0; i < all.size(); i++) {
+      Rules rules = all.get(i);
+      if (!Subjects.matchesAny(rules.allow(), bytes, offset, length)
+          || Subjects.matchesAny(rules.deny(), bytes, offset, length)) {
+        return false;
+      }
+    }
+    return true;
+  }
+}
