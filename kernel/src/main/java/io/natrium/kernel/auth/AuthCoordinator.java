@@ -211,6 +211,11 @@ public final class AuthCoordinator implements AuthenticatorSlots {
         .orElseGet(() -> anySlot(AuthenticatorSlot::admitsAnonymous));
   }
 
+  /** The longest CONNECT that an authenticator asks for, 0 if none does. */
+  public int maxConnectLine() {
+    return slots.stream().mapToInt(AuthenticatorSlot::maxConnectLine).max().orElse(0);
+  }
+
   /** True if INFO needs a nonce. */
   public boolean challenges() {
     return anySlot(AuthenticatorSlot::challenges);

@@ -42,6 +42,7 @@ final class AuthenticatorSlot implements Authenticator {
   private volatile Authenticator occupant;
   private volatile Optional<Duration> lastTimeout = Optional.empty();
   private volatile boolean lastChallenges;
+  private volatile int lastMaxConnectLine;
   private volatile boolean shut;
   private volatile boolean replaceable;
   private volatile boolean givenUp;
@@ -140,6 +141,7 @@ final class AuthenticatorSlot implements Authenticator {
     boolean kept = authenticator.required();
     lastTimeout = authenticator.timeout();
     lastChallenges = authenticator.challenges();
+    lastMaxConnectLine = authenticator.maxConnectLine();
     occupant = null;
     if (!kept) {
       giveUp();
@@ -182,6 +184,12 @@ final class AuthenticatorSlot implements Authenticator {
   public boolean challenges() {
     Authenticator asked = occupant;
     return asked == null ? lastChallenges : asked.challenges();
+  }
+
+  @Override
+  public int maxConnectLine() {
+    Authenticator asked = occupant;
+    return asked == null ? lastMaxConnectLine : asked.maxConnectLine();
   }
 
   @Override

@@ -104,6 +104,7 @@ final class CurrentOptions {
   private static SessionLimits limits(ServerOptions options) {
     return new SessionLimits(
         options.limits().maxControlLine(),
+        options.limits().maxControlLineSet(),
         options.limits().maxPayload(),
         options.limits().maxPending(),
         options.limits().maxConnections(),

@@ -14,6 +14,8 @@ import io.natrium.spi.compat.Spi01;
  * @param maxTracedMsgLen how much of a payload a trace shows; 0 for all
  * @param maxClosedClients how many closed connections monitoring remembers
  * @param failedLoginRateLimit failed logins per second from one address; 0 for no limit
+ * @param maxControlLineSet whether it was chosen, so that no authenticator raises it for CONNECT;
+ *     always true for another value than the default
  */
 public record LimitOptions(
     int maxControlLine,
@@ -24,17 +26,20 @@ public record LimitOptions(
     int maxSubTokens,
     int maxTracedMsgLen,
     int maxClosedClients,
-    int failedLoginRateLimit) {
+    int failedLoginRateLimit,
+    boolean maxControlLineSet) {
 
+  private static final int MAX_CONTROL_LINE = 4096;
   private static final int FAILED_LOGIN_RATE_LIMIT = 5;
 
   public LimitOptions {
     if (maxSubTokens < 0 || maxSubTokens > 255) {
       throw new IllegalArgumentException("max_sub_tokens must be from 0 to 255");
     }
+    maxControlLineSet |= maxControlLine != MAX_CONTROL_LINE;
   }
 
-  /** The same with the default limit of failed logins. */
+  /** The same with the defaults of the last two. */
   public LimitOptions(
       int maxControlLine,
       int maxPayload,
@@ -53,12 +58,13 @@ public record LimitOptions(
         maxSubTokens,
         maxTracedMsgLen,
         maxClosedClients,
-        FAILED_LOGIN_RATE_LIMIT);
+        FAILED_LOGIN_RATE_LIMIT,
+        false);
   }
 
   /** What a server without configuration uses. */
   public static LimitOptions defaults() {
-    return new LimitOptions(4096, 1 << 20, 64L << 20, 65_536, 0, 0, 0, 10_000);
+    return new LimitOptions(MAX_CONTROL_LINE, 1 << 20, 64L << 20, 65_536, 0, 0, 0, 10_000);
   }
 
   @Deprecated

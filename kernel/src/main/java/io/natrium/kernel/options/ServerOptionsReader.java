@@ -123,8 +123,9 @@ final class ServerOptionsReader {
 
   private LimitOptions limits() {
     LimitOptions defaults = LimitOptions.defaults();
+    OptionalInt maxControlLine = fields.smallInteger("max_control_line");
     return new LimitOptions(
-        orWhenZero(fields.smallInteger("max_control_line"), defaults.maxControlLine()),
+        orWhenZero(maxControlLine, defaults.maxControlLine()),
         orWhenZero(fields.smallInteger("max_payload"), defaults.maxPayload()),
         maxPending(defaults),
         maxConnections(defaults),
@@ -132,7 +133,8 @@ final class ServerOptionsReader {
         maxSubTokens(),
         fields.count("max_traced_msg_len").orElse(0),
         orWhenZero(fields.count("max_closed_clients"), defaults.maxClosedClients()),
-        rateLimit("failed_login_rate_limit", defaults.failedLoginRateLimit()));
+        rateLimit("failed_login_rate_limit", defaults.failedLoginRateLimit()),
+        maxControlLine.orElse(0) != 0);
   }
 
   private int rateLimit(String key, int otherwise) {

@@ -6,6 +6,7 @@ import io.natrium.kernel.protocol.InfoDocument.ConnectionFacts;
 import io.natrium.kernel.session.AuthError;
 import io.natrium.kernel.session.Session;
 import io.natrium.kernel.session.SessionEnvironment;
+import io.natrium.kernel.session.SessionLimits;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.json.JsonException;
@@ -312,6 +313,15 @@ final class ClientConnection implements StreamHandler {
     }
     exceedControlLine();
     return true;
+  }
+
+  boolean isConnectTooLong(int length) {
+    SessionLimits limits = session.limits();
+    boolean isRaised =
+        length > limits.maxControlLine()
+            && !limits.maxControlLineSet()
+            && length <= Math.min(environment.auth().maxConnectLine(), LINE_ROOM);
+    return !isRaised && isTooLong(length);
   }
 
   private void exceedControlLine() {

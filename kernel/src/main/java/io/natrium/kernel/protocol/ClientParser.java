@@ -174,14 +174,18 @@ final class ClientParser {
     int start = skipBlanks(buffer, after, end);
     int lineEnd = find(buffer, start + 1, end, '\n');
     if (lineEnd < 0) {
-      return connection.isTooLong(end - start) ? end : INCOMPLETE;
+      return isTooLong(verb, end - start) ? end : INCOMPLETE;
     }
     int stop = lineStop(buffer, start, lineEnd);
-    if (connection.isTooLong(stop - start)) {
+    if (isTooLong(verb, stop - start)) {
       return end;
     }
     dispatch(verb, buffer, start, stop);
     return lineEnd + 1;
+  }
+
+  private boolean isTooLong(byte[] verb, int length) {
+    return verb == CONNECT ? connection.isConnectTooLong(length) : connection.isTooLong(length);
   }
 
   /**

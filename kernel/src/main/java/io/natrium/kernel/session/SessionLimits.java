@@ -6,6 +6,7 @@ import java.time.Duration;
 /**
  * The limits of one connection. Immutable; a reload makes others.
  *
+ * @param maxControlLineSet false if authenticators may raise it for CONNECT
  * @param maxConnections negative refuses all
  * @param maxSubscriptions 0 for no limit
  * @param maxSubscriptionTokens 0 for no limit
@@ -16,6 +17,7 @@ import java.time.Duration;
  */
 public record SessionLimits(
     int maxControlLine,
+    boolean maxControlLineSet,
     int maxPayload,
     long maxPending,
     int maxConnections,

@@ -46,6 +46,15 @@ public interface Authenticator {
   }
 
   /**
+   * Bytes that the arguments of a client's {@code CONNECT} may need for its credentials. The
+   * largest value of all authenticators, up to 64 KiB, raises the default of {@code
+   * max_control_line} for that line. It has no effect where that option is set.
+   */
+  default int maxConnectLine() {
+    return 0;
+  }
+
+  /**
    * Gives a verdict. Thread: the peer's loop; must not block, work is done elsewhere and the stage
    * completed from there. The request may be kept.
    */

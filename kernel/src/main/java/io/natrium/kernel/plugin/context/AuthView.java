@@ -84,6 +84,11 @@ record AuthView(AuthRegistry registry, StartScope scope) implements AuthRegistry
     }
 
     @Override
+    public int maxConnectLine() {
+      return ask(Authenticator::maxConnectLine, 0);
+    }
+
+    @Override
     public CompletionStage<AuthDecision> decide(AuthRequest request) {
       return judge(asked -> asked.decide(request), request.patience());
     }
