@@ -50,6 +50,7 @@
     <module>plugins/auth-basic</module>
     <module>plugins/auth-callout</module>
     <module>plugins/auth-jwt</module>
+    <module>plugins/auth-oidc</module>
     <module>plugins/opentelemetry</module>
     <module>plugins/quotas</module>
     <module>plugins/store-s3</module>
@@ -87,6 +88,7 @@
     <aws-lightweight-client.version>0.1.24</aws-lightweight-client.version>
     <s3proxy.version>2.6.0</s3proxy.version>
     <bouncycastle.version>1.84</bouncycastle.version>
+    <nimbus.version>10.11.1</nimbus.version>
     <slf4j.version>2.0.17</slf4j.version>
     <jackson.version>3.0.3</jackson.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -188,6 +190,11 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-plugin-auth-jwt</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-auth-oidc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -137,6 +137,11 @@
       </dependency>
       <dependency>
         <groupId>io.natrium</groupId>
+        <artifactId>natrium-plugin-auth-oidc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
         <artifactId>natrium-plugin-opentelemetry</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -71,6 +71,10 @@
     </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-auth-oidc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-opentelemetry</artifactId>
     </dependency>
     <dependency>

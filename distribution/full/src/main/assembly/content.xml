@@ -38,6 +38,7 @@
         <include>*.jar</include>
       </includes>
       <excludes>
+        <exclude>*-auth-oidc-*</exclude>
         <exclude>*-opentelemetry-*</exclude>
         <exclude>*-quotas-*</exclude>
         <exclude>*-store-s3-*</exclude>
@@ -50,6 +51,7 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
       <includes>
+        <include>*-auth-oidc-*</include>
         <include>*-opentelemetry-*</include>
         <include>*-quotas-*</include>
         <include>*-store-s3-*</include>

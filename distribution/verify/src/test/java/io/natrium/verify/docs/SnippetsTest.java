@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.auth.callout.AuthCalloutPlugin;
+import io.natrium.auth.oidc.OidcPlugin;
 import io.natrium.cluster.ClusterPlugin;
 import io.natrium.gateway.GatewayPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
@@ -130,6 +131,7 @@ class SnippetsTest {
         .plugin("tcp", new TcpPlugin())
         .plugin("auth-basic", new BasicAuthPlugin())
         .pluginWhenConfigured("auth-callout", new AuthCalloutPlugin())
+        .pluginWhenConfigured("auth-oidc", new OidcPlugin())
         .pluginWhenConfigured("cluster", new ClusterPlugin())
         .pluginWhenConfigured("gateway", new GatewayPlugin())
         .pluginWhenConfigured("jetstream", new JetStreamPlugin())

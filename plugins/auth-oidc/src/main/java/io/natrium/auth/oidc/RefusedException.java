@@ -1,0 +1,20 @@
+package io.natrium.auth.oidc;
+
+import io.natrium.spi.wire.Quoted;
+
+/** Says why a token is refused. The message goes to the log, so it never has the token. */
+final class RefusedException extends Exception {
+
+  private static final long serialVersionUID = 1;
+  private static final int MAX_SHOWN = 100;
+
+  RefusedException(String reason) {
+    super(reason, null, false, false);
+  }
+
+  /** A value from a token, escaped and cut. */
+  static String shown(Object value) {
+    String text = String.valueOf(value);
+    return Quoted.of(text.length() > MAX_SHOWN ? text.substring(0, MAX_SHOWN) + "..." : text);
+  }
+}
