@@ -108,12 +108,12 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
     return dialect().head(name, headers);
   }
 
-  /** Interest with a wildcard may cover a subject that is not exported. */
   @Override
   public boolean appliesReadLimits() {
     return appliesReadLimits;
   }
 
+  /** Interest with a wildcard may cover a subject that is not exported. */
   @Override
   public boolean allows(byte[] buffer, int offset, int length) {
     return accepted.allows(buffer, offset, length);
