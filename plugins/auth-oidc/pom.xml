@@ -57,6 +57,12 @@
               <shadedArtifactAttached>true</shadedArtifactAttached>
               <shadedClassifierName>plugin</shadedClassifierName>
               <createDependencyReducedPom>false</createDependencyReducedPom>
+              <!-- Maven gives the Netty of the tests the scope runtime. -->
+              <artifactSet>
+                <includes>
+                  <include>com.nimbusds:nimbus-jose-jwt</include>
+                </includes>
+              </artifactSet>
               <filters>
                 <filter>
                   <artifact>com.nimbusds:*</artifact>

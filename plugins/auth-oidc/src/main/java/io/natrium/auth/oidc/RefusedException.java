@@ -1,6 +1,7 @@
 package io.natrium.auth.oidc;
 
 import io.natrium.spi.wire.Quoted;
+import org.jspecify.annotations.Nullable;
 
 /** Says why a token is refused. The message goes to the log, so it never has the token. */
 final class RefusedException extends Exception {
@@ -13,7 +14,7 @@ final class RefusedException extends Exception {
   }
 
   /** A value from a token, escaped and cut. */
-  static String shown(Object value) {
+  static String shown(@Nullable Object value) {
     String text = String.valueOf(value);
     return Quoted.of(text.length() > MAX_SHOWN ? text.substring(0, MAX_SHOWN) + "..." : text);
   }
