@@ -62,6 +62,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -427,8 +428,10 @@ public final class Conductor {
     ReloadOutcome.Applied applied = (ReloadOutcome.Applied) outcome;
     applied.faults().forEach(fault -> LOG.error("{}", fault));
     applied.kept().forEach(why -> LOG.warn("{}; its former options stay in force", why));
+    Set<String> absent = auth.absent();
     plugins.startConfigured(); // first, since one of them may have a say in who stays
-    if (applied.reauthenticate()) {
+    // An unloaded authenticator has no section left that could ask for its clients to be checked.
+    if (applied.reauthenticate() || !auth.absent().containsAll(absent)) {
       await(thread.run(accountControl::reauthenticate));
     }
     lifecycle.reloaded();

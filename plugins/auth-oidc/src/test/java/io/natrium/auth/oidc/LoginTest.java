@@ -283,4 +283,14 @@ class LoginTest {
           "-ERR 'Permissions Violation for Publish to \"a\"'", stays.send("PUB a 0\r\n").next());
     }
   }
+
+  @Test
+  void shouldCloseItsClientsAtTheReloadAfterItsRemoval(@TempDir Path folder) throws Exception {
+    try (OidcServer changing = new OidcServer(folder, ACCOUNTS, provider.entry("", ANY));
+        Client goes = changing.withToken(provider.token("u1", PLAIN))) {
+      assertEquals("PONG", goes.next());
+      changing.removePlugin();
+      assertEquals("-ERR 'Authorization Violation'", goes.next());
+    }
+  }
 }

@@ -17,6 +17,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -77,6 +78,13 @@ final class OidcServer implements AutoCloseable {
 
   void reload(String more, String... issuers) throws Exception {
     write(more, issuers);
+    server.reload();
+  }
+
+  /** Unloads the plugin, and then reloads a configuration that lacks only its block. */
+  void removePlugin() throws Exception {
+    server.unloadPlugin("auth-oidc", Duration.ZERO).join();
+    Files.writeString(file, Files.readString(file).replaceAll("(?s)plugins \\{ auth-oidc.*", ""));
     server.reload();
   }
 
