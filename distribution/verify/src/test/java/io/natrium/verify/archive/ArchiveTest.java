@@ -171,6 +171,16 @@ class ArchiveTest {
   }
 
   @Test
+  void makesRoomInAStoreThatIsSmallerThanTheDefaultOfLocalBytes() throws Exception {
+    start("max_file_store: 1MB");
+    stream.create("'natrium.archive':'cold'", "");
+    stream.publish(300, 10_000);
+    await("uploads", () -> stream.archive().number("remote_bytes") > 2_000_000);
+    stream.publish(10, 10_000);
+    stream.assertWhole();
+  }
+
+  @Test
   void refusesPublishesWhenTheDiskFillsDuringAnOutage() throws Exception {
     start("max_file_store: 1MB");
     stream.create(EVERYTHING, ",'max_bytes':1000000000");

@@ -9,6 +9,7 @@ import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.Stream;
@@ -32,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
@@ -45,6 +47,7 @@ public final class Archiving implements HealthCheck {
 
   private final Buckets buckets;
   private final Supplier<JetStreamOptions> options;
+  private final Function<String, StorageUsage> usages;
   private final Disposals disposals;
   private final ScheduledExecutorService workers;
   private final Map<String, Slots> slots = new ConcurrentHashMap<>();
@@ -62,13 +65,16 @@ public final class Archiving implements HealthCheck {
    * Begins. Nothing runs until a stream names an archive.
    *
    * @param workers two threads that may wait for the local disk
+   * @param usages of each account
    * @param store the directory of streams in files
    */
   public Archiving(
       Archives archives,
       ScheduledExecutorService workers,
       Supplier<JetStreamOptions> options,
+      Function<String, StorageUsage> usages,
       Path store) {
+    this.usages = usages;
     this.options = options;
     this.workers = workers;
     buckets = new Buckets(archives, workers);
@@ -123,6 +129,13 @@ public final class Archiving implements HealthCheck {
     return options.get().syncInterval().toMillis();
   }
 
+  /** The default gives way in a store that it would fill. Limits that a user has set hold. */
+  ArchivePolicy inForce(ArchivePolicy policy, Stream stream, long now) {
+    return policy.isDefault() && usages.apply(stream.account()).isCrowded(stream.config(), now)
+        ? policy.keepingNothing()
+        : policy;
+  }
+
   Slots slots(String archive) {
     return slots.computeIfAbsent(archive, any -> new Slots());
   }
@@ -131,7 +144,9 @@ public final class Archiving implements HealthCheck {
 
   /** Says the same of an archive that is not for an account, so that nobody learns the names. */
   static String unknown(String archive) {
-    return "archive " + archive + " is not configured for this account";
+    return "archive "
+        + archive
+        + " is not configured for this account, or its plugin is not running";
   }
 
   private OptionalLong maxBytes(String archive, String account) {

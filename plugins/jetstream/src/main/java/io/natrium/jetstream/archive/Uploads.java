@@ -167,7 +167,8 @@ final class Uploads {
   /** Looks at the stream; returns the archive for which an upload is due. */
   private Optional<String> review() {
     long now = archiver.shard.now();
-    Optional<ArchivePolicy> policy = archiver.policy();
+    Optional<ArchivePolicy> policy =
+        archiver.policy().map(it -> archiver.server.inForce(it, archiver.stream, now));
     backlog =
         policy
             .map(it -> Backlog.of(archiver.stream.messages(), it, firstFree(), uploading(), now))

@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
  * @param archive name of the archive
  * @param localAge for how many ns messages stay local, -1 for no limit
  * @param localBytes how many bytes of the newest messages stay local, -1 for no limit
+ * @param isDefault whether the metadata sets neither limit
  */
-public record ArchivePolicy(String archive, long localAge, long localBytes) {
+public record ArchivePolicy(String archive, long localAge, long localBytes, boolean isDefault) {
   static final String ARCHIVE = "natrium.archive";
   static final String LOCAL_AGE = "natrium.local_age";
   static final String LOCAL_BYTES = "natrium.local_bytes";
@@ -42,6 +43,11 @@ public record ArchivePolicy(String archive, long localAge, long localBytes) {
     return of(config)
         .map(policy -> Math.min(config.maxBytes(), policy.localBytes))
         .orElse(config.maxBytes());
+  }
+
+  /** The same archive, for all messages. */
+  public ArchivePolicy keepingNothing() {
+    return new ArchivePolicy(archive, -1, 0, false);
   }
 
   /** What is wrong with the keys that an earlier release has stored without a check. */
@@ -73,7 +79,10 @@ public record ArchivePolicy(String archive, long localAge, long localBytes) {
     String bytes = metadata.get(LOCAL_BYTES);
     long defaultBytes = age == null ? DEFAULT_BYTES : -1;
     return new ArchivePolicy(
-        name, age == null ? -1 : nanos(age), bytes == null ? defaultBytes : bytes(bytes));
+        name,
+        age == null ? -1 : nanos(age),
+        bytes == null ? defaultBytes : bytes(bytes),
+        age == null && bytes == null);
   }
 
   private static long nanos(String text) {
@@ -83,13 +92,16 @@ public record ArchivePolicy(String archive, long localAge, long localBytes) {
     } catch (IllegalArgumentException | ArithmeticException malformed) {
       nanos = -1;
     }
-    require(nanos >= 0, LOCAL_AGE, "must be a duration such as 24h");
+    require(nanos >= 0, LOCAL_AGE, "must be a duration in h, m or s, such as 168h");
     return nanos;
   }
 
   private static long bytes(String text) {
     Matcher size = SIZE.matcher(text);
-    require(size.matches(), LOCAL_BYTES, "must be a size such as 512MB");
+    require(
+        size.matches(),
+        LOCAL_BYTES,
+        "must be a whole number of B, KB, MB, GB or TB, such as 512MB");
     String unit = size.group(2);
     int shift = unit == null ? 0 : 10 + 10 * "KMGT".indexOf(unit.toUpperCase(Locale.ROOT));
     long number = Long.parseLong(size.group(1));

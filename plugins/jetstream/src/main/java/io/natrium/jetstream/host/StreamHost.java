@@ -129,7 +129,13 @@ public final class StreamHost implements HealthCheck {
     this.limits = limits;
     usage = new StorageUsage(null, (kind, copies) -> limit(kind));
     OpenBatches batches = new OpenBatches(() -> options.get().limits().batches());
-    archiving = new Archiving(archives, executors.pool("archive", 2), options, directory);
+    archiving =
+        new Archiving(
+            archives,
+            executors.pool("archive", 2),
+            options,
+            name -> local(name).bytes(),
+            directory);
     settings =
         new ShardSettings(options, clients, this::local, batches, archiving, consumers, sources);
   }

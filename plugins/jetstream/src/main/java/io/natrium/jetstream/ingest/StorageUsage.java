@@ -116,7 +116,19 @@ public final class StorageUsage {
     return isOver(stream, bytes, now) ? ErrorCode.ACCOUNT_RESOURCES_EXCEEDED.with() : null;
   }
 
+  /** Whether three quarters are in use of what a stream's account or its server may store. */
+  public boolean isCrowded(StreamConfig stream, long now) {
+    long limit = limit(stream, now);
+    return limit >= 0 && used(stream, 0) > limit / 4 * 3
+        || server != null && server.isCrowded(stream, now);
+  }
+
   private boolean isOver(StreamConfig stream, long bytes, long now) {
+    long limit = limit(stream, now);
+    return limit >= 0 && used(stream, bytes) > limit;
+  }
+
+  private long limit(StreamConfig stream, long now) {
     if (now - checked > REFRESH_NANOS) {
       for (int replicas = 1; replicas <= MOST_REPLICAS; replicas++) {
         most.set(slot(Storage.MEMORY, replicas), limits.applyAsLong(Storage.MEMORY, replicas));
@@ -125,9 +137,12 @@ public final class StorageUsage {
       billing = billings.get();
       checked = now;
     }
-    long limit = most.get(slot(stream.storage(), stream.numReplicas()));
+    return most.get(slot(stream.storage(), stream.numReplicas()));
+  }
+
+  private long used(StreamConfig stream, long more) {
     long unbilled = stream.storage() == Storage.FILE ? unbilledFileBytes.get() : 0;
-    return limit >= 0 && billed(stream.storage(), stream.numReplicas(), bytes) + unbilled > limit;
+    return billed(stream.storage(), stream.numReplicas(), more) + unbilled;
   }
 
   /** What counts against the limit once a stream has taken more bytes. */
