@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Runs the blocking requests of one archive, and ends each of them in time. Thread: any. */
@@ -70,11 +71,18 @@ final class Requests {
   /** Runs a task that {@code abort} ends from another thread, after a time or at the close. */
   <T> T within(long millis, Runnable abort, Exchange<T> task) throws IOException {
     aborts.add(abort);
-    Future<?> timeout = null;
+    ScheduledFuture<?> timeout = null;
     try {
       requireOpen();
       timeout = timer.schedule(abort, millis, TimeUnit.MILLISECONDS);
       return task.run();
+    } catch (IOException e) {
+      if (timeout != null && timeout.getDelay(TimeUnit.NANOSECONDS) <= 0) {
+        Refusal late = new Refusal("no response within " + millis + " ms");
+        late.initCause(e);
+        throw late;
+      }
+      throw e;
     } finally {
       aborts.remove(abort);
       if (timeout != null) {

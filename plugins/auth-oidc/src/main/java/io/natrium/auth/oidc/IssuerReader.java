@@ -58,7 +58,7 @@ record IssuerReader(ConfigFields fields) {
     }
     List<String> algorithms = fields.texts("algorithms").orElse(List.of());
     if (algorithms.isEmpty() || !ALGORITHMS.containsAll(algorithms)) {
-      fields.error("algorithms", "algorithms is required: a list of some of " + ALGORITHMS);
+      fields.error("algorithms", "algorithms must list one or more of only these: " + ALGORITHMS);
     }
     Issuer issuer =
         new Issuer(

@@ -22,7 +22,7 @@ class OidcPluginContractTest extends PluginContractTest {
 
   private static final String REQUIRED = "audience: a, algorithms: [RS256], rules: [{}]";
   private static final String ALGORITHMS =
-      "algorithms is required: a list of some of"
+      "algorithms must list one or more of only these:"
           + " [RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384, ES512]";
   private static final String NO_TEMPLATE =
       " is not a template; write a claim as {{name}}, no blanks";

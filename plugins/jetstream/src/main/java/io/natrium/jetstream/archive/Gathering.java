@@ -129,7 +129,8 @@ final class Gathering {
     }
     ReadResult read = messages.read(entry.sequence, record);
     if (read == ReadResult.FAILED) {
-      throw new IOException("message " + entry.sequence + " cannot be read");
+      String from = Catalog.holds(entry.position) ? "the archive, to merge it" : "the local disk";
+      throw new IOException("message " + entry.sequence + " cannot be read from " + from);
     } else if (read != ReadResult.FOUND) {
       next = entry.sequence + 1; // the reader has reported it as lost
       return true;

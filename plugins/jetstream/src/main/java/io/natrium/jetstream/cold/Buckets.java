@@ -198,7 +198,7 @@ public final class Buckets {
     String text =
         "a "
             + kind.verb().word()
-            + " in archive "
+            + " request to archive "
             + kind.archive()
             + " fails: "
             + describe(failure);

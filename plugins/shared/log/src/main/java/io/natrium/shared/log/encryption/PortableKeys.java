@@ -48,7 +48,10 @@ public final class PortableKeys {
     if (length >= Aead.TAG) {
       DataKey key =
           KeySlot.unwrap(Arrays.copyOf(all, KeySlot.LENGTH), encryption.key())
-              .orElseThrow(() -> new IOException("it is encrypted, and the key does not fit"));
+              .orElseThrow(
+                  () ->
+                      new IOException(
+                          "it is encrypted, and the key does not fit; commands read NATRIUM_STORE_KEY"));
       byte[] plain = new byte[length - Aead.TAG];
       if (usedOnce().decrypt(key, all, KeySlot.LENGTH, length, plain, 0) >= 0) {
         return plain;
