@@ -1,6 +1,7 @@
 package io.natrium.s3;
 
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -76,9 +77,10 @@ final class Requests {
       requireOpen();
       timeout = timer.schedule(abort, millis, TimeUnit.MILLISECONDS);
       return task.run();
-    } catch (IOException e) {
-      if (timeout != null && timeout.getDelay(TimeUnit.NANOSECONDS) <= 0) {
-        Refusal late = new Refusal("no response within " + millis + " ms");
+    } catch (IOException | RuntimeException e) {
+      if (e instanceof SocketTimeoutException
+          || (timeout != null && timeout.getDelay(TimeUnit.NANOSECONDS) <= 0)) {
+        Refusal late = new Refusal("the server does not respond in time");
         late.initCause(e);
         throw late;
       }

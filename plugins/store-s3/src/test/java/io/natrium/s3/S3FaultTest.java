@@ -143,7 +143,7 @@ class S3FaultTest {
       answers.add(exchange -> {});
     }
     String failure = failure(open("access_key=a", "secret_key=b", "timeout=50ms").get("a", 0, 1));
-    assertTrue(failure.endsWith("Exception"), failure);
+    assertEquals("the server does not respond in time", failure);
   }
 
   @Test
