@@ -12,10 +12,7 @@ import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.encryption.PortableKeys;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the content of one chunk's object. Used once, on a thread that may block. */
@@ -31,9 +28,10 @@ final class ChunkEncoder {
     }
   }
 
-  private final List<byte[]> frames = new ArrayList<>();
   private final @Nullable DataKey key;
   private final ChunkWriter writer;
+  private byte[] frames = {};
+  private int length;
   private long footerRoom;
   private long firstTime = -1;
 
@@ -45,18 +43,32 @@ final class ChunkEncoder {
   ChunkEncoder(Codec codec, Encryption encryption, long maxFooter) {
     key = encryption.isOn() ? PortableKeys.create(encryption.cipher()) : null;
     footerRoom = maxFooter;
-    ChunkWriter.Output output = (bytes, length) -> frames.add(Arrays.copyOf(bytes, length));
-    writer = new ChunkWriter(0, codec, key, new TimerHeaders(), new Frames(), output);
+    writer = new ChunkWriter(0, codec, key, new TimerHeaders(), new Frames(), this::append);
   }
 
   /** Encodes as many of the messages as fit into a chunk, at least one. */
-  Encoded encode(Gathering messages, long id, String archive) throws IOException {
+  Encoded encode(Gathering messages, Slots slots, long id, String archive) throws IOException {
+    // A chunk outlives the young generation, so each copy of it brings a full collection nearer.
+    frames = slots.borrow();
+    reserve(messages.localBytes());
     messages.read(this::add);
     ChunkDescriptor descriptor = writer.finish();
-    ByteBuffer content = ByteBuffer.allocate(descriptor.length());
-    frames.forEach(content::put);
-    frames.clear();
-    return new Encoded(new ChunkObject(id, archive, descriptor, key, firstTime), content.array());
+    byte[] content = Arrays.copyOf(frames, length);
+    slots.giveBack(frames);
+    return new Encoded(new ChunkObject(id, archive, descriptor, key, firstTime), content);
+  }
+
+  private void append(byte[] frame, int bytes) {
+    reserve(bytes);
+    System.arraycopy(frame, 0, frames, length, bytes);
+    length += bytes;
+  }
+
+  private void reserve(long bytes) {
+    long needed = length + bytes;
+    if (needed > frames.length) {
+      frames = Arrays.copyOf(frames, Math.toIntExact(needed + needed / 8));
+    }
   }
 
   private boolean add(Record record) throws IOException {

@@ -10,6 +10,9 @@ final class Slots {
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
   private int free = COUNT;
 
+  /** The array in which the last chunk was encoded. It is kept while uploads follow each other. */
+  private byte[] spare = {};
+
   /** Runs a task, which must not block, once it has a slot. First come, first served. */
   synchronized void acquire(Runnable granted) {
     waiting.add(granted);
@@ -19,6 +22,20 @@ final class Slots {
   synchronized void release() {
     free++;
     grant();
+    if (free == COUNT) {
+      spare = new byte[0];
+    }
+  }
+
+  /** An array of any length, for the holder of a slot to encode its chunk in. */
+  synchronized byte[] borrow() {
+    byte[] borrowed = spare;
+    spare = new byte[0];
+    return borrowed;
+  }
+
+  synchronized void giveBack(byte[] array) {
+    spare = array;
   }
 
   private void grant() {

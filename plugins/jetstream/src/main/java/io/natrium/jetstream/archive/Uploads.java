@@ -294,7 +294,10 @@ final class Uploads {
             archiver.shard.log().largestBatch(archiver.stream.number()) / 2);
     step(
         upload,
-        archiver.server.buckets().work(() -> encoder.encode(upload.messages, id, upload.archive)),
+        archiver
+            .server
+            .buckets()
+            .work(() -> encoder.encode(upload.messages, upload.slots, id, upload.archive)),
         encoded -> put(upload, encoded));
   }
 
