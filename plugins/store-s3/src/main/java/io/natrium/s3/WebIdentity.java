@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Trades a token, such as that of a Kubernetes service account, for temporary credentials by
- * AssumeRoleWithWebIdentity, which is not signed. It reads the token anew each time, because that
+ * AssumeRoleWithWebIdentity, which is not signed. It reads the token again each time, because that
  * is rotated. Thread: any that may block.
  */
 final class WebIdentity implements Identity {

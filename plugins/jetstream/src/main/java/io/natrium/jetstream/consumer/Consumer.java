@@ -202,7 +202,7 @@ final class Consumer {
     return order;
   }
 
-  /** Begins anew to keep an order, or none; see {@link KeyOrder#KeyOrder}. */
+  /** Begins again to keep an order, or none; see {@link KeyOrder#KeyOrder}. */
   void orderBy(@Nullable OrderBy by, @Nullable ConsumerLog log) {
     order = by == null && pending.held() == 0 ? null : new KeyOrder(this, context, by, log);
     state.onSettling(order == null ? null : order::onSettling);

@@ -72,7 +72,7 @@ final class OrderSwitch {
     }
   }
 
-  /** Reads the keys anew, because the pending messages or the filter have changed. */
+  /** Reads the keys again, because the pending messages or the filter have changed. */
   void restart() {
     boolean isAheadOfLog = scheduled.isStored() && home.log().held() == null;
     scheduled.consumer().orderBy(inForce, isAheadOfLog ? home.log() : null);

@@ -145,7 +145,8 @@ final class Bucket {
    *
    * @param load whether a message can be read now; begins to load it if not
    * @return null while it waits for a load
-   * @throws io.natrium.jetstream.config.ApiException if the description cannot be read for now
+   * @throws io.natrium.jetstream.config.ApiException if the description cannot be read at the
+   *     moment
    */
   @Nullable History history(String object, LongPredicate load) {
     List<Version> versions = versions(object);

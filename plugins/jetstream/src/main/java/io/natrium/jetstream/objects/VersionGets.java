@@ -35,7 +35,7 @@ public final class VersionGets {
    *
    * @return a sequence if {@code into} has the message, 0 if there is none, or {@link
    *     StoredMessages#LOADING} if {@code whenLoaded} will run
-   * @throws io.natrium.jetstream.config.ApiException if a message cannot be read for now
+   * @throws io.natrium.jetstream.config.ApiException if a message cannot be read at the moment
    */
   public static long last(
       StreamMessages messages, String subject, Runnable whenLoaded, Record into) {
