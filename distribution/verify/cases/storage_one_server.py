@@ -44,7 +44,8 @@ for fault in (no_descriptors, tampered):
         if fault is tampered:
             check("health names the failed read", "cannot read segment" in cluster.health("a"), cluster.health("a"))
         else:
-            check("the reserve of descriptors serves readers", all(len(each) == COUNT for each in got.values()))
+            check("the reserve of descriptors serves readers", all(len(each) == COUNT for each in got.values()),
+                  {stream: len(each) for stream, each in got.items()})
             check("and publishers, in a new segment", js.fill_stream("ballast", 700, 100_000) == 700)
     check("the server is healthy afterwards", cluster.healthy("a", 10), cluster.health("a"))
     cluster.stop("a")

@@ -8,7 +8,7 @@
 # are not installed, is left out with a word why.
 # A slice takes two suites, and of each what there is time for. Which, depends on the commit alone.
 # Fails when a picked test fails, or is missing from a suite that ran to its end. A test that was not reached within the
-# time is reported only: a slow machine is no fault of the server.
+# time is reported only: a slow machine is no fault of the server. So is a test that passed only on a retry.
 # Environment, all optional:
 #   GATE_SECONDS  time for all suites together (default 300; 0: no limit), without what has to be built or fetched once
 #   GATE_SEED     what the slice depends on in place of the commit, to repeat one
@@ -141,7 +141,7 @@ repeat_for_header_order() { # results
     say "smoke-cli: repeating $check"
     CONF_WORK=$WORK/again NATS_CLI=$NATS_CLI timeout --kill-after=15 60 bash "$SUITES/smoke-cli.sh" "$EXE" direct \
       >>"$WORK/log/smoke-cli.again.log" 2>&1 </dev/null &&
-      sed -i.first "\\,$tab$check\$,s/^fail/pass/" "$1"
+      sed -i.first "\\,$tab$check\$,s/^fail/pass/" "$1" && echo "$check" >>"${1%/*}/flaky.txt"
   done
 }
 
@@ -180,6 +180,14 @@ run_suite() { # suite seconds
   rc=$?
   [ "$suite" = smoke-cli ] && repeat_for_header_order "$results"
   judge "$suite" "$names" "$results" $rc
+  report_retries "$suite"
+}
+
+report_retries() { # suite
+  local retried=$WORK/out/$1/flaky.txt
+  [ -s "$retried" ] || return 0
+  say "$1: $(wc -l <"$retried") passed only on a retry"
+  sed 's/^/  passed on a retry: /' "$retried"
 }
 
 judge() { # suite names results status
