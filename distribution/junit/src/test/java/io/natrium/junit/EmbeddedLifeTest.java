@@ -23,7 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -70,9 +69,9 @@ class EmbeddedLifeTest {
         millis.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
       }
     }
-    // A busy machine only adds time, so the quickest start shows what the server takes.
-    assertTrue(
-        Collections.min(millis) < WARM_START_MILLIS, () -> "milliseconds of each start: " + millis);
+    millis.sort(null);
+    long median = millis.get(ROUNDS / 2);
+    assertTrue(median < WARM_START_MILLIS, () -> "milliseconds of each start: " + millis);
   }
 
   @Test

@@ -184,13 +184,15 @@ public abstract class PluginContractTest {
         boolean collected = Traces.settled(patience, true, () -> loader.refersTo(null));
         assertTrue(collected, "something holds the classes of the plugin");
         if (round == 0) { // what the JVM loads once and keeps is there now
+          // The subscriptions of a client outlive its socket by a moment.
+          Traces.settled(patience, 0, server::connections);
           subscriptions = server.statistics().subscriptions();
           libraries = Traces.libraries();
         }
         assertUnmapped(mapped, libraries);
-        long most = subscriptions; // may include those of a client that was still closing
-        assertTrue(
-            Traces.settled(patience, true, () -> server.statistics().subscriptions() <= most),
+        assertEquals(
+            subscriptions,
+            Traces.settled(patience, subscriptions, () -> server.statistics().subscriptions()),
             "subscriptions of the plugin are left");
         assertDone(server.loadPlugin(jar));
       }

@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.mqtt.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class PacketFramerTest {
 
@@ -43,9 +46,9 @@ class PacketFramerTest {
     out.write(packet.bytes(), packet.offset(), packet.length());
   }
 
-  @Test
-  void shouldFindTheSamePacketsHoweverTheyArePut() throws Exception {
-    long seed = Long.getLong("natrium.test.seed", 1);
+  @ParameterizedTest
+  @MethodSource(Seeds.ALL)
+  void shouldFindTheSamePacketsHoweverTheyArePut(long seed) throws Exception {
     Random random = new Random(seed);
     for (int round = 0; round < 300; round++) {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -93,9 +96,9 @@ class PacketFramerTest {
   }
 
   /** Whatever comes is read or refused, and no reader looks beyond its packet. */
-  @Test
-  void shouldReadOrRefuseAnyBytes() {
-    long seed = Long.getLong("natrium.test.seed", 1);
+  @ParameterizedTest
+  @MethodSource(Seeds.ALL)
+  void shouldReadOrRefuseAnyBytes(long seed) {
     Random random = new Random(seed);
     int refused = 0;
     for (int round = 0; round < 200_000; round++) {

@@ -3,16 +3,18 @@ package io.natrium.mqtt.codec;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.natrium.mqtt.Seeds;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class Utf8Test {
 
-  @Test
-  void shouldAgreeWithTheJdkExceptForNul() {
-    long seed = Long.getLong("natrium.test.seed", 1);
+  @ParameterizedTest
+  @MethodSource(Seeds.ALL)
+  void shouldAgreeWithTheJdkExceptForNul(long seed) {
     Random random = new Random(seed);
     for (int round = 0; round < 200_000; round++) {
       byte[] bytes = new byte[random.nextInt(6)];

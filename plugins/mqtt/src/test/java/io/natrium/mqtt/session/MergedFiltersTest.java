@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.mqtt.Seeds;
 import io.natrium.mqtt.codec.PacketException;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class MergedFiltersTest {
 
@@ -44,9 +47,9 @@ class MergedFiltersTest {
     assertEquals(List.of("*.*"), MergedFilters.of(subscriptions(unlike)));
   }
 
-  @Test
-  void shouldCoverAllFiltersWithoutOverlap() throws PacketException {
-    long seed = Long.getLong("natrium.test.seed", 1);
+  @ParameterizedTest
+  @MethodSource(Seeds.ALL)
+  void shouldCoverAllFiltersWithoutOverlap(long seed) throws PacketException {
     Random random = new Random(seed);
     String[] levels = {"a", "b", "c", "+", "+"};
     for (int round = 0; round < 2000; round++) {

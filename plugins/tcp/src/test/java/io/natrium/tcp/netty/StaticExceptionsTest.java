@@ -1,6 +1,7 @@
 package io.natrium.tcp.netty;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
@@ -16,9 +17,11 @@ import java.lang.reflect.Modifier;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -96,7 +99,12 @@ class StaticExceptionsTest {
 
   @Test
   void shouldMakeThemOnTheThreadThatItIsGiven() {
-    StaticExceptions.make(Runnable::run).toCompletableFuture().join();
+    List<Runnable> tasks = new ArrayList<>();
+    CompletableFuture<Void> made = StaticExceptions.make(tasks::add).toCompletableFuture();
+    assertEquals(1, tasks.size());
+    assertFalse(made.isDone(), "they were made on the thread of the caller");
+    tasks.get(0).run();
+    assertTrue(made.isDone() && !made.isCompletedExceptionally(), made::toString);
   }
 
   @Test
