@@ -65,6 +65,7 @@
     <module>distribution/testcontainers</module>
     <module>distribution/spring-boot</module>
     <module>distribution/junit</module>
+    <module>distribution/testkit</module>
     <module>distribution/examples</module>
     <module>distribution/bench</module>
     <module>distribution/verify</module>
@@ -260,6 +261,11 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -23,6 +23,11 @@
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>
+      <artifactId>natrium-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
       <artifactId>natrium-kernel</artifactId>
       <scope>test</scope>
     </dependency>
@@ -158,12 +163,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Makes certificates and answers of OCSP responders. -->
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- The native TLS engine, which shows the status of certificates. -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -241,7 +240,8 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Counts what the server allocates once it is fully compiled. -->
+            <!-- Counts what the server allocates once it is fully compiled. With -Xbatch that is after
+                 the same number of messages, however busy the machine is. -->
             <id>allocation</id>
             <phase>test</phase>
             <goals>
@@ -249,7 +249,7 @@
             </goals>
             <configuration>
               <forkCount>1</forkCount>
-              <argLine>-XX:TieredStopAtLevel=4</argLine>
+              <argLine>-XX:TieredStopAtLevel=4 -Xbatch</argLine>
               <includes>
                 <include>**/allocation/*Test.java</include>
               </includes>

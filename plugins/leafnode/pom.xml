@@ -25,12 +25,6 @@
       <groupId>io.natrium</groupId>
       <artifactId>natrium-link</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
-      <version>${slf4j.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -87,4 +81,41 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- Who builds a server without its tests does not have to build what they stand on. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-plugin-cluster</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-plugin-jetstream</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-plugin-websocket</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <properties>
+        <!-- These tests mostly wait, and end before the optimizing compiler would pay. -->
+        <argLine>-XX:TieredStopAtLevel=1</argLine>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -63,6 +63,12 @@
               <shadedArtifactAttached>true</shadedArtifactAttached>
               <shadedClassifierName>plugin</shadedClassifierName>
               <createDependencyReducedPom>false</createDependencyReducedPom>
+              <!-- Maven gives the Netty of the tests the scope runtime. -->
+              <artifactSet>
+                <includes>
+                  <include>io.natrium:natrium-jwt-codec</include>
+                </includes>
+              </artifactSet>
               <filters>
                 <filter>
                   <artifact>io.natrium:natrium-jwt-codec</artifact>
@@ -77,4 +83,43 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- Who builds a server without its tests does not have to build what they stand on. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-plugin-monitoring</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-junit</artifactId>
+          <scope>test</scope>
+          <exclusions>
+            <!-- The same classes as in the plugins that the test kit brings. -->
+            <exclusion>
+              <groupId>io.natrium</groupId>
+              <artifactId>natrium-embedded</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+      <properties>
+        <!-- These tests mostly wait, and end before the optimizing compiler would pay. -->
+        <argLine>-XX:TieredStopAtLevel=1</argLine>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -4,12 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.natrium.kernel.config.Overlay;
+import io.natrium.verify.client.Certificates;
 import io.natrium.verify.client.EmbeddedServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URISyntaxException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLContext;
@@ -27,8 +26,8 @@ class TlsAdvisoriesTest {
   private static final String LISTED = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
   private static final String OTHER = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
 
-  private static String resource(String name) throws URISyntaxException {
-    return Path.of(TlsAdvisoriesTest.class.getResource("/tls/" + name).toURI()).toString();
+  private static String resource(String name) throws IOException {
+    return Certificates.file(name).toString();
   }
 
   private static String agreed(EmbeddedServer server, String suite)

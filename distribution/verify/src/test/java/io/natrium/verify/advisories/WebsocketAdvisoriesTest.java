@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.verify.client.EmbeddedServer;
-import io.natrium.verify.websocket.RawWebsocket;
+import io.natrium.verify.client.RawWebsocket;
 import io.natrium.websocket.WebsocketPlugin;
 import java.io.IOException;
 import java.net.URI;

@@ -24,7 +24,7 @@ class AllocationBudgetTest {
 
   private static final int BATCH = 64;
   private static final int BATCHES = 800;
-  private static final int ROUNDS = 60;
+  private static final int ROUNDS = 12;
   private static final double PER_DELIVERY = 0.5;
   private static final double PER_READ_AND_FLUSH = 128;
   private static final double PER_NEW_SUBJECT = 512;

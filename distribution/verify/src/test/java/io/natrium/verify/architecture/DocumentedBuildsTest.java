@@ -78,7 +78,7 @@ class DocumentedBuildsTest {
     assertEquals(
         Set.of(),
         built.stream()
-            .filter(name -> name.matches(".*-(junit|embedded|verify|bench)"))
+            .filter(name -> name.matches(".*-(junit|testkit|embedded|verify|bench)"))
             .collect(toSet()));
   }
 

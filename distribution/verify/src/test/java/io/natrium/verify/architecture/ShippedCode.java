@@ -8,6 +8,8 @@ public final class ShippedCode implements ImportOption {
 
   @Override
   public boolean includes(Location location) {
-    return !location.contains("/test-classes/") && !location.contains("-tests.jar");
+    return !location.contains("/test-classes/")
+        && !location.contains("-tests.jar")
+        && !location.contains("/io/natrium/verify/");
   }
 }

@@ -9,7 +9,7 @@ import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.tcp.TcpPlugin;
-import io.natrium.verify.tls.Authority;
+import io.natrium.verify.client.Authority;
 import io.natrium.websocket.WebsocketPlugin;
 import java.io.IOException;
 import java.io.InputStream;

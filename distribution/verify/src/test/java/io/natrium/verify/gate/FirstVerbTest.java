@@ -6,9 +6,9 @@ import com.example.unixsocket.UnixSocketPlugin;
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.Certificates;
 import io.natrium.websocket.WebsocketPlugin;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -131,7 +131,7 @@ class FirstVerbTest {
   private static Path folder;
 
   @BeforeAll
-  static void start() throws IOException, URISyntaxException {
+  static void start() throws IOException {
     folder = Files.createTempDirectory("gate");
     for (Mode mode : Mode.values()) {
       String unix = "plugins { unix-socket { path: \"" + socket(mode) + "\" } }\n";
@@ -145,13 +145,13 @@ class FirstVerbTest {
     return folder.resolve(mode.name());
   }
 
-  private static String tls() throws URISyntaxException {
+  private static String tls() throws IOException {
     return "tls { timeout: 30, cert_file: \"%s\", key_file: \"%s\" }\n"
         .formatted(resource("ec-cert.pem"), resource("ec-key.pem"));
   }
 
-  private static Path resource(String name) throws URISyntaxException {
-    return Path.of(FirstVerbTest.class.getResource("/tls/" + name).toURI());
+  private static Path resource(String name) throws IOException {
+    return Certificates.file(name);
   }
 
   private static NatsServer start(String config) {

@@ -3,7 +3,7 @@ package io.natrium.verify.mqtt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.natrium.verify.websocket.Certificates;
+import io.natrium.verify.client.Certificates;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;

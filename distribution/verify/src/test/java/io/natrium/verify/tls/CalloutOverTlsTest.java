@@ -13,6 +13,7 @@ import io.natrium.verify.auth.CalloutService;
 import io.natrium.verify.auth.CalloutService.Question;
 import io.natrium.verify.auth.CalloutService.UserPart;
 import io.natrium.verify.auth.Refusal;
+import io.natrium.verify.client.Authority;
 import io.natrium.websocket.WebsocketPlugin;
 import io.nats.client.Connection;
 import io.nats.client.NKey;

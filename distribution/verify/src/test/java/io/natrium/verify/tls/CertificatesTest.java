@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.ReloadException;
+import io.natrium.verify.client.Authority;
 import io.natrium.verify.client.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.verify.client.Authority;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.file.Path;

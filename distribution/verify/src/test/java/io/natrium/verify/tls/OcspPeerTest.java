@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.ServerStartException;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
+import io.natrium.verify.client.Authority;
 import io.natrium.verify.client.Await;
 import java.io.IOException;
 import java.net.InetAddress;

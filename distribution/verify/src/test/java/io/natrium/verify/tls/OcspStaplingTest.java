@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.natrium.kernel.ReloadException;
 import io.natrium.kernel.ServerStartException;
+import io.natrium.verify.client.Authority;
 import io.natrium.verify.client.Await;
 import io.netty.handler.ssl.OpenSsl;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.natrium.verify.tls;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.natrium.verify.client.Authority;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;

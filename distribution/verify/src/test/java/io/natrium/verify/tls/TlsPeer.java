@@ -2,6 +2,7 @@ package io.natrium.verify.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.natrium.verify.client.Authority;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
