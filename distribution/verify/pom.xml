@@ -12,6 +12,8 @@
   <name>Natrium verification</name>
 
   <properties>
+    <!-- These tests mostly wait, and end before the optimizing compiler would pay. -->
+    <argLine>-XX:TieredStopAtLevel=1</argLine>
     <!-- How long the random tests run; the same seed sends the same. -->
     <natrium.fuzz.seconds>10</natrium.fuzz.seconds>
     <natrium.fuzz.seed>20240229</natrium.fuzz.seed>
@@ -21,6 +23,33 @@
   </properties>
 
   <dependencies>
+    <!-- Some tests run the packaged builds, so a parallel build has to make them first. -->
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-distribution-full</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-distribution-edge</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-testkit</artifactId>
@@ -201,9 +230,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- These tests mostly wait, and end before the optimizing compiler would pay. -->
           <forkCount>2</forkCount>
-          <argLine>-XX:TieredStopAtLevel=1</argLine>
           <systemPropertyVariables>
             <natrium.fuzz.seconds>${natrium.fuzz.seconds}</natrium.fuzz.seconds>
             <natrium.fuzz.seed>${natrium.fuzz.seed}</natrium.fuzz.seed>

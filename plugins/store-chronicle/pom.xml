@@ -10,6 +10,10 @@
   </parent>
   <artifactId>natrium-plugin-store-chronicle</artifactId>
   <name>Natrium plugin: journals on Chronicle Queue</name>
+  <properties>
+    <!-- As in src/assembly/store-chronicle.jvmargs. -->
+    <argLine>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</argLine>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>
@@ -78,13 +82,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- As in src/assembly/store-chronicle.jvmargs. -->
-          <argLine>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</argLine>
-        </configuration>
-      </plugin>
       <!-- Found by this when it is on the class path. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
