@@ -5,7 +5,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from parity_lib import SINGLE, Js
+from parity_lib import SINGLE, Js, until
 from peer import Server, check, done
 
 folder = Path(tempfile.mkdtemp(prefix="case-"))
@@ -21,7 +21,10 @@ with Server(SINGLE, folder=str(folder)) as server:
     js = Js(server)
     js.stream("S", subjects=["s"])
     js.ask("s", "first")
-    check("Chronicle Queue is the default", any(folder.rglob("*.cq4")) and "unsafe" not in server.log())
+    js.stream("T", subjects=["t"])
+    # The first batches after a start go to a plain segment, while the library loads.
+    is_used = until(lambda: js.ask("t", "") and any(folder.rglob("*.cq4")), True, 60)
+    check("Chronicle Queue is the default", is_used and "unsafe" not in server.log())
 
 (folder / "log").unlink()
 with Server(SINGLE, folder=str(folder), exe=str(without_links), ready=False) as server:

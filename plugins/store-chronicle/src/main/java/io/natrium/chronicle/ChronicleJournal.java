@@ -6,24 +6,29 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * A journal in files of Chronicle Queue, with one document for each batch. The library writes them;
- * they are forced, read and overwritten as plain files.
+ * they are forced, read and overwritten as plain files. Batches that come before the library is
+ * loaded go to a {@link PlainSegment}.
  */
 final class ChronicleJournal implements Journal {
 
   private final Path directory;
   private final SegmentFiles files;
+  private final BooleanSupplier usesLibrary;
 
   // owner
   private int number;
   private ChronicleSegment current;
+  private PlainSegment plain;
   private int meanBatch;
 
-  ChronicleJournal(Path directory) throws IOException {
+  ChronicleJournal(Path directory, BooleanSupplier usesLibrary) throws IOException {
+    this.usesLibrary = usesLibrary;
     this.directory = directory;
-    ChronicleSegment.clear(queue());
+    Folders.clear(queue());
     files = new SegmentFiles(directory);
     try {
       files.forceAll();
@@ -45,7 +50,10 @@ final class ChronicleJournal implements Journal {
 
   @Override
   public long append(ByteBuffer batch) throws IOException {
-    if (current != null && !current.takes(batch.remaining())) {
+    if (current == null && !usesLibrary.getAsBoolean()) {
+      return appendPlain(batch);
+    }
+    if (plain != null || current != null && !current.takes(batch.remaining())) {
       roll();
     }
     if (current == null) {
@@ -53,6 +61,17 @@ final class ChronicleJournal implements Journal {
     }
     long offset = current.append(batch);
     files.size(number, current.end());
+    return Journal.position(number, offset);
+  }
+
+  private long appendPlain(ByteBuffer batch) throws IOException {
+    if (plain == null) {
+      Path file = directory.resolve(SegmentFiles.name(number + 1, "seg"));
+      plain = new PlainSegment(file);
+      files.begin(++number, file, plain.channel());
+    }
+    long offset = plain.append(batch);
+    files.size(number, plain.end());
     return Journal.position(number, offset);
   }
 
@@ -66,6 +85,10 @@ final class ChronicleJournal implements Journal {
 
   @Override
   public void roll() throws IOException {
+    if (plain != null) {
+      plain = null;
+      files.end();
+    }
     if (current != null) {
       ChronicleSegment full = current;
       current = null;

@@ -13,15 +13,26 @@ public final class ChronicleJournals implements JournalProvider {
 
   private final Executor background;
   private final AtomicBoolean isPrepared = new AtomicBoolean();
+  private volatile boolean usesLibrary;
 
   /**
-   * Makes the provider.
+   * Makes a provider whose first batch waits for the library.
    *
    * @param background loads the library ahead of the first batch, which takes a second on a slow
    *     machine
    */
   public ChronicleJournals(Executor background) {
+    this(background, false);
+  }
+
+  /**
+   * Makes the provider.
+   *
+   * @param beginsPlain whether journals write plain segments until the library is loaded
+   */
+  public ChronicleJournals(Executor background, boolean beginsPlain) {
     this.background = background;
+    usesLibrary = !beginsPlain;
   }
 
   @Override
@@ -36,7 +47,7 @@ public final class ChronicleJournals implements JournalProvider {
 
   @Override
   public Journal open(Path directory, long segmentSize) throws IOException {
-    ChronicleJournal journal = new ChronicleJournal(directory);
+    ChronicleJournal journal = new ChronicleJournal(directory, () -> usesLibrary);
     prepare();
     return journal;
   }
@@ -44,7 +55,15 @@ public final class ChronicleJournals implements JournalProvider {
   @Override
   public void prepare() {
     if (!isPrepared.getAndSet(true)) {
-      background.execute(ChronicleSegment::prepare);
+      background.execute(this::load);
+    }
+  }
+
+  private void load() {
+    try {
+      ChronicleSegment.prepare();
+    } finally {
+      usesLibrary = true; // after a failure too, which the next append then reports
     }
   }
 }

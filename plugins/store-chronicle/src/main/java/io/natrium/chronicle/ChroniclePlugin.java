@@ -3,18 +3,26 @@ package io.natrium.chronicle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.spi.plugin.ServerReady;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /** Offers journals on Chronicle Queue. Thread: the plugin's control thread. */
 public final class ChroniclePlugin implements ServerPlugin {
+
+  /** The first clients after a start have the processors for so long, before the library loads. */
+  private static final long HEAD_START_MILLIS = 300;
 
   /** Makes the plugin. */
   public ChroniclePlugin() {}
 
   @Override
   public void declare(Declaration declaration) {
-    declaration.provides(JournalProvider.class);
+    declaration.provides(JournalProvider.class).uses(ServerReady.class, false);
   }
 
   @Override
@@ -29,9 +37,17 @@ public final class ChroniclePlugin implements ServerPlugin {
   @Override
   public void start(PluginContext context) throws IOException {
     checkEnvironment();
+    ScheduledExecutorService background = context.executors().pool("prepare", 1);
+    CompletableFuture<Void> ready = new CompletableFuture<>();
+    context.whenAvailable(ServerReady.class, found -> found.ifPresent(any -> ready.complete(null)));
+    boolean isStarting = !ready.isDone();
+    Executor later =
+        task ->
+            ready.thenRun(
+                () -> background.schedule(task, HEAD_START_MILLIS, TimeUnit.MILLISECONDS));
     context.publish(
         JournalProvider.class,
-        KeptClasses.journals(task -> context.executors().serial("prepare").execute(task)));
+        KeptClasses.journals(background, isStarting ? later : background, isStarting));
   }
 
   private static boolean isOpen(String name) {

@@ -7,7 +7,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import net.openhft.chronicle.bytes.Bytes;
@@ -108,7 +107,7 @@ final class ChronicleSegment {
   private ChronicleSegment(Path directory, Path file, int largest) throws IOException {
     this.directory = directory;
     this.file = file;
-    clear(directory);
+    Folders.clear(directory);
     Files.createDirectories(directory);
     probe(directory.resolve("room"));
     long block = BLOCK;
@@ -275,21 +274,7 @@ final class ChronicleSegment {
       queue.close();
       channel.truncate(end);
     } finally {
-      clear(directory);
-    }
-  }
-
-  /** Deletes a directory with all that is in it. */
-  static void clear(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return;
-    }
-    try (Stream<Path> all = Files.walk(directory)) {
-      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
+      Folders.clear(directory);
     }
   }
 
@@ -307,7 +292,7 @@ final class ChronicleSegment {
           segment.close();
         }
       } finally {
-        clear(folder);
+        Folders.clear(folder);
       }
     } catch (IOException | UncheckedIOException e) {
       LOG.debug("The library was not loaded ahead", e);

@@ -22,19 +22,27 @@ final class KeptClasses {
 
   private KeptClasses() {}
 
-  /** Makes a provider of journals whose classes may stay. */
-  static JournalProvider journals(Executor background) throws IOException {
+  /**
+   * Makes a provider of journals whose classes may stay.
+   *
+   * @param background runs a task at once on another thread
+   * @param loading loads the library
+   * @param beginsPlain whether journals write plain segments until then
+   */
+  static JournalProvider journals(Executor background, Executor loading, boolean beginsPlain)
+      throws IOException {
     ClassLoader own = KeptClasses.class.getClassLoader();
     if (own == JournalProvider.class.getClassLoader()) {
-      return new ChronicleJournals(background); // on the class path of an application
+      // on the class path of an application
+      return new ChronicleJournals(loading, beginsPlain);
     }
     URL jar = KeptClasses.class.getProtectionDomain().getCodeSource().getLocation();
     try {
       ClassLoader kept = kept(jar, own.getParent(), background);
       return (JournalProvider)
           kept.loadClass(ChronicleJournals.class.getName())
-              .getConstructor(Executor.class)
-              .newInstance(background);
+              .getConstructor(Executor.class, boolean.class)
+              .newInstance(loading, beginsPlain);
     } catch (ReflectiveOperationException e) {
       throw new IOException("Cannot load " + jar, e);
     }

@@ -7,10 +7,14 @@ import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +45,45 @@ class ChronicleJournalTest extends JournalContract {
         journal.read(each.getKey(), read);
         assertEquals(each.getValue(), read.flip());
       }
+    }
+  }
+
+  @Test
+  void writesAPlainSegmentUntilTheLibraryIsLoaded(@TempDir Path folder) throws IOException {
+    List<Runnable> loading = new ArrayList<>();
+    Map<Long, ByteBuffer> written = new HashMap<>();
+    try (Journal journal = new ChronicleJournals(loading::add, true).open(folder, 64 << 20)) {
+      append(journal, 64, written);
+      append(journal, 600_000, written);
+      journal.force();
+      assertEquals(List.of("0000000001.seg"), segments(folder));
+      loading.forEach(Runnable::run);
+      append(journal, 128, written);
+      journal.force();
+      assertEquals(List.of("0000000001.seg", "0000000002.cq4"), segments(folder));
+    }
+    try (Journal journal = provider.open(folder, 64 << 20)) {
+      for (Map.Entry<Long, ByteBuffer> each : written.entrySet()) {
+        ByteBuffer read = ByteBuffer.allocate(each.getValue().remaining());
+        journal.read(each.getKey(), read);
+        assertEquals(each.getValue(), read.flip());
+      }
+    }
+  }
+
+  private static void append(Journal journal, int length, Map<Long, ByteBuffer> written)
+      throws IOException {
+    byte[] batch = new byte[length];
+    new Random(length).nextBytes(batch);
+    written.put(journal.append(ByteBuffer.wrap(batch)), ByteBuffer.wrap(batch));
+  }
+
+  private static List<String> segments(Path folder) throws IOException {
+    try (Stream<Path> all = Files.list(folder)) {
+      return all.filter(Files::isRegularFile)
+          .map(file -> file.getFileName().toString())
+          .sorted()
+          .toList();
     }
   }
 }
