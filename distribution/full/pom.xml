@@ -190,6 +190,7 @@
                   <Plugin-Id>tcp</Plugin-Id>
                   <Plugin-Version>${project.version}</Plugin-Version>
                   <Plugin-Class>io.natrium.tcp.TcpPlugin</Plugin-Class>
+                  <Plugin-Requires>${plugin.requires}</Plugin-Requires>
                   <Natrium-Java>17</Natrium-Java>
                   <Natrium-Prepared>true</Natrium-Prepared>
                 </manifestEntries>

@@ -17,6 +17,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.util.ReferenceCountUtil;
+import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
@@ -47,7 +48,7 @@ public final class TlsContext {
   private static final Pattern SINGLE_LABEL =
       Pattern.compile("(?!\\d+$)[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?");
 
-  private final SslContext context;
+  private final Engines engines;
   private final boolean client;
   private final List<String> groups;
   private final PeerRules peers;
@@ -63,13 +64,19 @@ public final class TlsContext {
   record PeerRules(
       Set<String> pinnedKeys, OcspPeerOptions revocation, List<X509Certificate> authorities) {}
 
+  /** Makes the engine of a connection. Thread: any. */
+  interface Engines {
+    /** Host and port are those of the server that a client connects to; servers ignore them. */
+    SSLEngine make(ByteBufAllocator allocator, String host, int port);
+  }
+
   private TlsContext(
-      SslContext context,
+      Engines engines,
       boolean client,
       List<String> groups,
       PeerRules peers,
       Optional<Instant> expiry) {
-    this.context = context;
+    this.engines = engines;
     this.expiry = expiry;
     this.client = client;
     this.groups = groups;
@@ -79,50 +86,48 @@ public final class TlsContext {
   /** Checks that all of a spec can be met. */
   static TlsContext of(TlsOptions spec, boolean client, TlsEngine engine, TlsMaterial material)
       throws TlsMaterialException {
-    SslContextBuilder builder =
-        client ? SslContextBuilder.forClient() : forServer(material, engine);
-    if (client && !material.identities().isEmpty()) {
-      builder.keyManager(new CertificateChoice(material));
-    }
-    if (material.hasStaples()) {
-      builder.enableOcsp(true);
-    }
-
-    if (!client) {
-      // Whom the platform trusts takes long to read, and matters only where clients are asked.
-      X509Certificate[] trusted = spec.asksForCertificate() ? material.named() : NOBODY;
-      builder.trustManager(ClientTrust.of(trusted, engine)).clientAuth(clientAuth(spec));
-    } else if (spec.insecure()) {
-      builder
-          .trustManager(InsecureTrustManagerFactory.INSTANCE)
-          .endpointIdentificationAlgorithm(null);
-    } else {
-      X509Certificate[] authorities = material.named();
-      if (authorities != null) {
-        builder.trustManager(authorities);
-      }
-    }
-    builder.sslProvider(engine.provider()).protocols(protocols(spec));
-    if (!spec.cipherSuites().isEmpty()) {
-      builder.ciphers(suites(spec, engine), IdentityCipherSuiteFilter.INSTANCE);
-    }
+    List<String> protocols = protocols(spec);
+    List<String> suites = spec.cipherSuites().isEmpty() ? List.of() : suites(spec, engine);
     List<String> groups = NamedGroups.checked(spec.curvePreferences(), engine);
-    if (!groups.isEmpty() && engine == TlsEngine.NATIVE) {
-      builder.option(OpenSslContextOption.GROUPS, groups.toArray(String[]::new));
-    }
     try {
+      Engines engines;
+      if (!client && engine == TlsEngine.JDK) {
+        engines =
+            new JavaServerEngines(
+                new CertificateChoice(material),
+                clientTrust(material, engine),
+                clientAuth(spec),
+                protocols,
+                suites);
+      } else {
+        SslContextBuilder builder = client ? forClient(material) : forNativeServer(material);
+        builder.sslProvider(engine.provider()).protocols(protocols);
+        if (!suites.isEmpty()) {
+          builder.ciphers(suites, IdentityCipherSuiteFilter.INSTANCE);
+        }
+        if (!groups.isEmpty() && engine == TlsEngine.NATIVE) {
+          builder.option(OpenSslContextOption.GROUPS, groups.toArray(String[]::new));
+        }
+        engines = enginesOf(builder.build(), spec);
+      }
       List<String> perEngine = engine == TlsEngine.JDK ? groups : List.of();
       TlsContext made =
           new TlsContext(
-              builder.build(), client, perEngine, rules(spec, client, material), material.expiry());
-      if (made.context.sessionContext() instanceof OpenSslSessionContext sessions) {
-        sessions.setSessionCacheEnabled(!spec.asksForCertificate());
-      }
-      ReferenceCountUtil.release(made.tune(made.context.newEngine(ByteBufAllocator.DEFAULT)));
+              engines, client, perEngine, rules(spec, client, material), material.expiry());
+      ReferenceCountUtil.release(made.tune(engines.make(ByteBufAllocator.DEFAULT, null, -1)));
       return made;
-    } catch (SSLException | IllegalArgumentException e) {
+    } catch (SSLException | GeneralSecurityException | IllegalArgumentException e) {
       throw new TlsMaterialException("TLS cannot be set up: " + e.getMessage(), e);
     }
+  }
+
+  private static Engines enginesOf(SslContext context, TlsOptions spec) {
+    if (context.sessionContext() instanceof OpenSslSessionContext sessions) {
+      sessions.setSessionCacheEnabled(!spec.asksForCertificate());
+    }
+    return context.isClient()
+        ? context::newEngine
+        : (allocator, host, port) -> context.newEngine(allocator);
   }
 
   /** When the certificate that this side shows expires; empty if it shows none. */
@@ -137,11 +142,34 @@ public final class TlsContext {
     return spec.verifyOptional() ? ClientAuth.OPTIONAL : ClientAuth.NONE;
   }
 
-  private static SslContextBuilder forServer(TlsMaterial material, TlsEngine engine) {
+  private static ClientTrust clientTrust(TlsMaterial material, TlsEngine engine)
+      throws TlsMaterialException {
+    // Whom the platform trusts takes long to read, and matters only where clients are asked.
+    return ClientTrust.of(material.spec().asksForCertificate() ? material.named() : NOBODY, engine);
+  }
+
+  private static SslContextBuilder forNativeServer(TlsMaterial material)
+      throws TlsMaterialException {
     KeyManagerFactory keys = new KeyManagerFactoryWrapper(new CertificateChoice(material));
     // Without a cache BoringSSL parses and checks the key for each handshake.
-    return SslContextBuilder.forServer(
-        engine == TlsEngine.NATIVE ? new OpenSslCachingX509KeyManagerFactory(keys) : keys);
+    return SslContextBuilder.forServer(new OpenSslCachingX509KeyManagerFactory(keys))
+        .enableOcsp(material.hasStaples())
+        .trustManager(clientTrust(material, TlsEngine.NATIVE))
+        .clientAuth(clientAuth(material.spec()));
+  }
+
+  private static SslContextBuilder forClient(TlsMaterial material) throws TlsMaterialException {
+    SslContextBuilder builder = SslContextBuilder.forClient();
+    if (!material.identities().isEmpty()) {
+      builder.keyManager(new CertificateChoice(material));
+    }
+    if (material.spec().insecure()) {
+      return builder
+          .trustManager(InsecureTrustManagerFactory.INSTANCE)
+          .endpointIdentificationAlgorithm(null);
+    }
+    X509Certificate[] authorities = material.named();
+    return authorities == null ? builder : builder.trustManager(authorities);
   }
 
   private static PeerRules rules(TlsOptions spec, boolean client, TlsMaterial material)
@@ -214,8 +242,7 @@ public final class TlsContext {
 
   public SslHandler newHandler(
       ByteBufAllocator allocator, Executor executor, String host, int port) {
-    SSLEngine engine =
-        client ? context.newEngine(allocator, host, port) : context.newEngine(allocator);
+    SSLEngine engine = engines.make(allocator, host, port);
     if (client && host != null && SINGLE_LABEL.matcher(host).matches()) {
       SSLParameters parameters = engine.getSSLParameters();
       parameters.setServerNames(List.of(new SNIHostName(host.getBytes(US_ASCII))));
