@@ -91,6 +91,9 @@ public final class Shard implements Executor {
   /** Gets that a requester's thread answers at most. */
   private static final int GUEST_GETS = 64;
 
+  /** Messages that one round takes. Code that is not compiled yet needs 30 ms for so many. */
+  private static final int ROUND_MESSAGES = 1024;
+
   /** Bytes that may wait for a receiver other than a stream. */
   private static final long REQUEST_BYTES = 64 << 20;
 
@@ -437,12 +440,13 @@ public final class Shard implements Executor {
       if (!turn.isOpen()) {
         return false;
       }
+      flush(); // PubAcks need not wait for the decisions on newer messages
     }
     if (replicas != null) {
       replicas.log().run();
     }
     boolean isMore = parking.run(now, log, maxInFlight) && waitsNot();
-    isMore |= receive();
+    isMore |= receive(ROUND_MESSAGES);
     while (!alarms.isEmpty() && alarms.peek().time() <= now) {
       expire(alarms.poll());
     }
@@ -487,8 +491,10 @@ public final class Shard implements Executor {
     }
   }
 
-  /** Takes the messages that wait; gives whether some are left that can be taken at once. */
-  private boolean receive() {
+  /**
+   * Takes so many of the messages that wait; gives whether some are left that can be taken at once.
+   */
+  private boolean receive(long most) {
     if (log.waiting() >= maxInFlight) {
       return waitsNot();
     }
@@ -496,8 +502,12 @@ public final class Shard implements Executor {
     if (!isLeftOver) {
       take();
     }
+    long left = most;
     while (parcel != null) {
       while (nextMessage < parcel.count()) {
+        if (left-- == 0) {
+          return true;
+        }
         isHeld = false;
         pass();
         if (isHeld) {
@@ -561,7 +571,7 @@ public final class Shard implements Executor {
         () -> {
           turn.close();
           try {
-            receive();
+            receive(Long.MAX_VALUE);
             sources.end();
             consumers.end(now);
             table.writeSettled(now);

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Receive buffers of one channel: while its bytes go straight to the handler, the loop's own; under
@@ -22,10 +23,17 @@ final class ReceiveBuffers implements RecvByteBufAllocator, RecvByteBufAllocator
   /** Reads that one readiness allows before the other channels of the loop have their turn. */
   private static final int MOST_READS = 8;
 
+  /**
+   * Reads that have taken so long end the turn too. Right after a start, eight of them take longer
+   * than clients wait for a PubAck, and the loop writes nothing meanwhile.
+   */
+  private static final long MOST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
   private final NettyStream stream;
   private int attempted;
   private int last;
   private int reads;
+  private long began;
 
   ReceiveBuffers(NettyStream stream) {
     this.stream = stream;
@@ -67,6 +75,9 @@ final class ReceiveBuffers implements RecvByteBufAllocator, RecvByteBufAllocator
   @Override
   public void lastBytesRead(int bytes) {
     last = bytes;
+    if (reads == 0 && bytes == attempted) {
+      began = System.nanoTime();
+    }
     stream.loop().noteRead(Math.max(0, bytes));
   }
 
@@ -87,7 +98,10 @@ final class ReceiveBuffers implements RecvByteBufAllocator, RecvByteBufAllocator
 
   @Override
   public boolean continueReading() {
-    return last == attempted && ++reads < MOST_READS && !stream.readsHeldBack();
+    return last == attempted
+        && ++reads < MOST_READS
+        && !stream.readsHeldBack()
+        && System.nanoTime() - began < MOST_NANOS;
   }
 
   @Override
