@@ -1,10 +1,10 @@
 package io.natrium.jetstream;
 
+import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.options.JetStreamSection;
 import io.natrium.jetstream.options.MachineLimits;
 import io.natrium.shared.log.FileJournals;
-import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
@@ -88,6 +88,10 @@ public final class JetStreamPlugin implements ServerPlugin {
   public void start(PluginContext given) throws IOException {
     options = configured.get();
     switching = given.executors().serial("switch");
+    if (options.enabled()) {
+      // Loading the parser takes longer than the first request to the API.
+      switching.execute(() -> StoredConfig.ofStream("{\"name\":\"S\",\"subjects\":[\"s\"]}"));
+    }
     given.whenAvailable(ServerProfile.class, found -> profile = found);
     kernel.follow(given);
     context = given;
@@ -104,7 +108,6 @@ public final class JetStreamPlugin implements ServerPlugin {
   private synchronized void prepare() {
     if (running != null) {
       journals.prepare();
-      switching.execute(() -> JsonObject.read("{\"subjects\":[]}"));
     }
   }
 

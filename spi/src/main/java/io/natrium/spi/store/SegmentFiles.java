@@ -90,7 +90,8 @@ public final class SegmentFiles implements AutoCloseable {
 
   /** The name of a segment's file; the extension has letters and digits, and no dot. */
   public static String name(int number, String extension) {
-    return String.format(Locale.ROOT, "%010d.%s", number, extension);
+    String digits = Integer.toString(number); // a formatter would first load the locales
+    return "0".repeat(Math.max(0, 10 - digits.length())) + digits + '.' + extension;
   }
 
   /** Forces the entries of a directory, where the system can. */

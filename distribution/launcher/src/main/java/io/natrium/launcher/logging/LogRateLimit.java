@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -21,7 +22,22 @@ final class LogRateLimit {
   private static final int MAX_KINDS = 1024;
 
   /** The lines of one statement in the code; {@code topic} tells the uses of a shared one apart. */
-  record Kind(String logger, String pattern, String topic) {}
+  record Kind(String logger, String pattern, String topic) {
+
+    // The generated methods would add 10 ms to a start, for the JDK's code generator.
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Kind kind
+          && Objects.equals(logger, kind.logger)
+          && Objects.equals(pattern, kind.pattern)
+          && Objects.equals(topic, kind.topic);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(logger, pattern, topic);
+    }
+  }
 
   private record Dropped(LogLevel level, String first, long count) {}
 

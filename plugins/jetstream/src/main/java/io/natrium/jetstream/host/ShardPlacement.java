@@ -18,7 +18,21 @@ final class ShardPlacement {
   /** Names that are remembered although no stream has them. */
   static final int MAX_ABSENT = 10_000;
 
-  record Name(String account, String stream) {}
+  record Name(String account, String stream) {
+
+    // The generated methods would delay the first stream by 10 ms, for the JDK's code generator.
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Name name
+          && account.equals(name.account)
+          && stream.equals(name.stream);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * account.hashCode() + stream.hashCode();
+    }
+  }
 
   /** The shard of a stream that is being created, or else of one that was deleted. */
   private record Absent(int shard, boolean isExpected) {}

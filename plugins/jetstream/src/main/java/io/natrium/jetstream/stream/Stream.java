@@ -498,7 +498,6 @@ public final class Stream implements PublishTarget {
     StreamConfig changed = state.config();
     republisher = Republisher.of(changed);
     boolean isTighter = changed.maxMsgsPerSubject() != config.maxMsgsPerSubject();
-    changes.applied(changed);
     acknowledgement = Answer.start(changed.name(), domain);
     usage.count(config, 0);
     config = changed;

@@ -46,7 +46,10 @@ public final class StreamChanges {
 
   /** Whether a new message or configuration may remove an old message to keep a limit. */
   boolean displaces(StreamConfig config) {
-    return !config.equals(upcoming)
+    if (config.equals(upcoming)) {
+      upcoming = config; // so that they compare at once from now on
+    }
+    return config != upcoming
         || config.maxMsgsPerSubject() > 0
         || config.discard() == Discard.OLD && (config.maxMsgs() > 0 || config.maxBytes() > 0);
   }
@@ -54,11 +57,6 @@ public final class StreamChanges {
   /** Nothing is in flight, and this configuration is in effect. */
   void reset(StreamConfig config) {
     upcoming = config;
-  }
-
-  /** A configuration has taken effect. */
-  void applied(StreamConfig changed) {
-    upcoming = changed.equals(upcoming) ? changed : upcoming; // so that they compare at once
   }
 
   /** Adds a record of a purge, whose result has the ticket. */

@@ -1,7 +1,5 @@
 package io.natrium.mqtt.retained;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.natrium.mqtt.message.Sparkplug;
 import io.natrium.mqtt.stream.LatestRun;
 import io.natrium.mqtt.stream.MqttStreams;
@@ -36,8 +34,6 @@ public final class RetainedMessages {
   public static final String PREFIX = "$MQTT.rmsgs.";
 
   private static final Logger LOG = LoggerFactory.getLogger(RetainedMessages.class);
-  private static final long CACHE_BYTES = 32 << 20;
-  private static final int BYTES_PER_ENTRY = 200;
   private static final long SWEEP_MILLIS = 60_000;
   private static final long MAX_VERIFY_MILLIS = 1000;
 
@@ -58,13 +54,7 @@ public final class RetainedMessages {
   private final String server;
   private final ScheduledExecutorService thread;
   private final LatestRun verifying = new LatestRun(this::verifyInTime);
-  private final Cache<RetainedEntry, Message> cache =
-      Caffeine.newBuilder()
-          .maximumWeight(CACHE_BYTES)
-          .weigher(
-              (RetainedEntry entry, Message message) -> BYTES_PER_ENTRY + message.buffer().length)
-          .executor(Runnable::run)
-          .build();
+  private final RetainedCache cache = new RetainedCache();
 
   /** Publishes of this server that the index does not show yet, by subject. */
   private final NavigableMap<String, Retained> ahead = new ConcurrentSkipListMap<>();
