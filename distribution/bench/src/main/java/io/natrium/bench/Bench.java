@@ -42,7 +42,8 @@ public final class Bench {
                   [--modes REGEX] [--java EXECUTABLE] [--out FILE.jsonl]
                                        what clients meet that connect the moment a server is ready,
                                        with TLS and without; with --java status 1 if a start costs
-                                       more runs of "java -version" than its budget
+                                       more runs of "java -version" than its budget. One client's
+                                       wait: js-stream, js-mqtt, js-burst, tls-mutual, tls-retry
       bench mqtt [--reference COMMAND] [--mosquitto COMMAND] [--natrium COMMAND] [--modes REGEX]
                  [--rounds N] [--warm S] [--time S] [--out FILE.jsonl]
                                        MQTT 3.1.1 with those that are given, in turn; modes: qos0,

@@ -2,6 +2,7 @@ package io.natrium.bench;
 
 import io.natrium.bench.driver.BareJvm;
 import io.natrium.bench.driver.FirstClients;
+import io.natrium.bench.driver.FirstRequests;
 import io.natrium.bench.driver.Pinning;
 import io.natrium.bench.driver.ServerCommand;
 import io.natrium.bench.report.Figures;
@@ -54,6 +55,8 @@ final class FirstCommand {
                 }
                 results.add(result);
               });
+      new FirstRequests(servers, Pinning.shared(), given.text("modes", ".*"))
+          .run(given.count("rounds", 5), results::add);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", interrupted);
@@ -99,6 +102,16 @@ final class FirstCommand {
   private static void print(
       Object mode, String label, List<Map<String, Object>> results, PrintStream out) {
     List<Map<String, Object>> own = select(mode, label, results);
+    if (own.get(0).containsKey("from_exec_ms")) {
+      out.printf(Locale.ROOT, "%-11s %-9s", mode, label);
+      for (String figure : own.get(0).keySet()) {
+        if (figure.endsWith("_ms") || figure.equals("attempts")) {
+          out.printf(Locale.ROOT, " %s %.0f", figure, Figures.median(own, figure));
+        }
+      }
+      out.println();
+      return;
+    }
     out.println(
         String.format(
             Locale.ROOT,

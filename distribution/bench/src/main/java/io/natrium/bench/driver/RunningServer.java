@@ -73,7 +73,12 @@ public final class RunningServer implements AutoCloseable {
    */
   static Start measure(ServerCommand command, List<String> prefix, List<String> more)
       throws IOException {
-    int port = freePort();
+    return measure(command, prefix, more, freePort());
+  }
+
+  /** The same on a given port. */
+  static Start measure(ServerCommand command, List<String> prefix, List<String> more, int port)
+      throws IOException {
     ProcessBuilder builder = builder(command, prefix, more, port).redirectErrorStream(true);
     long start = System.nanoTime();
     Process process = Children.start(builder);

@@ -9,6 +9,8 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Base64;
 import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 
 /**
  * A certificate for the servers under test, made by the JDK's keytool.
@@ -62,6 +64,18 @@ public record SelfSigned(Path certificate, Path key) {
       return new SelfSigned(
           pem(directory.resolve("cert.pem"), "CERTIFICATE", certificate),
           pem(directory.resolve("key.pem"), "PRIVATE KEY", key));
+    } catch (GeneralSecurityException wrong) {
+      throw new IOException("the certificate of keytool cannot be read", wrong);
+    }
+  }
+
+  /** What a client needs to show this certificate. */
+  KeyManager[] keys() throws IOException {
+    try {
+      char[] password = PASSWORD.toCharArray();
+      KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+      keys.init(KeyStore.getInstance(key.resolveSibling("bench.p12").toFile(), password), password);
+      return keys.getKeyManagers();
     } catch (GeneralSecurityException wrong) {
       throw new IOException("the certificate of keytool cannot be read", wrong);
     }

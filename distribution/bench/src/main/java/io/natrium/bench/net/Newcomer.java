@@ -6,6 +6,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -26,9 +27,14 @@ public final class Newcomer {
    * @param patienceMillis how long it waits for each answer
    */
   public Newcomer(NatsUrl url, int patienceMillis) {
+    this(url, patienceMillis, null);
+  }
+
+  /** Prepares a client that shows a certificate, unless the keys are null. */
+  public Newcomer(NatsUrl url, int patienceMillis, KeyManager[] keys) {
     this.url = url;
     this.patienceMillis = patienceMillis;
-    this.tls = url.isTls() ? TlsLink.trusting() : null;
+    this.tls = url.isTls() ? TlsLink.trusting(keys) : null;
   }
 
   /**

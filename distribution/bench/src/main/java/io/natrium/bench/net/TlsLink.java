@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
@@ -52,6 +53,11 @@ final class TlsLink implements Link {
 
   /** A context that trusts everybody. */
   static SSLContext trusting() {
+    return trusting(null);
+  }
+
+  /** The same for a client that shows a certificate, unless the keys are null. */
+  static SSLContext trusting(KeyManager[] keys) {
     X509TrustManager everybody =
         new X509TrustManager() {
           @Override
@@ -67,7 +73,7 @@ final class TlsLink implements Link {
         };
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {everybody}, null);
+      context.init(keys, new TrustManager[] {everybody}, null);
       return context;
     } catch (GeneralSecurityException missing) {
       throw new IllegalStateException("this JDK has no TLS", missing);
