@@ -7,6 +7,7 @@ import io.natrium.kernel.config.ConfigCheck;
 import io.natrium.kernel.config.ConfigException;
 import io.natrium.kernel.config.ConfigRejectedException;
 import io.natrium.launcher.cache.ClassCache;
+import io.natrium.launcher.cache.Preloading;
 import io.natrium.launcher.cache.Training;
 import io.natrium.launcher.cli.CommandLine;
 import io.natrium.launcher.cli.HelpText;
@@ -144,6 +145,7 @@ final class Launcher {
     boolean allSignals = OsSignals.install(process);
     ServerLog log = ServerLog.bind();
     Logger logger = LoggerFactory.getLogger(Launcher.class);
+    Preloading.begin();
     NatsServer server;
     try {
       server = servers.describe(configFile, overlay, plugins()).build().configure();

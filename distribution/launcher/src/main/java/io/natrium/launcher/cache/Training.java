@@ -23,6 +23,7 @@ public final class Training {
   private static final int CLIENTS = 1_000;
   private static final int BATCHES = 200;
   private static final int REQUESTS = 400;
+  private static final int HANDSHAKES = 4;
   private static final int SUBSCRIPTIONS = 20_000;
   private static final long JOINED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -30,6 +31,11 @@ public final class Training {
       """
       accounts { APP { users: [{user: app, password: secret}], limits { max_connections: 9 } } }
       cluster { name: C, listen: '127.0.0.1:-1', routes: [%s], authorization { timeout: 60 } }
+      """;
+  private static final String TLS =
+      """
+      tls { cert_file: '%s', key_file: '%s', ca_file: '%s', verify: %s, timeout: 60 }
+      authorization { user: app, password: secret, timeout: 60 }
       """;
 
   private final Function<Path, NatsServer> servers;
@@ -61,6 +67,7 @@ public final class Training {
     boolean hasCluster = first.pluginHost().plugin("cluster").isPresent();
     boolean hasMonitoring = first.pluginHost().plugin("monitoring").isPresent();
     boolean hasLeafNodes = first.pluginHost().plugin("leafnode").isPresent();
+    boolean hasMqtt = first.pluginHost().plugin("mqtt").isPresent();
     gatherProfiles(first);
     Training training = new Training(servers, Files.createTempDirectory("natrium-training-"));
     try {
@@ -69,11 +76,12 @@ public final class Training {
         training.joinCluster(hasMonitoring ? "http: '127.0.0.1:-1'\n" : "");
       }
       if (hasJetStream) {
-        training.useStream();
+        training.useStore(hasMqtt);
       }
       if (hasLeafNodes) {
         training.joinHub();
       }
+      training.useTls();
     } finally {
       training.deleteFolder();
     }
@@ -122,26 +130,42 @@ public final class Training {
     }
   }
 
-  private void useStream() throws IOException {
-    try (NatsServer server = start("jetstream { store_dir: '%s' }".formatted(folder));
-        TrainingClient client = connect(server)) {
-      client.exchangeMessages(0);
-      client.request("$JS.API.INFO", "");
-      client.request(
-          "$JS.API.STREAM.CREATE.S",
-          "{\"name\":\"S\",\"subjects\":[\"S.*\"],\"allow_direct\":true,"
-              + "\"allow_atomic\":true,\"allow_batched\":true}");
-      client.request("$JS.API.STREAM.INFO.S", "");
-      client.request(
-          "$JS.API.CONSUMER.CREATE.S.C",
-          "{\"stream_name\":\"S\",\"config\":{\"name\":\"C\",\"ack_policy\":\"explicit\"}}");
-      for (int i = 1; i <= REQUESTS; i++) {
-        client.request("S." + i, "hello");
-        client.request("$JS.API.DIRECT.GET.S", "{\"seq\":" + i + "}");
-        client.request("$JS.API.DIRECT.GET.S.S." + i, "");
-        client.request("$JS.API.CONSUMER.MSG.NEXT.S.C", "{\"batch\":1}");
-        if (i % 10 == 0) {
-          client.publishBatches("S.batches");
+  /** Uses a new store, and once more after a restart. */
+  private void useStore(boolean hasMqtt) throws IOException {
+    String configuration =
+        "jetstream { store_dir: '%s' }\n".formatted(folder)
+            + (hasMqtt ? "mqtt { listen: '127.0.0.1:-1' }" : "");
+    for (int requests : new int[] {REQUESTS, 1}) {
+      try (NatsServer server = start(configuration);
+          TrainingClient client = connect(server)) {
+        client.exchangeMessages(0);
+        TrainingStreams streams = new TrainingStreams(client);
+        streams.create();
+        if (requests > 1 && server.pluginHost().plugin("store-chronicle").isPresent()) {
+          streams.awaitChronicle(folder);
+        }
+        streams.use(requests);
+        if (hasMqtt) {
+          TrainingDevice.visit(server.ports().of("mqtt").get(0));
+        }
+      }
+    }
+  }
+
+  /** A listener that asks for certificates has another TLS engine than one that does not. */
+  private void useTls() throws IOException {
+    TrainingCertificate rsa = TrainingCertificate.rsa();
+    TrainingCertificate curve = TrainingCertificate.curve();
+    Path trusted = Files.writeString(folder.resolve("ca.pem"), rsa.pem() + curve.pem());
+    for (boolean verify : new boolean[] {false, true}) {
+      TrainingCertificate own = verify ? rsa : curve;
+      Path pair = Files.writeString(folder.resolve("server.pem"), own.pem() + own.keyPem());
+      try (NatsServer server = start(TLS.formatted(pair, pair, trusted, verify))) {
+        for (int i = 0; i < HANDSHAKES; i++) {
+          try (TrainingClient client = connect(server)) {
+            client.startTls((i % 2 == 0 ? rsa : curve).trusting(own));
+            client.exchangeMessages(0);
+          }
         }
       }
     }

@@ -9,6 +9,7 @@ import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.URI;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 
 /** A client of the server of a training. Every method blocks. Thread: the main thread. */
 final class TrainingClient implements AutoCloseable {
@@ -20,15 +21,27 @@ final class TrainingClient implements AutoCloseable {
               .repeat(250)
           + "PING";
 
-  private final Socket socket;
-  private final BufferedReader in;
+  private Socket socket;
+  private BufferedReader in;
   private int requests;
 
   TrainingClient(String url) throws IOException {
+    socket = open(url);
+    in = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
+  }
+
+  static Socket open(String url) throws IOException {
     URI address = URI.create(url);
-    socket = new Socket(address.getHost(), address.getPort());
-    socket.setSoTimeout(PATIENCE_MILLIS);
-    socket.setTcpNoDelay(true);
+    Socket opened = new Socket(address.getHost(), address.getPort());
+    opened.setSoTimeout(PATIENCE_MILLIS);
+    opened.setTcpNoDelay(true);
+    return opened;
+  }
+
+  /** Reads INFO, and goes on with TLS. */
+  void startTls(SSLContext context) throws IOException {
+    await("INFO ");
+    socket = context.getSocketFactory().createSocket(socket, "localhost", socket.getPort(), true);
     in = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
   }
 
@@ -67,9 +80,17 @@ final class TrainingClient implements AutoCloseable {
     await("MSG ");
   }
 
+  /** Sends a request with one header likewise. */
+  void request(String subject, String header, String payload) throws IOException {
+    String headers = "NATS/1.0\r\n" + header + "\r\n\r\n";
+    String sizes = headers.length() + " " + (headers.length() + payload.length());
+    send("HPUB " + subject + " _INBOX." + ++requests + " " + sizes + "\r\n" + headers + payload);
+    await("MSG ");
+  }
+
   /**
-   * Publishes to a stream without waiting for each message: singly, in a fast batch, in an atomic
-   * one.
+   * Publishes to a stream without waiting for each message: singly on new subjects, in a fast
+   * batch, in an atomic one.
    */
   void publishBatches(String subject) throws IOException {
     StringBuilder lines = new StringBuilder();
@@ -78,7 +99,7 @@ final class TrainingClient implements AutoCloseable {
       int operation = i == 1 ? 0 : isLast ? 2 : 1;
       String headers = "NATS/1.0\r\nNats-Batch-Id: a\r\nNats-Batch-Sequence: " + i;
       headers += isLast ? "\r\nNats-Batch-Commit: 1\r\n\r\n" : "\r\n\r\n";
-      lines.append("PUB " + subject + " _INBOX." + ++requests + " 5\r\nhello\r\n");
+      lines.append("PUB " + subject + "." + ++requests + " _INBOX." + requests + " 5\r\nhello\r\n");
       lines.append(
           "PUB " + subject + " _INBOX.f.10.fail." + i + "." + operation + ".$FI 5\r\nhello\r\n");
       lines.append(

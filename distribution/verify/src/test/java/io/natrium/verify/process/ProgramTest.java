@@ -296,10 +296,12 @@ class ProgramTest {
     started.add(training);
     assertEquals(0, training.awaitEnd(), () -> "" + training.log());
     List<String> log = training.log();
-    // plain, configured, two of a cluster, with a stream, a hub and its leaf node
+    // plain, configured, two of a cluster, a new and a used store, a hub and its leaf node, two
+    // with TLS
     assertEquals(
-        7, log.stream().filter(line -> line.contains("Server is ready")).count(), "" + log);
+        10, log.stream().filter(line -> line.contains("Server is ready")).count(), "" + log);
     assertTrue(log.stream().noneMatch(line -> line.contains("will be incomplete")), "" + log);
+    assertEquals(4, log.stream().filter(line -> line.contains("Created MQTT stream")).count());
   }
 
   private ServerUnderTest run(String... arguments) throws Exception {

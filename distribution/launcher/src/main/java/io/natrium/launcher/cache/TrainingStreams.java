@@ -1,0 +1,97 @@
+package io.natrium.launcher.cache;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/** What the clients of a training do with JetStream. Blocks. Thread: the main thread. */
+final class TrainingStreams {
+
+  private static final long LOADED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The fields that the official clients send whatever the user has set. */
+  private static final String USUAL =
+      """
+      "retention":"limits","max_consumers":-1,"max_msgs":-1,"max_bytes":-1,"max_age":0,\
+      "max_msg_size":-1,"num_replicas":1,"compression":"none","allow_direct":true,\
+      "mirror_direct":false,"consumer_limits":{},"metadata":{"a":"b"}}""";
+
+  private final TrainingClient client;
+
+  TrainingStreams(TrainingClient client) {
+    this.client = client;
+  }
+
+  /** Creates a stream with a consumer, a bucket, and a stream in memory. */
+  void create() throws IOException {
+    client.request("$JS.API.INFO", "");
+    client.request("$JS.API.STREAM.INFO.S", "");
+    create("S", "S.>", "\"storage\":\"file\",\"allow_atomic\":true,\"allow_batched\":true");
+    create(
+        "KV_B",
+        "$KV.B.>",
+        "\"max_msgs_per_subject\":1,\"discard\":\"new\",\"allow_rollup_hdrs\":true,"
+            + "\"deny_delete\":true,\"duplicate_window\":120000000000");
+    create("M", "M.>", "\"storage\":\"memory\"");
+    client.request("$JS.API.STREAM.NAMES", "{\"subject\":\"S.1\"}");
+    client.request("$JS.API.STREAM.LIST", "{\"offset\":0}");
+    client.request(
+        "$JS.API.CONSUMER.CREATE.S.C",
+        "{\"stream_name\":\"S\",\"config\":{\"durable_name\":\"C\",\"ack_policy\":\"explicit\"}}");
+    client.request("$JS.API.CONSUMER.INFO.S.C", "");
+  }
+
+  private void create(String name, String subject, String fields) throws IOException {
+    client.request(
+        "$JS.API.STREAM.CREATE." + name,
+        "{\"name\":\"%s\",\"subjects\":[\"%s\"],%s,%s".formatted(name, subject, fields, USUAL));
+  }
+
+  /**
+   * Publishes until Chronicle Queue has taken over from the plain segment of a start. It does not
+   * on a file system that is unsafe for it.
+   */
+  void awaitChronicle(Path store) throws IOException {
+    long end = System.nanoTime() + LOADED_WITHIN_NANOS;
+    while (!hasQueue(store) && System.nanoTime() - end < 0) {
+      LockSupport.parkNanos(PAUSE_NANOS);
+      client.request("S.first", "hello");
+    }
+  }
+
+  private static boolean hasQueue(Path store) throws IOException {
+    try (Stream<Path> files = Files.walk(store)) {
+      return files.anyMatch(file -> file.toString().endsWith(".cq4"));
+    } catch (UncheckedIOException e) {
+      if (e.getCause() instanceof NoSuchFileException) {
+        return false; // the store has renamed a file
+      }
+      throw e.getCause();
+    }
+  }
+
+  /** Stores and reads so many messages in each way, and deletes the stream in memory. */
+  void use(int messages) throws IOException {
+    for (int i = 1; i <= messages; i++) {
+      client.request("S." + i, "hello");
+      client.request("$JS.API.DIRECT.GET.S", "{\"seq\":" + i + "}");
+      client.request("$JS.API.DIRECT.GET.S.S." + i, "");
+      client.request("$JS.API.CONSUMER.MSG.NEXT.S.C", "{\"batch\":1}");
+      if (i % 10 == 1) {
+        client.publishBatches("S.batches");
+        client.request("$KV.B.key", "value");
+        client.request("$KV.B.new" + i, "Nats-Expected-Last-Subject-Sequence: 0", "value");
+        client.request("M.a", "Nats-Msg-Id: " + i, "hello");
+      }
+    }
+    client.request("$JS.API.STREAM.INFO.S", "");
+    client.request("$JS.API.STREAM.PURGE.M", "");
+    client.request("$JS.API.STREAM.DELETE.M", "");
+  }
+}
