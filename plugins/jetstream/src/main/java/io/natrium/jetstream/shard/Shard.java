@@ -91,7 +91,7 @@ public final class Shard implements Executor {
   /** Gets that a requester's thread answers at most. */
   private static final int GUEST_GETS = 64;
 
-  /** Messages that one round takes. Code that is not compiled yet needs 30 ms for so many. */
+  /** Messages of a round at first, 30 ms for code that is not compiled. The limit grows. */
   private static final int ROUND_MESSAGES = 1024;
 
   /** Bytes that may wait for a receiver other than a stream. */
@@ -134,6 +134,7 @@ public final class Shard implements Executor {
   /** How often there was something in the inbox. */
   private long taken;
 
+  private long received;
   private boolean isHeld;
   private long settledBy = NEVER;
   private long now;
@@ -446,7 +447,7 @@ public final class Shard implements Executor {
       replicas.log().run();
     }
     boolean isMore = parking.run(now, log, maxInFlight) && waitsNot();
-    isMore |= receive(ROUND_MESSAGES);
+    isMore |= receive(ROUND_MESSAGES + received / 8);
     while (!alarms.isEmpty() && alarms.peek().time() <= now) {
       expire(alarms.poll());
     }
@@ -514,6 +515,7 @@ public final class Shard implements Executor {
           return waitsNot();
         }
         nextMessage++;
+        received++;
       }
       parcel = inbox.recycle(parcel);
       nextMessage = 0;

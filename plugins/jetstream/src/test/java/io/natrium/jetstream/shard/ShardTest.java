@@ -29,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,6 +134,26 @@ class ShardTest {
     }
     all.await();
     assertEquals(0, faults.get());
+  }
+
+  /** PubAcks are sent by the task that follows an fsync. */
+  @Test
+  void shouldRunTasksInTheMiddleOfItsFirstBurst() throws Exception {
+    int burst = 4000;
+    CountDownLatch all = new CountDownLatch(burst);
+    CompletableFuture<Long> leftAtTask = new CompletableFuture<>();
+    MessageSink sink =
+        shard.sink(
+            (message, now) -> {
+              if (all.getCount() == burst) {
+                shard.execute(() -> leftAtTask.complete(all.getCount()));
+              }
+              all.countDown();
+            });
+    Message publish = Message.of("a", null, null, new byte[1]);
+    shard.execute(() -> IntStream.range(0, burst).forEach(i -> sink.onMessage(publish)));
+    all.await();
+    assertEquals(burst - 1024, leftAtTask.join());
   }
 
   private static void publish(MessageSink sink, String subject) {
