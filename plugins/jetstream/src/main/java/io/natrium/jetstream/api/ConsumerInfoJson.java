@@ -139,7 +139,16 @@ final class ConsumerInfoJson {
 
   private static void order(ConsumerInfo.Order order, JsonOut out) {
     out.beginObject().name("in_force").value(order.isInForce()).name("held").value(order.held());
-    out.optional("look_ahead", order.lookAhead()).optional("reason", order.reason()).endObject();
+    out.optional("look_ahead", order.lookAhead()).optional("reason", order.reason());
+    if (!order.blocked().isEmpty()) {
+      out.name("blocked").beginArray();
+      for (ConsumerInfo.BlockedKey key : order.blocked()) {
+        out.beginObject().optional("key", key.key()).name("seq").value(key.sequence());
+        out.name("held").value(key.held()).endObject();
+      }
+      out.endArray();
+    }
+    out.endObject();
   }
 
   private static void group(ConsumerInfo.Group group, JsonOut out) {

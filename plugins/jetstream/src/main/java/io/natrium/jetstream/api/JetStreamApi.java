@@ -127,6 +127,7 @@ public final class JetStreamApi {
     disk.announce(options.get().limits());
     Monitoring monitoring = context.monitoring();
     registrations.add(monitoring.register(document));
+    registrations.add(monitoring.register(document.streamList()));
     registrations.add(monitoring.describe("jetstream", document::describe));
     registrations.add(monitoring.describe("statsz.jetstream", document::describe));
     registrations.addAll(queue.describeIn(monitoring));

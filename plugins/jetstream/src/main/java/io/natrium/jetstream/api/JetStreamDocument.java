@@ -80,6 +80,11 @@ final class JetStreamDocument implements MonitorEndpoint {
     return "JSZ";
   }
 
+  /** The document that pages through streams. */
+  MonitorEndpoint streamList() {
+    return new StreamsDocument(accounts, groups, streams, consumers);
+  }
+
   /** An account with all its streams at one moment. */
   private record Snapshot(ApiAccount account, JetStreamAccount served, List<StreamInfo> streams) {}
 

@@ -227,11 +227,16 @@ final class StreamEndpoints {
   }
 
   /** What a request wants to know of a stream. */
-  private record Question(int offset, boolean deleted, String subjects) {
+  private record Question(int offset, boolean deleted, String subjects, String search, int limit) {
 
     static Question read(JsonFields fields) {
+      int limit = fields.integer("subjects_limit");
       return new Question(
-          Page.offset(fields), fields.flag("deleted_details"), fields.text("subjects_filter"));
+          Page.offset(fields),
+          fields.flag("deleted_details"),
+          fields.text("subjects_filter"),
+          fields.text("subjects_search"),
+          limit > 0 ? Math.min(limit, SUBJECTS) : SUBJECTS);
     }
 
     boolean isSimple() {
@@ -244,7 +249,14 @@ final class StreamEndpoints {
         return () -> SubjectPage.EMPTY;
       }
       SubjectListing listing = messages.subjects(subjects);
-      return () -> SubjectPage.of(listing, offset, SUBJECTS, SUBJECT_BYTES);
+      return () -> {
+        if (!search.isEmpty()) {
+          // What the filter spells out, such as the name of a bucket, would match every subject.
+          int shared = subjects.endsWith(".>") ? subjects.split("[*>]", 2)[0].length() : 0;
+          listing.retainContaining(search, shared);
+        }
+        return SubjectPage.of(listing, offset, limit, SUBJECT_BYTES);
+      };
     }
 
     long[] gone(StoredMessages messages) {

@@ -62,6 +62,11 @@ public final class GroupJson implements MonitorEndpoint {
     return warnings;
   }
 
+  /** The streams of the whole cluster. */
+  public StreamCatalog catalog() {
+    return new StreamCatalog(node);
+  }
+
   public boolean leadsMeta() {
     return node.meta().leads();
   }

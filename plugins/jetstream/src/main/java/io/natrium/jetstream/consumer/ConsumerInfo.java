@@ -63,8 +63,18 @@ public record ConsumerInfo(
    * @param held messages that wait for their keys; they count as not delivered yet
    * @param lookAhead how many may wait
    * @param reason why the order is not in force
+   * @param blocked the keys that hold the most messages
    */
-  public record Order(boolean isInForce, int held, int lookAhead, String reason) {}
+  public record Order(
+      boolean isInForce, int held, int lookAhead, String reason, List<BlockedKey> blocked) {}
+
+  /**
+   * A key whose messages wait for an earlier one.
+   *
+   * @param key empty for messages without a key, and if it would take a read to tell
+   * @param sequence the message that they wait for
+   */
+  public record BlockedKey(String key, long sequence, int held) {}
 
   /**
    * A priority group.

@@ -11,6 +11,8 @@ import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Quoted;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,7 @@ final class KeyOrder {
   private static final long SETTLED = 0;
 
   private static final int INDEXED_IN_A_TURN = 1024;
+  private static final int BLOCKED_KEYS_SHOWN = 10;
 
   private final Consumer consumer;
   private final StoredMessages messages;
@@ -272,12 +275,38 @@ final class KeyOrder {
     return ready() == 0 ? "acknowledgements, all keys are blocked" + blocker() : "";
   }
 
-  /** Names the key that holds the most messages. */
-  private String blocker() {
-    int node = queues.firstOfLongest();
+  /** The keys with the most held messages behind their first one. */
+  List<ConsumerInfo.BlockedKey> blocked() {
+    if (key == null || pending.held() == 0) {
+      return List.of();
+    }
+    List<ConsumerInfo.BlockedKey> blocked = new ArrayList<>();
+    for (int first : queues.firstOfLongest(BLOCKED_KEYS_SHOWN)) {
+      int node = unsettled(first);
+      int held = 0;
+      for (int next = node; next != NONE; next = queues.later(next)) {
+        held += next != node && pending.holds(queues.sequence(next)) ? 1 : 0;
+      }
+      if (held > 0) {
+        long sequence = queues.sequence(node);
+        String text = isDescribed(sequence) ? key.text(record.message()) : "";
+        blocked.add(new ConsumerInfo.BlockedKey(text, sequence, held));
+      }
+    }
+    return blocked;
+  }
+
+  private int unsettled(int from) {
+    int node = from;
     while (node != NONE && queues.sequence(node) == SETTLED) {
       node = queues.later(node);
     }
+    return node;
+  }
+
+  /** Names the key that holds the most messages. */
+  private String blocker() {
+    int node = unsettled(queues.firstOfLongest());
     if (node == NONE || key == null) {
       return "";
     }

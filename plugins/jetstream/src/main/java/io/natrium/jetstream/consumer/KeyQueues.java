@@ -116,8 +116,15 @@ final class KeyQueues {
 
   /** The first node of the key that has the most, or {@link #NONE}. Walks through all nodes. */
   int firstOfLongest() {
-    int found = NONE;
-    int max = 0;
+    int[] longest = firstOfLongest(1);
+    return longest.length == 0 ? NONE : longest[0];
+  }
+
+  /** The first nodes of up to {@code max} keys that have the most; of equals the oldest first. */
+  int[] firstOfLongest(int max) {
+    int[] firsts = new int[max + 1];
+    int[] lengths = new int[max + 1];
+    int found = 0;
     for (int last : table) {
       int length = 0;
       int first = NONE;
@@ -125,12 +132,22 @@ final class KeyQueues {
         length++;
         first = node;
       }
-      if (length > max || length == max && sequences[first] < sequences[found]) {
-        max = length;
-        found = first;
+      if (first == NONE) {
+        continue;
       }
+      int at = found;
+      while (at > 0
+          && (length > lengths[at - 1]
+              || length == lengths[at - 1] && sequences[first] < sequences[firsts[at - 1]])) {
+        firsts[at] = firsts[at - 1];
+        lengths[at] = lengths[at - 1];
+        at--;
+      }
+      firsts[at] = first;
+      lengths[at] = length;
+      found = Math.min(max, found + 1);
     }
-    return found;
+    return Arrays.copyOf(firsts, found);
   }
 
   private int place(long key) {

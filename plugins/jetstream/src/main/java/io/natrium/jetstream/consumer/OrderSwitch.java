@@ -3,6 +3,7 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrderBy;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -102,10 +103,12 @@ final class OrderSwitch {
   Optional<ConsumerInfo.Order> info() {
     if (inForce != null) {
       int held = scheduled.consumer().state().pending().held();
-      return Optional.of(new ConsumerInfo.Order(true, held, inForce.lookAhead(), ""));
+      KeyOrder running = scheduled.consumer().order();
+      List<ConsumerInfo.BlockedKey> blocked = running == null ? List.of() : running.blocked();
+      return Optional.of(new ConsumerInfo.Order(true, held, inForce.lookAhead(), "", blocked));
     }
     return OrderBy.isWanted(scheduled.config())
-        ? Optional.of(new ConsumerInfo.Order(false, 0, 0, problem().orElse("")))
+        ? Optional.of(new ConsumerInfo.Order(false, 0, 0, problem().orElse(""), List.of()))
         : Optional.empty();
   }
 }

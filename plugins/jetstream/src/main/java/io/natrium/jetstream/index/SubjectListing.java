@@ -4,6 +4,7 @@ import static io.natrium.jetstream.index.SubjectBlocks.slot;
 import static io.natrium.jetstream.index.SubjectTexts.SLOT_BITS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -44,6 +45,18 @@ public final class SubjectListing {
   /** The length of a subject, in no particular order. */
   public int length(int at) {
     return texts[numbers[at] >>> SLOT_BITS].length(slot(numbers[at]));
+  }
+
+  /** Keeps the subjects that have a text, in any case, behind their first characters. */
+  public void retainContaining(String text, int skipped) {
+    String wanted = text.toLowerCase(Locale.ROOT);
+    int kept = 0;
+    for (int at = 0; at < size; at++) {
+      if (subject(at).toLowerCase(Locale.ROOT).indexOf(wanted, skipped) >= 0) {
+        numbers[kept++] = numbers[at];
+      }
+    }
+    size = kept;
   }
 
   /** Brings the subjects from one rank to before another into the order of their bytes. */

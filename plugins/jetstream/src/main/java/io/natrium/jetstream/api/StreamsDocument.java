@@ -1,0 +1,275 @@
+package io.natrium.jetstream.api;
+
+import io.natrium.jetstream.cluster.GroupJson;
+import io.natrium.jetstream.cluster.StreamCatalog;
+import io.natrium.jetstream.config.StreamConfigJson;
+import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.meta.Assignment;
+import io.natrium.jetstream.meta.StreamId;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.BadMonitorRequest;
+import io.natrium.spi.monitor.MonitorEndpoint;
+import io.natrium.spi.monitor.MonitorRequest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
+
+/**
+ * A page of the streams of all accounts ({@code STREAMZ}), searched and sorted here. In a cluster
+ * it names all streams, and has the state of those with a replica here. Thread: any that may wait
+ * for the streams.
+ */
+final class StreamsDocument implements MonitorEndpoint {
+
+  private static final int PAGE = 50;
+  private static final int MAX_PAGE = 256;
+  private static final int CONSUMERS_CHECKED = 1024;
+  private static final int CONSUMERS_SHOWN = 5;
+  private static final int MAX_DEAD_LETTER_STREAMS = 32;
+  private static final String ATTENTION = "attention";
+
+  private static final Comparator<ListedStream> BY_NAME =
+      Comparator.<ListedStream, String>comparing(one -> one.id().name())
+          .thenComparing(one -> one.id().account());
+
+  private final ApiAccounts accounts;
+  private final Optional<GroupJson> groups;
+  private final Optional<StreamCatalog> catalog;
+  private final StreamInfoJson streams;
+  private final ConsumerInfoJson consumers;
+
+  StreamsDocument(
+      ApiAccounts accounts,
+      Optional<GroupJson> groups,
+      StreamInfoJson streams,
+      ConsumerInfoJson consumers) {
+    this.accounts = accounts;
+    this.groups = groups;
+    this.catalog = groups.map(GroupJson::catalog);
+    this.streams = streams;
+    this.consumers = consumers;
+  }
+
+  @Override
+  public String name() {
+    return "STREAMZ";
+  }
+
+  private record Ranked(long rank, ListedStream stream) {}
+
+  @Override
+  public void answer(MonitorRequest request, JsonOut out) {
+    Instant now = Instant.now();
+    List<ListedStream> chosen = choose(request);
+    int limit = Math.min(MAX_PAGE, request.limit(PAGE));
+    out.beginObject().name("now").value(now.toString());
+    if (request.text("stream").isEmpty()) {
+      list(chosen, request, limit, now, out);
+    } else {
+      out.name("total").value(chosen.size()).name("streams").beginArray();
+      for (ListedStream one : load(chosen.stream().limit(1).toList(), request.offset(), limit)) {
+        write(one, named(one, request.text("consumer")), out.beginObject());
+        out.endObject();
+      }
+      out.endArray();
+    }
+    out.endObject();
+  }
+
+  private void list(
+      List<ListedStream> chosen, MonitorRequest request, int limit, Instant now, JsonOut out) {
+    String sort = request.text("sort");
+    ToLongFunction<ListedStream> rank = rank(sort, now);
+    List<ListedStream> all =
+        switch (sort) {
+          case "", "name" -> chosen;
+          case "lag", ATTENTION -> load(chosen, 0, CONSUMERS_CHECKED);
+          default -> load(chosen, 0, 0);
+        };
+    List<Ranked> ranked =
+        all.stream()
+            .map(one -> new Ranked(rank.applyAsLong(one), one))
+            .filter(one -> one.rank() > 0 || !sort.equals(ATTENTION))
+            .sorted(
+                Comparator.comparingLong(Ranked::rank)
+                    .reversed()
+                    .thenComparing(Ranked::stream, BY_NAME))
+            .toList();
+    out.name("known").value(all.size()).name("total").value(ranked.size());
+    out.name("elsewhere").value(all.stream().filter(one -> one.held().isEmpty()).count());
+    if (sort.equals(ATTENTION)) {
+      deadLetterStreams(all, out);
+    }
+    List<Ranked> page = Page.of(ranked, request.offset(), limit).elements();
+    List<ListedStream> loaded =
+        load(page.stream().map(Ranked::stream).toList(), 0, CONSUMERS_CHECKED);
+    out.name("streams").beginArray();
+    for (int i = 0; i < loaded.size(); i++) {
+      ListedStream one = loaded.get(i);
+      List<ConsumerInfo> troubled = troubled(one, now);
+      out.beginObject().name("rank").value(page.get(i).rank()).name("lag").value(one.lag());
+      out.name("troubled_consumers").value(troubled.size());
+      write(one, troubled.stream().limit(CONSUMERS_SHOWN).toList(), out);
+      out.endObject();
+    }
+    out.endArray();
+  }
+
+  private List<ListedStream> choose(MonitorRequest request) {
+    String account = request.text("account");
+    String name = request.text("stream");
+    String search = request.text("search").toLowerCase(Locale.ROOT);
+    boolean bucketsOnly = request.flag("buckets");
+    boolean once = request.flag("once");
+    Map<String, Boolean> accountMatches = new HashMap<>();
+    return (catalog.isPresent() ? inCluster(catalog.get()) : alone())
+        .stream()
+            .filter(one -> account.isEmpty() || one.id().account().equals(account))
+            .filter(one -> name.isEmpty() || one.id().name().equals(name))
+            .filter(one -> !bucketsOnly || one.isBucket())
+            .filter(
+                one ->
+                    accountMatches.computeIfAbsent(
+                            one.id().account(),
+                            id -> accounts.label(id).toLowerCase(Locale.ROOT).contains(search))
+                        || one.contains(search))
+            .filter(
+                one ->
+                    !once
+                        || catalog.flatMap(all -> one.assignment().map(all::reports)).orElse(true))
+            .toList();
+  }
+
+  private List<ListedStream> alone() {
+    List<ListedStream> all = new ArrayList<>();
+    for (ApiAccount account : accounts.all()) {
+      Optional<JetStreamAccount> served = accounts.served(account.name());
+      served.stream()
+          .flatMap(here -> here.streams().configs().stream())
+          .forEach(
+              config -> {
+                StreamId id = new StreamId(account.name(), config.name());
+                all.add(new ListedStream(id, config, Optional.empty(), served));
+              });
+    }
+    return all;
+  }
+
+  private List<ListedStream> inCluster(StreamCatalog known) {
+    Map<StreamId, Optional<JetStreamAccount>> held = new HashMap<>();
+    alone().forEach(one -> held.put(one.id(), one.held()));
+    List<ListedStream> all = new ArrayList<>();
+    for (Assignment stream : known.all()) {
+      Optional<JetStreamAccount> here = held.getOrDefault(stream.id(), Optional.empty());
+      all.add(new ListedStream(stream.id(), stream.config(), Optional.of(stream), here));
+    }
+    return all;
+  }
+
+  /** Those that do not answer in time stay as they are. */
+  private List<ListedStream> load(List<ListedStream> some, int offset, int limit) {
+    List<CompletableFuture<ListedStream>> asked =
+        some.stream().map(one -> one.load(offset, limit)).toList();
+    JetStreamDocument.answer(CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)));
+    List<ListedStream> loaded = new ArrayList<>();
+    for (int i = 0; i < some.size(); i++) {
+      loaded.add(asked.get(i).getNow(some.get(i)));
+    }
+    return loaded;
+  }
+
+  private ToLongFunction<ListedStream> rank(String sort, Instant now) {
+    return switch (sort) {
+      case "", "name" -> one -> 0;
+      case "bytes" -> one -> one.info().map(info -> info.state().bytes()).orElse(-1L);
+      case "messages" -> one -> one.info().map(info -> info.state().messages()).orElse(-1L);
+      case "lag" -> ListedStream::lag;
+      case ATTENTION -> one -> urgency(one, now);
+      default -> throw new BadMonitorRequest("invalid sorting option: " + sort);
+    };
+  }
+
+  private long urgency(ListedStream one, Instant now) {
+    if (catalog.flatMap(all -> one.assignment().map(all::isUnavailable)).orElse(false)
+        || !one.offline().isEmpty()) {
+      return 4;
+    }
+    if (leads(one) && one.info().filter(info -> Symptoms.has(info, now)).isPresent()) {
+      return 3;
+    }
+    if (!troubled(one, now).isEmpty()) {
+      return 2;
+    }
+    return catalog.flatMap(all -> one.assignment().map(all::isDegraded)).orElse(false) ? 1 : 0;
+  }
+
+  /** A follower does not know when a consumer has last delivered. */
+  private List<ConsumerInfo> troubled(ListedStream one, Instant now) {
+    return one.consumers().isEmpty() || !leads(one)
+        ? List.of()
+        : one.consumers().stream().filter(consumer -> Symptoms.has(consumer, now)).toList();
+  }
+
+  private boolean leads(ListedStream one) {
+    return groups.map(json -> json.leads(one.id())).orElse(true);
+  }
+
+  /** Names those that consumers use, unless they are known to be empty. */
+  private static void deadLetterStreams(List<ListedStream> all, JsonOut out) {
+    Set<StreamId> used = new LinkedHashSet<>();
+    Set<StreamId> empty = new HashSet<>();
+    for (ListedStream one : all) {
+      one.consumers().stream()
+          .map(consumer -> consumer.config().deadLetterStream())
+          .filter(name -> !name.isEmpty())
+          .forEach(name -> used.add(new StreamId(one.id().account(), name)));
+      if (one.info().filter(info -> info.state().messages() == 0).isPresent()) {
+        empty.add(one.id());
+      }
+    }
+    out.name("dead_letter_streams").beginArray();
+    used.stream()
+        .filter(id -> !empty.contains(id))
+        .limit(MAX_DEAD_LETTER_STREAMS)
+        .forEach(id -> out.tree(id.fields()));
+    out.endArray();
+  }
+
+  /** One consumer, or without a name the page that is loaded. */
+  private static List<ConsumerInfo> named(ListedStream one, String consumer) {
+    return consumer.isEmpty()
+        ? one.consumers()
+        : one
+            .held()
+            .flatMap(
+                here -> JetStreamDocument.answer(here.consumers().info(one.id().name(), consumer)))
+            .stream()
+            .toList();
+  }
+
+  private void write(ListedStream one, List<ConsumerInfo> shown, JsonOut out) {
+    String account = one.id().account();
+    out.name("account").value(account).name("account_name").value(accounts.label(account));
+    out.name("name").value(one.id().name()).name("leads").value(leads(one));
+    out.optional("offline", one.offline());
+    if (one.info().isPresent()) {
+      streams.in(account).write(one.info().get(), StreamInfoJson.Details.NONE, out);
+    } else {
+      StreamConfigJson.write(one.config(), out.name("config"));
+      groups.ifPresent(json -> json.cluster(one.id(), out));
+    }
+    out.name("consumers").beginArray();
+    shown.forEach(consumer -> consumers.in(account).writeElement(consumer, true, out));
+    out.endArray();
+  }
+}
