@@ -71,10 +71,11 @@
       <version>0.10.2</version>
     </dependency>
     <!-- Libraries of the dashboard; their versions are part of the paths in Dashboard. -->
+    <!-- Preact 10.28.0 loses rows when a list gains some; 10.28.1 has the fix, but no WebJar. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>preact</artifactId>
-      <version>10.28.0</version>
+      <version>10.27.2</version>
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
