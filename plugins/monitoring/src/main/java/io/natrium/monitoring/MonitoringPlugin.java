@@ -3,6 +3,7 @@ package io.natrium.monitoring;
 import io.natrium.spi.auth.LoginThrottle;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,7 +86,22 @@ public final class MonitoringPlugin implements ServerPlugin {
     }
     context.transports().announce("monitoring", listener.localUrl());
     describe(context.monitoring(), wanted, host, listener.port(), documents);
+    serveDashboard(context, documents);
     LOG.info("Starting {} monitor on {}", listener.scheme(), listener.address());
+  }
+
+  private static void serveDashboard(PluginContext context, Documents documents) {
+    History history =
+        new History(
+            name -> documents.write(name, MonitorRequest.EMPTY), context.executors().clock());
+    context.monitoring().register(history);
+    context.monitoring().register(new ConnectionSearch(documents::write));
+    long seconds = History.INTERVAL.toSeconds();
+    // Not at once, which would slow the start down.
+    context
+        .executors()
+        .pool("history", 1)
+        .scheduleWithFixedDelay(history::sample, seconds / 2, seconds, TimeUnit.SECONDS);
   }
 
   private Optional<TlsOptions> tls() {
