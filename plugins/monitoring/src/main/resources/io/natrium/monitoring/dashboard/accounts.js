@@ -2,11 +2,13 @@
 
 import { Card, Pill, Table, Trouble, h } from './ui.js';
 import { byteRate, bytes, plural, rate, whole } from './format.js';
-import { useDocument, useRates } from './server.js';
+import { Scope, ownName } from './scope.js';
+import { live, useDocument, useRates } from './server.js';
+import { pauseFor } from './poll.js';
 
 export function Accounts({ search }) {
   const { data, error } = useDocument('accstatz?unused=true');
-  const { data: jsz } = useDocument('jsz?accounts=true', 6000);
+  const { data: jsz } = useDocument('jsz?accounts=true', jetStream => pauseFor(jetStream?.streams));
   const rates = useRates();
   const now = Date.parse(data?.now);
   const stores = new Map((jsz?.account_details ?? []).map(one => [one.id, one]));
@@ -21,7 +23,7 @@ export function Accounts({ search }) {
   const columns = [
     { name: 'name', title: 'Account', show: one => h('b', { title: one.acc }, one.name) },
     { name: 'conns', title: 'Connections', numeric: true, show: one => whole(one.conns) },
-    { name: 'num_subscriptions', title: 'Subscriptions', numeric: true, show: one => whole(one.num_subscriptions) },
+    { name: 'num_subscriptions', title: 'Subscriptions', numeric: true, wide: true, show: one => whole(one.num_subscriptions) },
     { name: 'inRate', title: 'In', numeric: true, show: one => rate(one.inRate) },
     { name: 'outRate', title: 'Out', numeric: true, show: one => rate(one.outRate) },
     { name: 'byteRate', title: 'Bytes', numeric: true, wide: true, show: one => byteRate(one.byteRate) },
@@ -30,5 +32,6 @@ export function Accounts({ search }) {
   ];
   return h(Card, { title: data ? plural(rows.length, 'account') : 'Accounts' },
     h(Trouble, { error }),
+    live.inCluster && h(Scope, { text: `These are the figures of ${ownName()} alone.`, connect: false }),
     data && h(Table, { columns, rows, sort: ['outRate', true], empty: 'No account has that name.' }));
 }

@@ -4,24 +4,27 @@ import { Accounts } from './accounts.js';
 import { Connections } from './connections.js';
 import { Messages } from './messages.js';
 import { Overview } from './overview.js';
-import { Streams } from './streams.js';
+import { Buckets, Streams } from './streams.js';
 import { System } from './system.js';
-import { Dialog, Icon, Pill, h, render, useEffect, useRef, useState } from './ui.js';
+import { Dialog, Icon, Pill, Search, h, render, useEffect, useRef, useState } from './ui.js';
 import { ago, plural, serverName } from './format.js';
 import { Cluster } from './cluster.js';
 import { live, useLive } from './server.js';
-import { SignIn, session, useSession } from './session.js';
+import { session, useSession } from './session.js';
+import { SignIn } from './sign-in.js';
 
+/** Each view with its title and its key. */
 const VIEWS = {
-  overview: ['Overview', Overview],
-  connections: ['Connections', Connections],
-  accounts: ['Accounts', Accounts],
-  streams: ['Streams', Streams],
-  messages: ['Messages', Messages],
-  cluster: ['Cluster', Cluster],
-  server: ['Server', System],
+  overview: ['Overview', Overview, '1'],
+  connections: ['Connections', Connections, '2'],
+  accounts: ['Accounts', Accounts, '3'],
+  streams: ['Streams', Streams, '4'],
+  buckets: ['Buckets', Buckets, 'b'],
+  messages: ['Messages', Messages, '5'],
+  cluster: ['Cluster', Cluster, '6'],
+  server: ['Server', System, '7'],
 };
-const SEARCHED = new Set(['connections', 'accounts', 'streams']);
+const SEARCHED = new Set(['connections', 'accounts', 'streams', 'buckets']);
 const THEME = 'natrium-theme';
 
 const decoded = part => {
@@ -82,44 +85,63 @@ function Status() {
 }
 
 function Who() {
-  const { client } = useSession();
-  return client
-    ? h('button', { class: 'who', title: 'Disconnect', onClick: () => session.signOut() }, h(Icon, { name: 'plug' }), h('span', {}, client.user || 'connected', h('small', {}, client.account)))
-    : h('button', { onClick: () => session.begin() }, h(Icon, { name: 'plug' }), h('span', {}, 'Connect'));
+  const { clients } = useSession();
+  return [
+    clients.map(client => h('button', { key: client.accountId, class: 'who', title: 'Disconnect', 'aria-label': `Disconnect ${client.user} of ${client.account}`, onClick: () => session.signOut(client) },
+      h(Icon, { name: 'plug' }), h('span', {}, client.user || 'connected', h('small', {}, client.account)))),
+    clients.length
+      ? h('button', { class: 'ghost', title: 'Add a login', 'aria-label': 'Add a login', onClick: () => session.begin() }, h(Icon, { name: 'plus' }))
+      : h('button', { 'aria-label': 'Connect', onClick: () => session.begin() }, h(Icon, { name: 'plug' }), h('span', {}, 'Connect')),
+  ];
+}
+
+/** A cluster that asks for no credentials shows all of itself to a client, so the page becomes one. */
+function useOpenCluster(varz) {
+  const isOpen = live.inCluster && !varz.auth_required;
+  useEffect(() => {
+    // If the port takes no clients, the pages say what is missing, and Connect says why.
+    if (isOpen && !session.clients.length) session.signIn({}).catch(() => {});
+  }, [isOpen]);
 }
 
 const Help = ({ onClose }) => h(Dialog, { title: 'Keys', onClose },
-  h('dl', { class: 'keys' }, [['1 … 7', 'go to a view'], ['/', 'search'], ['c', 'connect as a client'], ['t', 'light or dark'], ['?', 'this list'], ['Esc', 'close']]
+  h('dl', { class: 'keys' }, [['1 … 7', 'go to a view'], ['b', 'buckets'], ['/', 'search'], ['c', 'connect as a client'], ['t', 'light or dark'], ['?', 'this list'], ['Esc', 'close']]
     .map(([key, what]) => h('div', { key }, h('dt', {}, h('kbd', {}, key)), h('dd', {}, what)))));
 
 function App() {
   const [view = 'overview', ...path] = usePlace();
   const [theme, turnTheme] = useTheme();
   const [help, setHelp] = useState(false);
-  const [search, setSearch] = useState('');
-  const field = useRef();
-  const { varz } = useLive();
-  const [title, View] = VIEWS[view] ?? VIEWS.overview;
+  const [searched, setSearched] = useState({});
+  const { varz, error } = useLive();
+  const { lost } = useSession();
+  const [title, View] = Object.hasOwn(VIEWS, view) ? VIEWS[view] : VIEWS.overview;
+  const isSearched = SEARCHED.has(view) && (view === 'connections' || !path.length);
+  const search = isSearched && searched.view === view ? searched.text.toLowerCase() : '';
+  useOpenCluster(varz);
   const names = Object.keys(VIEWS);
   useKeys({
-    ...Object.fromEntries(names.map((name, i) => [String(i + 1), () => go(name)])),
-    '/': () => field.current?.focus(), t: turnTheme, c: () => session.begin(), '?': () => setHelp(true),
+    ...Object.fromEntries(names.map(name => [VIEWS[name][2], () => go(name)])),
+    '/': () => document.querySelector('input[type=search]')?.focus(), t: turnTheme, c: () => session.begin(), '?': () => setHelp(true),
   });
-  useEffect(() => setSearch(''), [view]);
+  useEffect(() => setSearched({}), [view, isSearched]);
   useEffect(() => {
     document.title = varz ? `${title} · ${varz.server_name}` : title;
   }, [title, varz?.server_name]);
   return h('div', { class: 'frame' },
     h('nav', { class: 'views', 'aria-label': 'Views' },
-      h('a', { class: 'brand', href: '#/' }, h('img', { src: 'dashboard/icon.svg', alt: '', width: 28, height: 28 }), h('span', {}, 'Natrium')),
-      names.map(name => h('a', { key: name, href: '#/' + name, 'aria-current': name === view ? 'page' : undefined }, h(Icon, { name }), h('span', {}, VIEWS[name][0])))),
+      h('a', { class: 'brand', href: '#/', 'aria-label': 'Natrium' }, h('img', { src: 'dashboard/icon.svg', alt: '', width: 28, height: 28 }), h('span', {}, 'Natrium')),
+      names.map(name => h('a', { key: name, href: '#/' + name, 'aria-label': VIEWS[name][0], 'aria-current': name === view ? 'page' : undefined }, h(Icon, { name }), h('span', {}, VIEWS[name][0])))),
     h('div', { class: 'page' },
       h('header', { class: 'top' },
         h('div', {}, h('h1', {}, title), varz && h('small', {}, `${serverName(varz.server_name)} · up ${ago(varz.start).replace(' ago', '')}`)),
-        SEARCHED.has(view) && !path.length && h('input', { ref: field, type: 'search', placeholder: 'Search', 'aria-label': 'Search', value: search, onInput: event => setSearch(event.target.value) }),
+        isSearched && h(Search, { key: view, label: 'Search', onSearch: text => setSearched({ view, text }) }),
         h('div', { class: 'side' }, h(Status, {}), h(Who, {}),
           h('button', { class: 'ghost', onClick: turnTheme, 'aria-label': 'Light or dark' }, h(Icon, { name: theme === 'dark' ? 'sun' : 'moon' })))),
-      h('main', {}, h(View, { path, theme, go, search: search.trim().toLowerCase() }))),
+      h('main', {},
+        lost && h('p', { class: 'trouble', role: 'alert' }, lost),
+        varz && error && h('p', { class: 'trouble', role: 'alert' }, `The server does not answer. What you see is from ${ago(varz.now)}.`),
+        varz ? h(View, { path, theme, go, search }) : h('p', { class: 'loading' }, 'Waiting for the server…'))),
     h(SignIn, {}),
     help && h(Help, { onClose: () => setHelp(false) }));
 }

@@ -3,6 +3,7 @@
 import { h, useEffect, useLayoutEffect, useRef, useState } from './ui.js';
 import { clock } from './format.js';
 
+const { uPlot } = globalThis;
 const css = name => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 
 function fade(color) {

@@ -1,9 +1,9 @@
 // The other servers: a map of the links to them, what passes there, and who leads and follows in JetStream.
 import { Card, Empty, Pill, Table, h } from './ui.js';
-import { bytes, count, plural, rate, serverName, whole } from './format.js';
-import { useDocument, useLive, useRates } from './server.js';
-import { Replicas, replicationTrouble } from './replicas.js';
-import { streamsOf } from './streams.js';
+import { bytes, plural, rate, serverName, whole } from './format.js';
+import { live, useDocument, useLive, useRates } from './server.js';
+import { Replication, Servers } from './members.js';
+import { missing } from './servers.js';
 
 const COLORS = { route: '--out', gateway: '--third', 'leaf node': '--fourth', hub: '--in' };
 const MOST_ON_MAP = 12;
@@ -25,6 +25,7 @@ function linksOf(varz, routez, gatewayz, leafz) {
     link.rtt ??= connection.rtt?.replace(/(\.\d)\d+/, '$1');
   };
   routez?.routes?.forEach(one => add('route', one.remote_name || one.remote_id, routez.now, one));
+  missing().filter(one => one.seen).forEach(one => add('route', one.name, varz.now));
   if (gatewayz) {
     varz.gateway?.gateways?.filter(one => one.name !== varz.gateway.name).forEach(one => add('gateway', one.name, gatewayz.now));
     for (const [name, ways] of [gatewayz.outbound_gateways, gatewayz.inbound_gateways].flatMap(all => Object.entries(all ?? {}))) {
@@ -40,18 +41,18 @@ export function Cluster({ go }) {
   const { data: routez } = useDocument('routez');
   const { data: gatewayz } = useDocument('gatewayz');
   const { data: leafz } = useDocument('leafz');
-  const { data: jsz } = useDocument(varz?.jetstream?.stats && varz.cluster?.name ? 'jsz?streams=true' : null);
   const rates = useRates();
   if (!varz) return null;
   const rows = linksOf(varz, routez, gatewayz, leafz).map(one => ({
     ...one, inRate: rates.of('i' + one.key, one.in, one.now), outRate: rates.of('o' + one.key, one.out, one.now),
   }));
   return h('div', { class: 'grid' },
+    live.inCluster && h(Servers, {}),
     h(Card, { title: rows.length ? plural(rows.length, 'link') : 'Links', side: varz.cluster?.name && h(Pill, {}, `cluster ${varz.cluster.name}`) },
       rows.length
         ? [h(LinkMap, { own: serverName(varz.server_name), links: rows.slice(0, MOST_ON_MAP) }), h(Links, { rows })]
         : h(Empty, { icon: 'cluster' }, 'No route, gateway or leaf node is connected.')),
-    jsz?.meta_cluster && h(Groups, { jsz, go }));
+    live.inCluster && h(Replication, { go }));
 }
 
 /** This server in the middle, routes to its left, the others to its right. A busier link is thicker. */
@@ -81,15 +82,3 @@ const Links = ({ rows }) => h(Table, { rows, sort: ['kind', true], columns: [
   { name: 'inRate', title: 'In', numeric: true, show: one => rate(one.inRate) },
   { name: 'outRate', title: 'Out', numeric: true, show: one => rate(one.outRate) },
   { name: 'pending', title: 'Pending', numeric: true, wide: true, show: one => bytes(one.pending) }] });
-
-function Groups({ jsz, go }) {
-  const rows = [
-    { key: '', name: 'Meta group', note: 'places streams on servers', group: jsz.meta_cluster },
-    ...streamsOf(jsz).map(({ label, path, stream }) => ({ key: path, name: stream.name, note: `${label} · ${count(stream.state.messages)} messages`, group: stream.cluster })),
-  ].map(one => ({ ...one, leader: one.group?.leader ?? '', trouble: replicationTrouble(one.group) }));
-  return h(Card, { title: 'Replication' },
-    h(Table, { rows, sort: ['trouble', true], onOpen: one => go(one.key || 'streams'), columns: [
-      { name: 'name', title: 'Group', show: one => h('span', {}, h('b', {}, one.name), h('small', {}, one.note)) },
-      { name: 'leader', title: 'Servers', show: one => h(Replicas, { group: one.group }) },
-      { name: 'trouble', title: 'State', wide: true, show: one => h(Pill, { tone: one.trouble ? 'bad' : 'good' }, one.trouble || 'works') }] }));
-}

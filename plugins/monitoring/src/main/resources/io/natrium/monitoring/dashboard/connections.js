@@ -1,93 +1,102 @@
 // Who is connected, who was, and what they do.
 
-import { Card, Dialog, Pill, Table, Trouble, h, useState } from './ui.js';
-import { ago, byteRate, bytes, moment, plural, rate, whole } from './format.js';
-import { useDocument, useRates } from './server.js';
+import { Card, Choice, Confirm, Dialog, Facts, Pill, Table, Trouble, h, useState } from './ui.js';
+import { ORDERS, describeConnection, listConnections } from './connection-list.js';
+import { Pages, usePages } from './paging.js';
+import { Scope, beyondThisServer, ownName } from './scope.js';
+import { ago, byteRate, bytes, moment, plural, rate, serverName, whole } from './format.js';
+import { live, useRates } from './server.js';
+import { pauseFor, usePolled } from './poll.js';
+import { session, useSession } from './session.js';
+import { askServer } from './servers.js';
 
 const PAGE = 100;
-const ORDERS = { msgs_to: 'most messages out', msgs_from: 'most messages in', bytes_to: 'most bytes out', pending: 'most pending', subs: 'most subscriptions', idle: 'longest idle', cid: 'oldest' };
+const MAX_SUBSCRIPTIONS = 200;
 
-const client = one => [one.lang, one.version].filter(Boolean).join(' ') || one.type;
+const clientOf = one => [one.lang, one.version].filter(Boolean).join(' ') || one.type;
+const accountOf = one => one.name_tag || one.account || '$G';
+const nameOf = one => one.name || one.mqtt_client;
 
-export function Connections({ path: [state], search, go }) {
-  const closed = state === 'closed';
-  const [order, setOrder] = useState('msgs_to');
-  const [page, setPage] = useState(0);
-  const sort = closed ? 'stop' : order;
-  const { data, error } = useDocument(`connz?auth=true&limit=${PAGE}&offset=${page * PAGE}&sort=${sort}${closed ? '&state=closed' : ''}`);
-  const rates = useRates();
-  const now = Date.parse(data?.now);
-  const matches = one => [one.name, one.mqtt_client, one.ip, one.account, one.authorized_user, one.lang, String(one.cid)].some(text => text?.toLowerCase().includes(search));
-  const rows = (data?.connections ?? []).map(one => ({
-    ...one,
-    key: one.cid,
-    account: one.name_tag || one.account || '$G',
-    name: one.name || one.mqtt_client || '',
-    client: client(one),
-    inRate: rates.of('i' + one.cid, one.in_msgs, now),
-    outRate: rates.of('o' + one.cid, one.out_msgs, now),
-    byteRate: rates.of('b' + one.cid, one.in_bytes + one.out_bytes, now),
-  })).filter(matches);
+function columns(closed, rates) {
   const common = [
     { name: 'cid', title: '#', numeric: true },
-    { name: 'name', title: 'Name', show: one => h('b', {}, one.name || '–') },
-    { name: 'account', title: 'Account' },
-    { name: 'client', title: 'Client', wide: true },
-    { name: 'ip', title: 'Address', wide: true, show: one => `${one.ip}:${one.port}` },
+    { title: 'Name', show: one => h('span', {}, h('b', {}, nameOf(one) || '–'), h('small', {}, clientOf(one))) },
+    live.inCluster && { title: 'Server', show: one => serverName(one.server) },
+    { title: 'Account', show: accountOf },
+    { title: 'Address', wide: true, show: one => `${one.ip}:${one.port}` },
   ];
-  const columns = closed ? [...common,
-    { name: 'reason', title: 'Why it ended', show: one => h(Pill, { tone: one.reason === 'Client Closed' ? '' : 'warn' }, one.reason) },
-    { name: 'stop', title: 'When', show: one => ago(one.stop) },
-    { name: 'out_msgs', title: 'Messages out', numeric: true, wide: true, show: one => whole(one.out_msgs) },
+  return closed ? [...common,
+    { title: 'Why it ended', show: one => h(Pill, { tone: one.reason === 'Client Closed' ? '' : 'warn' }, one.reason) },
+    { title: 'When', wide: true, show: one => ago(one.stop) },
+    { title: 'Messages out', numeric: true, wide: true, show: one => whole(one.out_msgs) },
   ] : [...common,
-    { name: 'subscriptions', title: 'Subs', numeric: true, wide: true, show: one => whole(one.subscriptions) },
-    { name: 'inRate', title: 'In', numeric: true, show: one => rate(one.inRate) },
-    { name: 'outRate', title: 'Out', numeric: true, show: one => rate(one.outRate) },
-    { name: 'byteRate', title: 'Bytes', numeric: true, wide: true, show: one => byteRate(one.byteRate) },
-    { name: 'pending_bytes', title: 'Pending', numeric: true, show: one => (one.pending_bytes > 65536 ? h(Pill, { tone: 'warn' }, bytes(one.pending_bytes)) : bytes(one.pending_bytes)) },
-    { name: 'rtt', title: 'RTT', numeric: true, wide: true, value: one => seconds(one.rtt), show: one => one.rtt?.replace(/(\.\d)\d+/, '$1') || '–' },
-    { name: 'uptime', title: 'Since', wide: true, value: one => one.start, show: one => ago(one.start).replace(' ago', '') },
+    { title: 'Subs', numeric: true, wide: true, show: one => whole(one.subscriptions) },
+    { title: 'In', numeric: true, wide: true, show: one => rate(rates.of('i' + one.key, one.in_msgs, one.now)) },
+    { title: 'Out', numeric: true, show: one => rate(rates.of('o' + one.key, one.out_msgs, one.now)) },
+    { title: 'Bytes', numeric: true, wide: true, show: one => byteRate(rates.of('b' + one.key, one.in_bytes + one.out_bytes, one.now)) },
+    { title: 'Pending', numeric: true, wide: true, show: one => (one.pending_bytes > 65536 ? h(Pill, { tone: 'warn' }, bytes(one.pending_bytes)) : bytes(one.pending_bytes)) },
+    { title: 'RTT', numeric: true, wide: true, show: one => one.rtt?.replace(/(\.\d)\d+/, '$1') || '–' },
+    { title: 'Since', numeric: true, wide: true, show: one => ago(one.start).replace(' ago', '') },
   ];
+}
+
+/** The path is `closed`, or the number of a connection and, for another server, that server's id. */
+export function Connections({ path: [first, serverId = live.varz.server_id], search, go }) {
+  const closed = first === 'closed';
+  return h(List, { key: closed, closed, search, go, cid: !closed && Number(first), serverId });
+}
+
+function List({ closed, search, go, cid, serverId }) {
+  const { clients } = useSession();
+  const [order, setOrder] = useState('msgs_to');
+  const pages = usePages(`${order} ${search} ${clients.length}`);
+  const { data, error, busy, again } = usePolled(
+    () => listConnections({ search, closed, order }, pages.offsets, PAGE),
+    [search, order, pages.number, clients],
+    page => pauseFor(Math.max(live.varz.connections, page?.total ?? 0) / (search ? 1 : 5)));
+  const rates = useRates();
   const side = [
-    !closed && h('select', { 'aria-label': 'Which ones first', value: order, onChange: event => { setOrder(event.target.value); setPage(0); } },
-      Object.entries(ORDERS).map(([name, title]) => h('option', { key: name, value: name }, title))),
+    !closed && !search && h(Choice, { label: 'Which ones first', value: order, onChange: setOrder, options: Object.fromEntries(Object.entries(ORDERS).map(([name, [title]]) => [name, title])) }),
     h('div', { class: 'switch' },
       h('a', { class: closed ? '' : 'on', href: '#/connections' }, 'Open'), h('a', { class: closed ? 'on' : '', href: '#/connections/closed' }, 'Closed')),
   ];
-  return h(Card, { title: data ? plural(data.total, closed ? 'closed connection' : 'connection') : 'Connections', side },
+  const scope = live.inCluster && !session.system && `These are the connections of ${ownName()}. ${beyondThisServer('connections')}`;
+  return h(Card, { title: data ? plural(data.total, closed ? 'closed connection' : 'connection') : 'Loading…', side },
     h(Trouble, { error }),
-    data && h(Table, { key: state, columns, rows, sort: closed ? ['stop', true] : ['outRate', true], empty: search ? 'No connection has that.' : 'Nobody is here.', onOpen: closed ? undefined : one => go(`connections/${one.cid}`) }),
-    data?.total > PAGE && h(Pages, { page, setPage, total: data.total }),
-    !closed && state && h(Details, { cid: state, onClose: () => go('connections') }));
+    data && [
+      h(Scope, { text: scope, failed: data.failed }),
+      h(Table, { columns: columns(closed, rates), rows: data.rows, empty: search ? 'No connection has that.' : 'Nobody is here.', onOpen: closed ? undefined : one => go(`connections/${one.cid}/${one.serverId}`) }),
+      h(Pages, { pages, size: PAGE, total: data.total, next: data.next, busy }),
+    ],
+    cid > 0 && h(Details, { key: `${serverId} ${cid}`, serverId, cid, changed: again, onClose: () => go('connections') }));
 }
 
-const seconds = rtt => {
-  const [, value, unit] = rtt?.match(/^([\d.]+)(µs|ms|s)$/) ?? [0, 0, 's'];
-  return value * { µs: 1e-6, ms: 1e-3, s: 1 }[unit];
-};
-
-const Pages = ({ page, setPage, total }) => h('nav', { class: 'pages' },
-  h('button', { disabled: page === 0, onClick: () => setPage(page - 1) }, 'Former'),
-  h('span', {}, `${whole(page * PAGE + 1)} to ${whole(Math.min(total, (page + 1) * PAGE))} of ${whole(total)}`),
-  h('button', { disabled: (page + 1) * PAGE >= total, onClick: () => setPage(page + 1) }, 'Next'));
-
-function Details({ cid, onClose }) {
-  const { data, error } = useDocument(`connz?cid=${encodeURIComponent(cid)}&subs=detail&auth=true`);
-  const one = data?.connections[0];
-  const facts = one && {
-    Account: one.name_tag || one.account || '$G', User: one.authorized_user, Client: client(one), Address: `${one.ip}:${one.port}`,
-    Connected: moment(one.start), 'Last activity': ago(one.last_activity), 'Round trip': one.rtt, TLS: one.tls_version && `${one.tls_version}, ${one.tls_cipher_suite}`,
-    'Messages in': whole(one.in_msgs), 'Messages out': whole(one.out_msgs), 'Bytes in': bytes(one.in_bytes), 'Bytes out': bytes(one.out_bytes), Pending: bytes(one.pending_bytes),
-  };
+function Details({ serverId, cid, changed, onClose }) {
+  const { clients, system } = useSession();
+  const { data: one, error, again } = usePolled(() => describeConnection(serverId, cid), [clients], pauseFor(live.varz.connections / 5));
+  const [closing, setClosing] = useState(false);
+  const title = (one && nameOf(one)) || `Connection ${cid}`;
   const subscriptions = (one?.subscriptions_list_detail ?? []).map(each => ({ ...each, key: each.sid + each.subject, qgroup: each.qgroup ?? '' }));
-  return h(Dialog, { title: one?.name || one?.mqtt_client || `Connection ${cid}`, onClose },
+  return h(Dialog, { title, onClose },
     h(Trouble, { error }),
-    data && !one && h('p', {}, 'It is not connected any more.'),
-    facts && h('dl', { class: 'facts' }, Object.entries(facts).filter(([, value]) => value).map(([name, value]) =>
-      h('div', { key: name }, h('dt', {}, name), h('dd', {}, value)))),
-    one && h('h3', {}, plural(subscriptions.length, 'subscription')),
-    subscriptions.length > 0 && h(Table, { rows: subscriptions, sort: ['msgs', true], columns: [
+    one === null && h('p', {}, 'It is not connected any more.'),
+    one && [
+      h('div', { class: 'actions' }, system
+        ? h('button', { class: 'danger', onClick: () => setClosing(true) }, 'Close the connection')
+        : h('button', { onClick: () => session.ask(true) }, 'Connect as a system user to close it')),
+      h(Facts, { facts: {
+        Server: serverName(one.server), Account: accountOf(one), User: one.authorized_user, Client: clientOf(one), Address: `${one.ip}:${one.port}`,
+        Connected: moment(one.start), 'Last activity': ago(one.last_activity), 'Round trip': one.rtt, TLS: one.tls_version && `${one.tls_version}, ${one.tls_cipher_suite}`,
+        'Messages in': whole(one.in_msgs), 'Messages out': whole(one.out_msgs), 'Bytes in': bytes(one.in_bytes), 'Bytes out': bytes(one.out_bytes), Pending: bytes(one.pending_bytes),
+      } }),
+      h('h3', {}, plural(subscriptions.length, 'subscription') + (subscriptions.length > MAX_SUBSCRIPTIONS ? `, of which the busiest ${MAX_SUBSCRIPTIONS}` : '')),
+    ],
+    subscriptions.length > 0 && h(Table, { rows: subscriptions.sort((a, b) => b.msgs - a.msgs).slice(0, MAX_SUBSCRIPTIONS), sort: ['msgs', true], columns: [
       { name: 'subject', title: 'Subject', show: each => h('code', {}, each.subject) },
       { name: 'qgroup', title: 'Queue' },
-      { name: 'msgs', title: 'Messages', numeric: true, show: each => whole(each.msgs) }] }));
+      { name: 'msgs', title: 'Messages', numeric: true, show: each => whole(each.msgs) }] }),
+    system && closing && h(Confirm, {
+      title: `Close ${title}?`, action: 'Disconnect', onClose: () => setClosing(false), again,
+      run: () => askServer(system, serverId, 'KICK', { cid }).then(changed),
+    }, 'Messages that are on their way to it are lost. Most clients connect again by themselves.'));
 }

@@ -24,8 +24,8 @@ export function size(n) {
 
 export const count = n => short(n).join('');
 export const bytes = n => (n == null ? '–' : size(n).join(' '));
-export const rate = n => count(n) + '/s';
-export const byteRate = n => bytes(n) + '/s';
+export const rate = n => (n == null ? '–' : count(n) + '/s');
+export const byteRate = n => (n == null ? '–' : bytes(n) + '/s');
 
 /** Seconds in the two largest units. */
 export function duration(seconds) {
@@ -42,12 +42,13 @@ export function duration(seconds) {
 
 /** How long a moment is ago; nothing for the zero time of the server. */
 export function ago(time) {
-  const at = Date.parse(time);
+  const at = new Date(time).getTime();
   return !at || at < 0 ? 'never' : duration(Math.max(0, (Date.now() - at) / 1000)) + ' ago';
 }
 
 export const clock = time => new Date(time).toLocaleTimeString('en-GB');
-export const moment = time => new Date(time).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
+const moments = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
+export const moment = time => (Number.isNaN(new Date(time).getTime()) ? '–' : moments.format(new Date(time)));
 
 /** 1 stream, 2 streams. */
 export const plural = (n, noun) => `${whole(n)} ${noun}${n === 1 ? '' : 's'}`;

@@ -1,8 +1,8 @@
 // Publish, request and listen as a client.
 
 import { Card, Empty, Field, Icon, Pill, Trouble, h, useEffect, useRef, useState } from './ui.js';
-import { bytes, clock, count, rate } from './format.js';
-import { Payload } from './payload.js';
+import { count, rate } from './format.js';
+import { MessageItem, Payload } from './payload.js';
 import { session, useSession } from './session.js';
 
 const KEPT = 200;
@@ -12,13 +12,12 @@ const headersOf = text => text.split('\n').filter(line => line.includes(':'))
   .map(line => [line.slice(0, line.indexOf(':')).trim(), line.slice(line.indexOf(':') + 1).trim()]);
 
 export function Messages() {
-  const { client, lost } = useSession();
+  const { client } = useSession();
   if (!client) {
     return h(Card, { class: 'welcome' },
       h(Icon, { name: 'messages' }),
       h('h2', {}, 'Talk to the server'),
       h('p', {}, 'Publish, send requests and listen, with the rights of your own user.'),
-      lost && h('p', { class: 'trouble' }, lost),
       h('button', { class: 'primary', onClick: () => session.begin() }, h(Icon, { name: 'plug' }), 'Connect'));
   }
   return h('div', { class: 'grid' }, h(Publisher, { client }), h(Listener, { client, key: client.account }));
@@ -47,17 +46,15 @@ function Publisher({ client }) {
     client.onDenied = text => setError(new Error(text));
     return () => (client.onDenied = null);
   }, [client]);
-  return h(Card, { title: 'Publish', class: 'third', side: sent > 0 && h(Pill, {}, `${sent} sent`) },
+  return h(Card, { title: `Publish in ${client.account}`, class: 'third', side: sent > 0 && h(Pill, {}, `${sent} sent`) },
     h('form', { onSubmit: send },
       h(Field, { label: 'Subject' }, h('input', { name: 'subject', required: true, pattern: '[^\\s]+', placeholder: 'orders.new' })),
       h(Field, { label: 'Payload' }, h('textarea', { name: 'payload', rows: 6, spellcheck: false, placeholder: '{"order": 1}' })),
       h('details', {}, h('summary', {}, 'Headers'), h('textarea', { name: 'headers', rows: 2, spellcheck: false, placeholder: 'Name: value', 'aria-label': 'Headers' })),
       h('footer', {}, h('button', { value: 'request' }, 'Request'), h('button', { class: 'primary', value: 'publish' }, 'Publish'))),
     h(Trouble, { error }),
-    answer && h('div', { class: 'answer' }, h('h3', {}, 'Answer'), h(Payload, { bytes: answer.payload, head: headText(answer) })));
+    answer && h('div', { class: 'answer' }, h('h3', {}, 'Answer'), h(Payload, { message: answer })));
 }
-
-const headText = message => message.headers.map(header => header.join(': ')).join('\n');
 
 function Listener({ client }) {
   const [subject, setSubject] = useState('');
@@ -100,11 +97,9 @@ function Listener({ client }) {
     h('button', { key: 'pause', onClick: () => setPaused(!paused) }, h(Icon, { name: paused ? 'play' : 'pause' }), paused ? 'Go on' : 'Pause')];
   return h(Card, { title: 'Listen', class: 'rest', side },
     h('form', { class: 'row', onSubmit: listen },
-      h('input', { name: 'subject', required: true, pattern: '[^\\s]+', placeholder: 'orders.>', 'aria-label': 'Subject', value: subject }),
+      h('input', { name: 'subject', required: true, pattern: '[^\\s]+', placeholder: 'orders.>', 'aria-label': 'Subject' }),
       h('button', { class: subject ? '' : 'primary' }, subject ? 'Change or stop' : 'Subscribe')),
     shown.length
-      ? h('ul', { class: 'messages live' }, shown.map(message => h('li', { key: message.id },
-        h('header', {}, h('code', {}, message.subject), h('time', {}, clock(message.time)), h('small', {}, bytes(message.payload.length))),
-        h(Payload, { bytes: message.payload, head: headText(message) }))))
+      ? h('ul', { class: 'messages live' }, shown.map(message => h(MessageItem, { key: message.id, message, file: message.subject })))
       : h(Empty, { icon: 'messages' }, subject ? `Nothing on ${subject} yet.` : 'Subscribe to see messages as they come.'));
 }

@@ -1,8 +1,10 @@
 // A client of the server: the NATS protocol over WebSocket, with the rights of whoever signs in.
 
+import { parse } from './json.js';
 import { sign } from './nkeys.js';
 
 const PATIENCE = 5000;
+const GATHER_PATIENCE = 2000;
 const CR = 13;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -11,6 +13,11 @@ function join(chunks) {
   const all = new Uint8Array(chunks.reduce((length, chunk) => length + chunk.length, 0));
   chunks.reduce((at, chunk) => (all.set(chunk, at), at + chunk.length), 0);
   return all;
+}
+
+/** Names come from links too, and a line break in one would be a command of its own. */
+function requireSubject(subject) {
+  if (!subject || /[ \t\r\n]/.test(subject)) throw new Error(`${JSON.stringify(subject)} is not a valid subject.`);
 }
 
 /** An error that the server's API answered with. */
@@ -28,21 +35,27 @@ export class Client {
   info = null;
   onClose = () => {};
   #socket;
-  #received = new Uint8Array(0);
+  #received = [];
+  /** Bytes that the message at the start of #received still lacks. */
+  #lacking = 0;
   #subscriptions = new Map();
   #requests = new Map();
   #next = 1;
-  #inbox = '_INBOX.' + crypto.getRandomValues(new Uint32Array(4)).join('');
+  #inbox;
   #settle;
   #failure = '';
 
   /**
    * Connects with credentials: user and pass, token, nkey seed, or jwt and seed. An empty object stands for whoever
-   * the server lets in without.
+   * the server lets in without. `inboxPrefix` replaces _INBOX.
    */
   static async connect(credentials) {
     const client = new Client();
-    await client.#open(credentials);
+    client.#inbox = `${credentials.inboxPrefix || '_INBOX'}.${crypto.getRandomValues(new Uint32Array(4)).join('')}`;
+    await client.#open(credentials).catch(error => {
+      client.close();
+      throw error;
+    });
     const { data } = await client.request('$SYS.REQ.USER.INFO', '').then(m => m.json()).catch(() => ({}));
     client.accountId = data?.account || '$G';
     client.account = data?.account_name || client.accountId;
@@ -98,19 +111,23 @@ export class Client {
   // ---- what comes
 
   #take(bytes) {
-    const all = join([this.#received, bytes]);
+    this.#received.push(bytes);
+    this.#lacking -= bytes.length;
+    if (this.#lacking > 0) return;
+    const all = join(this.#received);
     let at = 0;
     for (let end; (end = all.indexOf(CR, at)) >= 0 && end + 1 < all.length;) {
       const line = decoder.decode(all.subarray(at, end));
       const message = /^H?MSG /i.test(line);
       const length = message ? Number(line.slice(line.lastIndexOf(' ') + 1)) : 0;
       const next = end + 2 + (message ? length + 2 : 0);
-      if (next > all.length) break;
+      this.#lacking = next - all.length;
+      if (this.#lacking > 0) break;
       if (message) this.#message(line.split(/\s+/), all.slice(end + 2, end + 2 + length));
       else this.#control(line);
       at = next;
     }
-    this.#received = all.slice(at);
+    this.#received = [all.slice(at)];
   }
 
   #control(line) {
@@ -123,21 +140,23 @@ export class Client {
     } else if (line.startsWith('PONG')) {
       this.#settle();
     } else if (line.startsWith('-ERR')) {
-      this.#failure = line.slice(5).replace(/^'|'$/g, '');
-      if (/permissions violation/i.test(this.#failure)) this.#deny(this.#failure);
-      else this.#settle(new Error(this.#failure));
+      const text = line.slice(5).replace(/^'|'$/g, '');
+      if (text.includes(`"${this.#inbox}.*"`)) {
+        this.#settle(new Error(`This user may not subscribe to its inbox. Give an inbox prefix under "More". ${text}`));
+      } else if (/permissions violation/i.test(text)) {
+        this.#deny(text);
+      } else {
+        this.#failure = text;
+        this.#settle(new Error(text));
+      }
     }
   }
 
   /** The error does not name the request, only its subject. */
   #deny(text) {
-    for (const [id, { subject, fail }] of this.#requests) {
-      if (text.includes(`"${subject}"`)) {
-        this.#requests.delete(id);
-        fail(new Error(text));
-      }
-    }
-    this.onDenied?.(text);
+    const denied = [...this.#requests.values()].filter(({ subject }) => text.includes(`"${subject}"`));
+    denied.forEach(({ fail }) => fail(new Error(text)));
+    if (!denied.length) this.onDenied?.(text);
   }
 
   #message(words, payload) {
@@ -152,24 +171,26 @@ export class Client {
     }
     const id = subject.slice(subject.lastIndexOf('.') + 1);
     const asked = this.#requests.get(id);
-    this.#requests.delete(id);
-    if (message.status === '503') asked?.fail(new Error(`Nobody answers on ${asked.subject}.`));
+    if (message.status === '503') asked?.fail(Object.assign(new Error(`Nobody answers on ${asked.subject}.`), { noResponders: true }));
     else asked?.done(message);
   }
 
   // ---- what goes
 
   publish(subject, payload, { reply = '', headers = [] } = {}) {
+    requireSubject(subject);
     const body = typeof payload === 'string' ? encoder.encode(payload) : payload;
     const head = headers.length
       ? encoder.encode('NATS/1.0\r\n' + headers.map(([name, value]) => `${name}: ${value}\r\n`).join('') + '\r\n')
       : null;
+    if (body.length + (head?.length ?? 0) > this.info.max_payload) throw new Error(`The server takes messages of up to ${this.info.max_payload} bytes.`);
     const sizes = head ? `${head.length} ${head.length + body.length}` : body.length;
     this.#send(`${head ? 'HPUB' : 'PUB'} ${subject} ${reply} ${sizes}\r\n`, head ?? '', body, '\r\n');
   }
 
   /** Calls back for each message; returns what ends it. */
   subscribe(subject, listener) {
+    requireSubject(subject);
     const sid = String(this.#next++);
     this.#subscriptions.set(sid, listener);
     this.#send(`SUB ${subject} ${sid}\r\n`);
@@ -178,28 +199,66 @@ export class Client {
     };
   }
 
-  request(subject, payload, options = {}) {
+  /** Sends a request and collects answers until `enough` of them gives the milliseconds to wait for further ones. */
+  #collect(subject, payload, { headers, patience = PATIENCE }, enough) {
     const id = String(this.#next++);
+    const answers = [];
+    let timer;
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => {
-        this.#requests.delete(id);
-        reject(new Error(`No answer on ${subject} within ${PATIENCE / 1000} seconds.`));
-      }, PATIENCE);
-      const settle = how => value => {
-        clearTimeout(timer);
-        how(value);
+      const end = () => (answers.length ? resolve(answers) : reject(new Error(`No answer on ${subject} within ${patience / 1000} seconds.`)));
+      const done = answer => {
+        answers.push(answer);
+        const wait = enough(answers);
+        if (wait === 0) end();
+        if (wait > 0) {
+          clearTimeout(timer);
+          timer = setTimeout(end, wait);
+        }
       };
-      this.#requests.set(id, { subject, done: settle(resolve), fail: settle(reject) });
-      this.publish(subject, payload, { ...options, reply: `${this.#inbox}.${id}` });
+      timer = setTimeout(end, patience);
+      this.#requests.set(id, { subject, done, fail: reject });
+      this.publish(subject, payload, { headers, reply: `${this.#inbox}.${id}` });
+    }).finally(() => {
+      clearTimeout(timer);
+      this.#requests.delete(id);
     });
   }
 
-  /** Asks the JetStream API. */
-  async api(what, body) {
-    const answer = await this.request('$JS.API.' + what, body ? JSON.stringify(body) : '').then(m => m.json());
-    if (answer.error) throw new ApiError(answer.error);
-    return answer;
+  async request(subject, payload, options = {}) {
+    return (await this.#collect(subject, payload, options, () => 0))[0];
   }
+
+  /** The answers of several servers: the `expected` number, and those that follow within `quiet` milliseconds. */
+  gather(subject, payload, expected, quiet) {
+    return this.#collect(subject, payload, { patience: GATHER_PATIENCE }, answers => (answers.length >= expected ? quiet : undefined));
+  }
+
+  /** Asks the JetStream API. The body is an object or its JSON. */
+  async api(what, body, patience) {
+    const json = typeof body === 'object' ? JSON.stringify(body) : body ?? '';
+    return checked(await this.request('$JS.API.' + what, json, { patience }));
+  }
+
+  /** An answer of the API as it was written. */
+  async apiText(what) {
+    const answer = await this.request('$JS.API.' + what, '');
+    checked(answer);
+    return answer.text();
+  }
+
+  /** Publishes to a stream and returns the PubAck. */
+  async store(subject, payload, headers = []) {
+    const answer = await this.request(subject, payload, { headers });
+    const ack = answer.text().startsWith('{') ? checked(answer) : {};
+    if (!ack.stream) throw new Error(`A subscriber of ${subject} has answered in place of a stream, so the message may not be stored.`);
+    return ack;
+  }
+}
+
+function checked(message) {
+  const answer = message.json();
+  if (answer.error) throw new ApiError(answer.error);
+  return answer;
 }
 
 /** Why the server does not take the page as a client; a browser does not tell it of a WebSocket. */
@@ -221,8 +280,7 @@ export class Message {
     return decoder.decode(this.payload);
   }
 
-  /** Any client may have written it: without "constructor" no object of it passes for an element of the page. */
   json() {
-    return JSON.parse(this.text(), (name, value) => (name === 'constructor' ? undefined : value));
+    return parse(this.text());
   }
 }

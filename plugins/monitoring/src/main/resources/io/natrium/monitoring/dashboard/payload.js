@@ -1,17 +1,37 @@
-// A payload as text, as JSON, or as bytes where it is neither.
+// A message with its payload as raw text, JSON or hex. No view changes a value.
 
-import { Fragment, h } from './ui.js';
+import { Fragment, h, useMemo, useState } from './ui.js';
+import { bytes, moment, whole } from './format.js';
+import { indent, isJson } from './json.js';
 
-const MOST = 4096;
-const strict = new TextDecoder('utf-8', { fatal: true });
-const TOKENS = /("(?:\\.|[^"\\])*")(\s*:)?|\b(true|false|null)\b|(-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)/g;
+const SHORT = { Raw: 4096, JSON: 4096, Hex: 512 };
+const LONG = { Raw: 1 << 20, JSON: 1 << 17, Hex: 1 << 16 };
+const ONE_LINE = 160;
+const TOKENS = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|\b(true|false|null)\b|(-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)/g;
+const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const lenient = new TextDecoder('utf-8', { ignoreBOM: true });
 
-function hex(bytes) {
+/** Null unless the bytes are UTF-8. */
+export function textOf(data) {
+  try {
+    return strict.decode(data);
+  } catch {
+    return null;
+  }
+}
+
+export function download(name, data) {
+  const href = URL.createObjectURL(new Blob([data], { type: 'application/octet-stream' }));
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
+
+function hex(data) {
   const rows = [];
-  for (let at = 0; at < bytes.length; at += 16) {
-    const row = [...bytes.subarray(at, at + 16)];
+  for (let at = 0; at < data.length; at += 16) {
+    const row = [...data.subarray(at, at + 16)];
     const text = row.map(byte => (byte > 31 && byte < 127 ? String.fromCharCode(byte) : '·')).join('');
-    rows.push(row.map(byte => byte.toString(16).padStart(2, '0')).join(' ').padEnd(49) + text);
+    rows.push(`${at.toString(16).padStart(6, '0')}  ${row.map(byte => byte.toString(16).padStart(2, '0')).join(' ').padEnd(49)}${text}`);
   }
   return rows.join('\n');
 }
@@ -25,28 +45,44 @@ function colored(json) {
     parts.push(json.slice(from, token.index), h('span', { class: text ? (colon ? 'name' : 'string') : word ? 'word' : 'digits' }, text ?? all), colon ?? '');
     from = token.index + all.length;
   }
-  return h(Fragment, {}, ...parts, json.slice(from));
+  return [...parts, json.slice(from)];
 }
 
-function content(bytes) {
-  let text;
-  try {
-    text = strict.decode(bytes);
-  } catch {
-    return hex(bytes.subarray(0, MOST / 4));
-  }
-  try {
-    const value = JSON.parse(text);
-    if (typeof value === 'object' && text.length <= MOST) {
-      const short = JSON.stringify(value);
-      return colored(short.length < 160 ? short : JSON.stringify(value, null, 2));
-    }
-  } catch {
-    // plain text
-  }
-  return text.length > MOST ? text.slice(0, MOST) + '…' : text;
+/** The content in a view, and whether it is cut at `max`. */
+function content(data, view, max) {
+  if (view === 'Hex') return [hex(data.subarray(0, max)), data.length > max];
+  const raw = lenient.decode(data);
+  const text = view === 'JSON' && raw.length > ONE_LINE ? indent(raw) : raw;
+  return [view === 'JSON' ? colored(text.slice(0, max)) : text.slice(0, max), text.length > max];
 }
 
-export const Payload = ({ bytes, head }) => h(Fragment, {},
-  head && h('pre', { class: 'head' }, head.replace(/^NATS\/1\.0[^\n]*\n/, '').trim()),
-  bytes.length > 0 ? h('pre', {}, content(bytes)) : h('small', { class: 'hint' }, 'no payload'));
+function viewsOf(data) {
+  const text = textOf(data);
+  return text === null ? ['Hex', 'Raw'] : isJson(text) ? ['JSON', 'Raw', 'Hex'] : ['Raw', 'Hex'];
+}
+
+/** Its children are further buttons. */
+export function Payload({ message: { payload, headers }, file = 'payload', children }) {
+  const views = useMemo(() => viewsOf(payload), [payload]);
+  const [chosen, setView] = useState('');
+  const [long, setLong] = useState(false);
+  const view = views.includes(chosen) ? chosen : views[0];
+  const [shown, cut] = useMemo(() => content(payload, view, (long ? LONG : SHORT)[view]), [payload, view, long]);
+  return h(Fragment, {},
+    headers.length > 0 && h('pre', { class: 'head' }, headers.map(pair => pair.join(': ')).join('\n')),
+    payload.length ? h('pre', { class: 'payload ' + view.toLowerCase() }, shown) : h('small', {}, 'no payload'),
+    h('div', { class: 'tools' },
+      payload.length > 0 && [
+        h('span', { class: 'switch', role: 'group', 'aria-label': 'View' }, views.map(name =>
+          h('button', { key: name, type: 'button', class: name === view ? 'on' : '', 'aria-pressed': name === view, onClick: () => setView(name) }, name))),
+        cut && (long ? h('small', {}, 'Cut here. The download has all of it.') : h('button', { type: 'button', class: 'small', onClick: () => setLong(true) }, 'Show more')),
+        h('button', { type: 'button', class: 'small', onClick: () => download(file, payload) }, 'Download'),
+      ],
+      children));
+}
+
+/** A message as an item of a list. */
+export const MessageItem = ({ message, file, children }) => h('li', {},
+  h('header', {}, message.seq && h('b', {}, '#' + whole(message.seq)), h('code', {}, message.subject),
+    h('time', {}, moment(message.time)), h('small', {}, bytes(message.payload.length))),
+  h(Payload, { message, file }, children));

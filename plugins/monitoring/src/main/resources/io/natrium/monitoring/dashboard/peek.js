@@ -1,64 +1,58 @@
-// The messages of a stream, newest first.
+// Finds the messages of a stream by subject, sequence or time, and shows them newest first.
 
-import { Card, Empty, Trouble, h, useEffect, useState } from './ui.js';
-import { bytes, moment, whole } from './format.js';
-import { Payload } from './payload.js';
+import { Card, Confirm, Empty, Field, Trouble, h, useState } from './ui.js';
+import { MessageItem } from './payload.js';
+import { readBackward, readForward, sequenceAt } from './stored.js';
+import { usePolled } from './poll.js';
+import { whole } from './format.js';
 
 const PAGE = 25;
-const NOT_FOUND = 10037;
 
-const decode = base64 => Uint8Array.from(atob(base64 ?? ''), letter => letter.charCodeAt(0));
-
-/** Up to a page of messages from a sequence on. */
-async function messages(client, stream, from, subject) {
-  const found = [];
-  let seq = from;
-  while (found.length < PAGE) {
-    try {
-      const { message } = await client.api('STREAM.MSG.GET.' + stream, { seq, next_by_subj: subject || '>' });
-      found.push(message);
-      seq = message.seq + 1;
-    } catch (error) {
-      if (error.code === NOT_FOUND) break;
-      throw error;
-    }
+/** A query has a subject, and `from`, `time` or `before`; with none of them it finds the newest messages. */
+async function find(client, name, { subject, from, time, before }) {
+  const { state } = await client.api('STREAM.INFO.' + name);
+  const filter = subject || '>';
+  const start = time ? await sequenceAt(client, name, time, subject) : from;
+  if (start) {
+    const found = await readForward(client, name, filter, start, PAGE + 1);
+    const messages = found.slice(0, PAGE).reverse();
+    return { messages, older: start > state.first_seq && start, newer: found.length > PAGE && messages[0].seq + 1 };
   }
-  return found.reverse();
+  const end = Math.min(before ?? Infinity, state.last_seq + 1);
+  const found = await readBackward(client, name, filter, state.first_seq, end, PAGE + 1);
+  return { messages: found.slice(0, PAGE), older: found.length > PAGE && found[PAGE - 1].seq, newer: end <= state.last_seq && end };
 }
 
-export function Peek({ client, stream: { name, state } }) {
-  const [subject, setSubject] = useState('');
-  const [from, setFrom] = useState(Math.max(state.first_seq, state.last_seq - PAGE + 1));
-  const [found, setFound] = useState(null);
-  const [error, setError] = useState(null);
-  useEffect(() => {
-    let current = true;
-    messages(client, name, from, subject).then(
-      all => current && (setFound(all), setError(null)),
-      failure => current && setError(failure));
-    return () => (current = false);
-  }, [client, from, subject]);
+export function Peek({ client, name, config, state, changed }) {
+  const [query, setQuery] = useState({ subject: '' });
+  const [deleting, setDeleting] = useState(null);
+  const isEmpty = state?.messages === 0;
+  const { data, error, busy, again } = usePolled(() => find(client, name, query), [client, query, isEmpty], Infinity);
+  const { subject } = query;
   const look = event => {
     event.preventDefault();
-    const fields = new FormData(event.target);
-    setSubject(fields.get('subject').trim());
-    setFrom(Math.max(1, Number(fields.get('from')) || state.first_seq));
+    const fields = Object.fromEntries(new FormData(event.target));
+    const from = Number(fields.from);
+    setQuery({ subject: fields.subject.trim(), from, time: !from && fields.time && new Date(fields.time) });
   };
-  const newest = () => setFrom(Math.max(state.first_seq, state.last_seq - PAGE + 1));
-  const side = h('form', { class: 'row', onSubmit: look },
-    h('input', { name: 'subject', placeholder: 'subject, * and >', 'aria-label': 'Subject', value: subject }),
-    h('input', { name: 'from', type: 'number', min: 1, placeholder: 'from', 'aria-label': 'From sequence', value: from }),
-    h('button', {}, 'Look'));
-  return h(Card, { title: 'Messages', side },
+  const removable = !config.deny_delete && !config.sealed;
+  return h(Card, { title: 'Messages' },
+    h('form', { class: 'finder', onSubmit: look },
+      h(Field, { label: 'Subject' }, h('input', { name: 'subject', placeholder: 'with * and >' })),
+      h(Field, { label: 'From sequence' }, h('input', { name: 'from', type: 'number', min: 1 })),
+      h(Field, { label: 'Or from time' }, h('input', { name: 'time', type: 'datetime-local', step: 1 })),
+      h('button', {}, 'Find')),
     h(Trouble, { error }),
-    found && (found.length
-      ? h('ul', { class: 'messages' }, found.map(message => h('li', { key: message.seq },
-        h('header', {}, h('b', {}, '#' + whole(message.seq)), h('code', {}, message.subject), h('time', {}, moment(message.time)), h('small', {}, bytes(decode(message.data).length))),
-        h(Payload, { bytes: decode(message.data), head: message.hdrs && new TextDecoder().decode(decode(message.hdrs)) }))))
+    data && (data.messages.length
+      ? h('ul', { class: 'messages', 'aria-busy': Boolean(busy) }, data.messages.map(message => h(MessageItem, { key: message.seq, message, file: `${name}-${message.seq}` },
+        removable && h('button', { class: 'small danger', 'aria-label': `Delete message ${message.seq}`, onClick: () => setDeleting(message) }, 'Delete'))))
       : h(Empty, { icon: 'messages' }, 'No message there.')),
-    h('nav', { class: 'pages' },
-      h('button', { disabled: from <= state.first_seq, onClick: () => setFrom(Math.max(state.first_seq, from - PAGE)) }, 'Older'),
-      h('span', {}, `from ${whole(from)}, the last is ${whole(state.last_seq)}`),
-      h('button', { disabled: !found?.length || found[0].seq >= state.last_seq, onClick: () => setFrom(found[0].seq + 1) }, 'Newer'),
-      h('button', { onClick: newest }, 'Newest')));
+    h('nav', { class: 'pages', 'aria-label': 'Messages' },
+      h('button', { disabled: !data?.older, onClick: () => setQuery({ subject, before: data.older }) }, 'Older'),
+      h('button', { disabled: !data?.newer, onClick: () => setQuery({ subject, from: data.newer }) }, 'Newer'),
+      h('button', { onClick: () => setQuery({ subject }) }, 'Newest')),
+    deleting && h(Confirm, {
+      title: `Delete message ${whole(deleting.seq)}?`, action: 'Delete', onClose: () => setDeleting(null), again,
+      run: () => client.api('STREAM.MSG.DELETE.' + name, { seq: deleting.seq }).then(changed),
+    }, `The message on ${deleting.subject} will be gone for good, and its data is overwritten.`));
 }

@@ -1,82 +1,43 @@
-// The documents of the server: asked for while somebody looks, and not while the page is hidden.
+// The documents of the server that has sent this page, and its last hour.
 
-const { useEffect, useState, useRef } = preactHooks;
+import { Store, repeat, usePolled, useStore } from './poll.js';
+import { parse } from './json.js';
+import { useRef } from './ui.js';
 
 const PATIENCE = 10_000;
-const MOST_SAMPLES = 450; // a quarter of an hour
+const KEPT_MILLIS = 3_600_000;
 
 /** A document; throws its text if the server refuses. */
-export async function read(path) {
-  const answer = await fetch(path, { signal: AbortSignal.timeout(PATIENCE) });
+export async function read(path, options = {}) {
+  const query = new URLSearchParams(Object.entries(options).filter(([, value]) => value)).toString();
+  const answer = await fetch(query ? `${path}?${query}` : path, { signal: AbortSignal.timeout(PATIENCE) });
   const text = await answer.text();
   if (!answer.ok && !path.startsWith('healthz')) throw new Error(text.trim() || answer.statusText);
-  return JSON.parse(text);
-}
-
-/** Repeats a task that may take a while, never twice at a time; returns what ends it. */
-function repeat(task, every) {
-  let timer;
-  let over = false;
-  const run = async () => {
-    if (!document.hidden) await task();
-    if (!over) timer = setTimeout(run, every);
-  };
-  const wake = () => {
-    if (!document.hidden) {
-      clearTimeout(timer);
-      timer = setTimeout(run, 0);
-    }
-  };
-  document.addEventListener('visibilitychange', wake);
-  run();
-  return () => {
-    over = true;
-    clearTimeout(timer);
-    document.removeEventListener('visibilitychange', wake);
-  };
+  return parse(text);
 }
 
 /** A document that is kept fresh: {data, error, again}. */
-export function useDocument(path, every = 3000) {
-  const [state, setState] = useState({});
-  const [turn, setTurn] = useState(0);
-  useEffect(() => {
-    let current = true;
-    if (!path) return undefined;
-    const end = repeat(async () => {
-      try {
-        const data = await read(path);
-        if (current) setState({ path, data });
-      } catch (error) {
-        if (current) setState(last => ({ path, data: last.path === path ? last.data : undefined, error }));
-      }
-    }, every);
-    return () => {
-      current = false;
-      end();
-    };
-  }, [path, every, turn]);
-  return { ...state, again: () => setTurn(turn + 1) };
-}
+export const useDocument = (path, every = 3000) => usePolled(() => (path ? read(path) : undefined), [path], path ? every : Infinity);
 
 /** Turns counters into rates, by key, from one look to the next. */
 export class Rates {
-  #last = new Map();
-  #trends = new Map();
+  static #MAX_KEYS = 2000;
+  #seen = new Map();
 
-  /** Per second since the former look; 0 at the first. */
-  of(key, value, time = Date.now()) {
-    const last = this.#last.get(key);
-    if (last && (time - last.time < 400 || last.value === value && last.time === time)) return last.rate;
-    const rate = last ? Math.max(0, (value - last.value) * 1000 / (time - last.time)) : 0;
-    this.#last.set(key, { value, time, rate });
-    if (last) this.#trends.set(key, [...this.trend(key), rate].slice(-40));
+  /** Per second since the former look; null at the first. */
+  of(key, value, time) {
+    const last = this.#seen.get(key);
+    if (last && time - last.time < 400) return last.rate;
+    const rate = last ? Math.max(0, (value - last.value) * 1000 / (time - last.time)) : null;
+    this.#seen.delete(key);
+    this.#seen.set(key, { value, time, rate, trend: last ? [...last.trend, rate].slice(-40) : [] });
+    if (this.#seen.size > Rates.#MAX_KEYS) this.#seen.delete(this.#seen.keys().next().value);
     return rate;
   }
 
   /** The latest rates, oldest first. */
   trend(key) {
-    return this.#trends.get(key) ?? [];
+    return this.#seen.get(key)?.trend ?? [];
   }
 }
 
@@ -86,67 +47,68 @@ export const useRates = () => {
   return (rates.current ??= new Rates());
 };
 
-/** What the server does, since the page was opened. */
-class Live {
+const COUNTERS = { inMsgs: 'in_msgs', outMsgs: 'out_msgs', inBytes: 'in_bytes', outBytes: 'out_bytes' };
+const GAUGES = ['connections', 'subscriptions', 'cpu', 'mem'];
+
+/** What the server does. Its own history fills the time before the page was opened, and while it was hidden. */
+class Live extends Store {
   varz = null;
   error = null;
   health = null;
+  /** The servers that this one has had a route to: {name, connected, last_seen}. */
+  peers = [];
   times = [];
-  series = { inMsgs: [], outMsgs: [], inBytes: [], outBytes: [], connections: [], subscriptions: [], cpu: [], mem: [] };
-  #rates = new Rates();
-  #listeners = new Set();
+  series = {};
+  #samples = [];
 
   start() {
-    repeat(() => this.#look(), 2000);
+    this.#derive();
+    repeat(() => this.#look(), () => 2000);
     repeat(async () => {
       this.health = await read('healthz?details=true&consumers=true').catch(() => null);
-      this.#tell();
-    }, 6000);
+      this.tell();
+    }, () => 6000);
+  }
+
+  get inCluster() {
+    return Boolean(this.varz?.cluster?.name || this.varz?.gateway?.name || this.varz?.remotes);
+  }
+
+  get hasJetStream() {
+    return Boolean(this.varz?.jetstream?.stats);
   }
 
   async #look() {
     try {
       const varz = await read('varz');
-      const now = Date.parse(varz.now);
-      const first = !this.varz || this.varz.server_id !== varz.server_id;
-      const sample = {
-        connections: varz.connections, subscriptions: varz.subscriptions, cpu: varz.cpu, mem: varz.mem,
-        inMsgs: this.#rates.of('im' + varz.start, varz.in_msgs, now),
-        outMsgs: this.#rates.of('om' + varz.start, varz.out_msgs, now),
-        inBytes: this.#rates.of('ib' + varz.start, varz.in_bytes, now),
-        outBytes: this.#rates.of('ob' + varz.start, varz.out_bytes, now),
-      };
-      this.varz = varz;
-      this.error = null;
-      if (!first) this.#add(now / 1000, sample);
+      if (varz.server_id !== this.varz?.server_id) this.#samples = [];
+      const since = this.#samples.at(-1)?.time ?? 0;
+      const time = Date.parse(varz.now);
+      const history = await read('historyz', { since });
+      // Two samples that are close together would give a rate that is mostly noise.
+      const missed = history.samples.filter(one => one.time > since + 3000 && one.time < time - 1000);
+      const own = Object.fromEntries([...Object.values(COUNTERS), ...GAUGES].map(name => [name, varz[name]]));
+      const taken = time - since < 500 ? [] : [{ ...own, time }];
+      this.#samples = [...this.#samples, ...missed, ...taken].filter(one => one.time >= time - KEPT_MILLIS);
+      Object.assign(this, { varz, peers: history.servers, error: null });
+      this.#derive();
     } catch (error) {
       this.error = error;
     }
-    this.#tell();
+    this.tell();
   }
 
-  #add(time, sample) {
-    this.times = [...this.times, time].slice(-MOST_SAMPLES);
-    for (const name in this.series) {
-      this.series[name] = [...this.series[name], sample[name]].slice(-MOST_SAMPLES);
+  #derive() {
+    const all = this.#samples;
+    const shown = all.slice(1);
+    this.times = shown.map(one => one.time / 1000);
+    for (const [name, field] of Object.entries(COUNTERS)) {
+      this.series[name] = shown.map((one, i) => Math.max(0, (one[field] - all[i][field]) * 1000 / (one.time - all[i].time)));
     }
-  }
-
-  #tell() {
-    this.#listeners.forEach(listener => listener());
-  }
-
-  listen(listener) {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    for (const name of GAUGES) this.series[name] = shown.map(one => one[name]);
   }
 }
 
 export const live = new Live();
 
-/** Draws a component again whenever there is news. */
-export function useLive() {
-  const [, draw] = useState(0);
-  useEffect(() => live.listen(() => draw(n => n + 1)), []);
-  return live;
-}
+export const useLive = () => useStore(live);

@@ -1,106 +1,67 @@
-// The user's own connection to the server. Credentials stay in this page and go with it.
+// The user's own connections to the server, one for each account. Credentials stay in this page and go with it.
 
 import { Client } from './nats.js';
-import { readCredentials } from './nkeys.js';
-import { Field, FormDialog, h, useEffect, useState } from './ui.js';
+import { Store, useStore } from './poll.js';
+import { live } from './server.js';
 
-class Session {
-  client = null;
+class Session extends Store {
+  /** The latest login comes last. The array is replaced at each change. */
+  clients = [];
   lost = '';
   asking = false;
-  #listeners = new Set();
-  #waiting = [];
+
+  /** The login of the system account, which sees every server. */
+  get system() {
+    return this.of(live.varz?.system_account);
+  }
+
+  /** The logins of other accounts. */
+  get users() {
+    return this.clients.filter(client => client !== this.system);
+  }
+
+  /** The login that publishes and creates streams. */
+  get client() {
+    return this.users.at(-1) ?? this.system;
+  }
+
+  of(account) {
+    return this.clients.find(client => client.accountId === account);
+  }
 
   async signIn(credentials) {
     const client = await Client.connect(credentials);
-    this.client?.close();
-    this.client = client;
+    this.signOut(this.of(client.accountId));
+    this.clients = [...this.clients, client];
     this.lost = '';
     client.onClose = reason => {
-      if (this.client === client) {
-        this.client = null;
-        this.lost = reason || 'The connection was closed.';
-        this.#tell();
+      if (this.clients.includes(client)) {
+        this.lost = `The connection of ${client.user || client.account} was closed. ${reason}`;
+        this.signOut(client);
       }
     };
-    this.#waiting.splice(0).forEach(go => go(client));
-    this.#tell();
+    this.tell();
   }
 
-  signOut() {
-    const client = this.client;
-    this.client = null;
+  signOut(client) {
+    this.clients = this.clients.filter(other => other !== client);
     client?.close();
-    this.#tell();
+    this.tell();
   }
 
   /** Signs in without credentials where the server allows that, and asks for them elsewhere. */
   async begin() {
-    try {
-      await this.signIn({});
-    } catch {
-      this.ask(true);
-    }
+    if (this.clients.length) this.ask(true);
+    else await this.signIn({}).catch(() => this.ask(true));
   }
 
   ask(asking) {
     this.asking = asking;
-    if (!asking) this.#waiting = [];
-    this.#tell();
-  }
-
-  #tell() {
-    this.#listeners.forEach(listener => listener());
-  }
-
-  listen(listener) {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    this.lost = '';
+    this.tell();
   }
 }
 
 export const session = new Session();
 
-export function useSession() {
-  const [, draw] = useState(0);
-  useEffect(() => session.listen(() => draw(n => n + 1)), []);
-  return session;
-}
-
-const WAYS = {
-  password: 'User and password',
-  token: 'Token',
-  file: 'Credentials file',
-  seed: 'NKey seed',
-  none: 'Nothing',
-};
-
-async function credentials(way, fields) {
-  switch (way) {
-    case 'password': return { user: fields.user, pass: fields.password };
-    case 'token': return { token: fields.token };
-    case 'file': return readCredentials(await fields.file.text());
-    case 'seed': return { seed: fields.seed };
-    default: return {};
-  }
-}
-
-export function SignIn() {
-  const { asking } = useSession();
-  const [way, setWay] = useState('password');
-  if (!asking) return null;
-  const secret = { type: 'password', required: true, autocomplete: 'off', autofocus: true };
-  return h(FormDialog, {
-    title: 'Connect as a client', action: 'Connect', onClose: () => session.ask(false),
-    send: async fields => session.signIn(await credentials(way, fields)),
-  },
-  h('p', { class: 'hint' }, 'Messages and changes need a user of the server. You may do here what that user may do.'),
-  h(Field, { label: 'Sign in with' }, h('select', { value: way, onChange: event => setWay(event.target.value) },
-    Object.entries(WAYS).map(([name, title]) => h('option', { key: name, value: name }, title)))),
-  way === 'password' && [
-    h(Field, { key: 'user', label: 'User' }, h('input', { name: 'user', required: true, autocomplete: 'username', autofocus: true })),
-    h(Field, { key: 'password', label: 'Password' }, h('input', { name: 'password', type: 'password', autocomplete: 'current-password' }))],
-  way === 'token' && h(Field, { label: 'Token' }, h('input', { name: 'token', ...secret })),
-  way === 'file' && h(Field, { label: 'Credentials file', hint: 'It is read here; only a signature is sent.' }, h('input', { name: 'file', type: 'file', accept: '.creds', required: true })),
-  way === 'seed' && h(Field, { label: 'Seed', hint: 'It stays here; only a signature is sent.' }, h('input', { name: 'seed', placeholder: 'SU…', ...secret })));
-}
+export const useSession = () => useStore(session);

@@ -1,10 +1,10 @@
 // The server itself: how it feels, its plugins, its limits.
 
-import { Card, Empty, Meter, Pill, Table, Trouble, h } from './ui.js';
+import { Card, Empty, Facts, Meter, Pill, Table, Trouble, h } from './ui.js';
 import { ago, bytes, duration, moment, plural, whole } from './format.js';
 import { useDocument, useLive } from './server.js';
 
-const DOCUMENTS = ['varz', 'connz', 'subsz', 'routez', 'gatewayz', 'leafz', 'accountz', 'accstatz', 'jsz', 'raftz', 'pluginz', 'healthz?details=true', 'metrics', 'debug/vars'];
+const DOCUMENTS = ['varz', 'connz', 'subsz', 'routez', 'gatewayz', 'leafz', 'accountz', 'accstatz', 'jsz', 'streamz', 'historyz', 'raftz', 'pluginz', 'healthz?details=true', 'metrics', 'debug/vars'];
 const NANOS = 1e9;
 
 export function System() {
@@ -18,12 +18,8 @@ export function System() {
     h(Card, { title: 'About', class: 'half' }, h(Facts, { facts: about(varz) })),
     h(Card, { title: 'Documents', class: 'half' },
       h('p', { class: 'hint' }, 'What this page shows comes from these, which programs read too.'),
-      h('p', { class: 'links' }, DOCUMENTS.map(path => h('a', { key: path, href: path }, '/' + path.split('?')[0])))));
+      h('p', { class: 'links' }, DOCUMENTS.filter(path => path !== 'streamz' || varz.jetstream?.stats).map(path => h('a', { key: path, href: path }, '/' + path.split('?')[0])))));
 }
-
-const Facts = ({ facts }) => h('dl', { class: 'facts' }, Object.entries(facts)
-  .filter(([, value]) => value != null && value !== '')
-  .map(([name, value]) => h('div', { key: name }, h('dt', {}, name), h('dd', {}, value))));
 
 const about = varz => ({
   Name: varz.server_name,

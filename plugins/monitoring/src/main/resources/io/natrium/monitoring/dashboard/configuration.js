@@ -1,0 +1,59 @@
+// Shows the whole configuration of a stream or consumer, and edits it as JSON.
+
+import { Card, Facts, Field, FormDialog, Trouble, h, useState } from './ui.js';
+import { bytes, duration } from './format.js';
+import { indent, members } from './json.js';
+
+const DURATIONS = /^(max_age|duplicate_window|subject_delete_marker_ttl|ack_wait|idle_heartbeat|inactive_threshold|max_expires|priority_timeout|backoff)$/;
+const SIZES = /^max_(bytes|msg_size)$/;
+
+function shown(name, value) {
+  if (Array.isArray(value)) return value.map(one => shown(name, one)).join(', ');
+  if (typeof value === 'object') return JSON.stringify(value);
+  if (typeof value === 'number' && name.startsWith('max_') && value <= 0) return 'no limit';
+  if (DURATIONS.test(name)) return duration(value / 1e9);
+  return SIZES.test(name) ? bytes(value) : String(value);
+}
+
+/** `load` gets the configuration as JSON text and `save` stores such a text, so that no number is rounded. */
+export function Configuration({ name, config: { metadata = {}, ...config }, client, load, save, warning, again }) {
+  const [editing, setEditing] = useState({});
+  const edit = () => load().then(json => setEditing({ json }), error => setEditing({ error }));
+  const facts = Object.fromEntries([
+    ...Object.entries(config).filter(([, value]) => value != null).map(([field, value]) => [field, shown(field, value)]),
+    ...Object.entries(metadata).filter(([key]) => !key.startsWith('_nats.') && key !== 'natrium.waits_for').map(([key, value]) => ['metadata: ' + key, value]),
+  ]);
+  return h(Card, { title: 'Configuration', side: client && h('button', { onClick: edit }, 'Edit') },
+    h(Trouble, { error: editing.error }),
+    h(Facts, { facts }),
+    client && editing.json && h(Editor, { name, before: editing.json, warning, save: json => save(json).then(again), onClose: () => setEditing({}) }));
+}
+
+function differences(before, after) {
+  const [was, is] = [members(before), members(after)];
+  return [...new Set([...was.keys(), ...is.keys()])].filter(field => was.get(field) !== is.get(field))
+    .map(field => ({ field, was: was.get(field) ?? 'not set', is: is.get(field) ?? 'not set' }));
+}
+
+function Editor({ name, before, warning, save, onClose }) {
+  const [text, setText] = useState(() => indent(before));
+  const [changes, setChanges] = useState(null);
+  const review = () => {
+    const value = JSON.parse(text);
+    if (!value || typeof value !== 'object' || Array.isArray(value)) throw new Error('The configuration must be a JSON object.');
+    const found = differences(before, text);
+    if (!found.length) throw new Error('Nothing is changed.');
+    setChanges(found);
+    return false;
+  };
+  const onInput = event => {
+    setText(event.target.value);
+    setChanges(null);
+  };
+  return h(FormDialog, { title: `Edit ${name}`, action: changes ? 'Apply' : 'Review', danger: Boolean(changes), send: changes ? () => save(text) : review, onClose },
+    h(Field, { label: 'Configuration', hint: 'As in the JetStream API: durations in nanoseconds, sizes in bytes, -1 for no limit.' },
+      h('textarea', { rows: changes ? 8 : 20, spellcheck: false, autofocus: true, value: text, onInput })),
+    changes && h('div', { role: 'status' },
+      h('ul', { class: 'changes' }, changes.map(({ field, was, is }) => h('li', { key: field }, h('code', {}, `${field}: ${was} → ${is}`)))),
+      warning && h('p', { class: 'hint' }, warning)));
+}

@@ -1,0 +1,96 @@
+// The page of one consumer: how far it is, why it waits, and what it has given up.
+
+import { Card, Facts, Heading, Pending, State, Table, Trouble, h } from './ui.js';
+import { DeadLetters, useDeadLetterNotes } from './dead-letters.js';
+import { ago, count, moment, whole } from './format.js';
+import { consumerState, waitsFor } from './diagnosis.js';
+import { deadLetterStream, describeStream, pathOf } from './catalog.js';
+import { getMessage, header } from './stored.js';
+import { AsUserOf } from './sign-in.js';
+import { Configuration } from './configuration.js';
+import { ConsumerActions } from './consumer-actions.js';
+import { OneStreamScope } from './scope.js';
+import { TimeChart } from './charts.js';
+import { kindOf } from './consumers.js';
+import { members } from './json.js';
+import { usePolled } from './poll.js';
+import { useSession } from './session.js';
+
+const EVERY = 2000;
+const MAX_SAMPLES = 1800;
+const MAX_CONSUMERS = 20;
+
+/** The lag of the consumers that were looked at last. The server keeps none, since it may have millions. */
+const histories = new Map();
+
+function record(key, consumer) {
+  const former = histories.get(key) ?? [];
+  const samples = [...former, { time: Date.parse(consumer.ts) / 1000, lag: consumer.num_pending, unacknowledged: consumer.num_ack_pending }].slice(-MAX_SAMPLES);
+  histories.delete(key);
+  histories.set(key, samples);
+  if (histories.size > MAX_CONSUMERS) histories.delete(histories.keys().next().value);
+  return { times: samples.map(one => one.time), lag: samples.map(one => one.lag), unacknowledged: samples.map(one => one.unacknowledged) };
+}
+
+const facts = (consumer, stream) => ({
+  Kind: kindOf(consumer.config),
+  'Waits for': stream.leads && (waitsFor(consumer) || (consumer.num_pending || consumer.num_ack_pending ? 'nothing' : 'new messages')),
+  Lag: whole(consumer.num_pending),
+  Unacknowledged: whole(consumer.num_ack_pending),
+  Redelivered: whole(consumer.num_redelivered),
+  'Waiting pulls': stream.leads && !consumer.config.deliver_subject && whole(consumer.num_waiting),
+  'Delivered up to': `#${whole(consumer.delivered.stream_seq)}` + (consumer.delivered.last_active ? `, ${ago(consumer.delivered.last_active)}` : ''),
+  'Ack floor': `#${whole(consumer.ack_floor.stream_seq)}` + (consumer.ack_floor.last_active ? `, ${ago(consumer.ack_floor.last_active)}` : ''),
+  Created: moment(consumer.created),
+});
+
+export function ConsumerPage({ account, stream: streamName, name, go, theme }) {
+  const session = useSession();
+  const back = pathOf('streams', account, streamName);
+  const { data: stream, error, again } = usePolled(async () => {
+    const found = await describeStream(account, streamName, { consumer: name });
+    return found?.consumers.length ? { ...found, history: record(`${back} ${name} ${found.consumers[0].created}`, found.consumers[0]) } : found;
+  }, [session.clients], EVERY);
+  const noteOf = useDeadLetterNotes(stream);
+  const consumer = stream?.consumers[0];
+  if (stream && !consumer && (!stream.state || stream.refusal)) return h(Card, { title: h(Heading, { back, title: name }) }, h(OneStreamScope, { stream }));
+  if (!consumer) return h(Pending, { error, gone: stream !== undefined && `There is no consumer ${name} of ${streamName}.`, back });
+  const client = session.of(account);
+  const [tone, text] = consumerState(consumer, stream, noteOf(consumer));
+  const { times, lag, unacknowledged } = stream.history;
+  const side = h(AsUserOf, { account, label: stream.account_name }, h(ConsumerActions, { client, stream, consumer, again, deleted: () => go(back) }));
+  return h('div', { class: 'grid' },
+    h(Card, { title: h(Heading, { back, title: name, note: `${streamName} · ${stream.account_name}` }), side },
+      h(Trouble, { error }),
+      h(OneStreamScope, { stream }),
+      h('p', { class: 'state', role: 'status' }, h(State, { tone, text })),
+      h(Facts, { facts: facts(consumer, stream) })),
+    h(Card, { title: 'Lag', side: h('small', {}, 'since this page was opened') },
+      h(TimeChart, { times, theme, group: 'lag', format: count, height: 160, lines: [
+        { title: 'not delivered', color: '--in', values: lag }, { title: 'unacknowledged', color: '--fourth', values: unacknowledged }] })),
+    consumer.delivered.order_by && h(BlockedKeys, { client, consumer }),
+    deadLetterStream(consumer) && h(DeadLetters, { client, stream, consumer, changed: again }),
+    h(Configuration, {
+      name, config: consumer.config, client, again,
+      warning: 'Another filter can skip messages, and the metadata is replaced as a whole.',
+      load: async () => members(await client.apiText(`CONSUMER.INFO.${streamName}.${name}`)).get('config'),
+      save: json => client.api(`CONSUMER.CREATE.${streamName}.${name}`, `{"stream_name":${JSON.stringify(streamName)},"action":"update","config":${json}}`),
+    }));
+}
+
+function BlockedKeys({ client, consumer }) {
+  const { held, look_ahead: lookAhead, blocked = [] } = consumer.delivered.order_by;
+  const by = consumer.config.metadata?.['natrium.order_by'] ?? '';
+  // The server names a key only if that takes no read.
+  const unnamed = client && by.startsWith('header:') ? blocked.map(one => one.seq) : [];
+  const { data: keys = {} } = usePolled(async () => Object.fromEntries(await Promise.all(unnamed.map(async seq => {
+    const message = await getMessage(client, consumer.stream_name, { seq });
+    return [seq, message && (header(message, by.slice('header:'.length)) || '(no key)')];
+  }))), [unnamed.join()], Infinity);
+  const rows = blocked.map(one => ({ ...one, key: one.seq, text: one.key ?? keys[one.seq] ?? '–' }));
+  return h(Card, { title: 'Blocked keys', side: h('small', {}, `by ${by}: ${whole(held)} of at most ${whole(lookAhead ?? 0)} messages held`) },
+    h(Table, { rows, empty: held ? 'The held messages are ready for a worker.' : 'No message waits for an earlier one of its key.', columns: [
+      { title: 'Key', show: one => h('code', {}, one.text) },
+      { title: 'Waits for', numeric: true, show: one => '#' + whole(one.seq) },
+      { title: 'Held', numeric: true, show: one => whole(one.held) }] }));
+}

@@ -1,0 +1,95 @@
+// Pages of the dashboard. Each test fails if its page throws, loads from another host, or is sent the password.
+
+import { PASSWORD, stopAll } from './servers.mjs';
+import { after, test } from 'node:test';
+import assert from 'node:assert/strict';
+import { chromium } from 'playwright-core';
+import { readFileSync } from 'node:fs';
+
+const FLAGS = ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'];
+
+let launched;
+let pages = [];
+
+export async function open(server, path = '', options = {}) {
+  const browser = await (launched ??= chromium.launch({ executablePath: process.env.CHROMIUM, args: FLAGS }));
+  const page = await (await browser.newContext({ viewport: { width: 1280, height: 900 }, timezoneId: 'UTC', ...options })).newPage();
+  const errors = [];
+  pages.push({ page, errors });
+  page.setDefaultTimeout(Number(process.env.PATIENCE ?? 30) * 1000);
+  page.on('pageerror', error => errors.push(error.stack));
+  // The browser logs status 503, which is what /healthz answers during an election.
+  page.on('console', message => message.type() === 'error' && !message.location().url.includes('/healthz') && errors.push(`${message.text()} ${message.location().url}`));
+  page.on('request', request => request.url().startsWith(server.url) || /^(data|blob):/.test(request.url()) || errors.push(`loads ${request.url()}`));
+  page.on('websocket', socket => socket.on('framereceived', ({ payload }) => payload.includes(PASSWORD) && errors.push('the password in a frame')));
+  await page.goto(`${server.url}/#/${path}`);
+  return page;
+}
+
+export const go = (page, path) => page.evaluate(hash => (globalThis.location.hash = hash), '#/' + path);
+export const button = (within, name) => within.getByRole('button', { name, exact: true });
+export const see = (within, text) => within.getByText(text).first().waitFor();
+export const row = (page, text) => page.getByRole('row').filter({ hasText: text });
+export const card = (page, title) => page.locator('section.card').filter({ has: page.getByRole('heading', { name: title }) });
+export const dialog = (page, name) => page.getByRole('dialog', { name, exact: typeof name === 'string' });
+
+/** Presses the button of a dialog and waits until that has worked. */
+export async function submit(page, name, action) {
+  await button(dialog(page, name), action).click();
+  await dialog(page, name).waitFor({ state: 'detached' });
+}
+
+export async function logIn(page, user, inboxPrefix) {
+  await page.locator('header.top').getByRole('button', { name: /^(Connect|Add a login)$/ }).click();
+  await page.getByLabel('User', { exact: true }).fill(user);
+  await page.getByLabel('Password', { exact: true }).fill(PASSWORD);
+  if (inboxPrefix) {
+    await page.getByText('More', { exact: true }).click();
+    await page.getByLabel('Inbox prefix').fill(inboxPrefix);
+  }
+  await submit(page, 'Connect as a client', 'Connect');
+  return page;
+}
+
+export const openAs = async (server, user, path) => logIn(await open(server, path), user);
+
+/** The content of the file that a click downloads. */
+export async function downloaded(page, control) {
+  const [download] = await Promise.all([page.waitForEvent('download'), control.click()]);
+  return readFileSync(await download.path());
+}
+
+/** Waits until the page has refreshed itself twice. */
+export async function refreshed(page, document = 'varz') {
+  for (let i = 0; i < 2; i++) await page.waitForResponse(answer => answer.url().includes(document));
+}
+
+export async function closePages() {
+  const closing = pages;
+  pages = [];
+  await Promise.all(closing.map(({ page }) => page.context().close()));
+  assert.deepEqual(closing.flatMap(({ errors }) => errors), []);
+}
+
+export async function closeAll() {
+  await (await launched)?.close();
+  await stopAll();
+}
+
+let hasTests = false;
+
+export function scenario(name, body) {
+  if (!hasTests) after(closeAll);
+  hasTests = true;
+  if (!name.includes(process.env.ONLY ?? '')) return;
+  test(name, async () => {
+    try {
+      await body();
+    } catch (failure) {
+      await pages.at(-1)?.page.screenshot({ path: `pictures/failed-${name.replace(/\W+/g, '-')}.png`, fullPage: true });
+      throw failure;
+    } finally {
+      await closePages();
+    }
+  });
+}

@@ -1,0 +1,118 @@
+import { SECOND, fill, numbered, startCluster, take, until } from './servers.mjs';
+import { button, card, go, logIn, open, openAs, row, scenario, see, submit } from './browser.mjs';
+import assert from 'node:assert/strict';
+
+// n4 has no JetStream.
+const [n1, n2, n3, n4] = await startCluster(...numbered(3, i => ({ more: `server_tags: [n${i}]` })), { jetStream: false });
+const app = await n1.connect();
+const on = server => ({ placement: { tags: [server.name] } });
+await until(() => fill(app, 'SHARED', { num_replicas: 3 }).then(() => true));
+await fill(app, 'HERE', on(n1), [['here.a', 'x']]);
+await fill(app, 'AWAY', on(n2), numbered(7, () => ['away.a', 'x']));
+await fill(app, 'DOOMED', on(n3));
+await fill(await n1.connect('other'), 'FOREIGN', { ...on(n2), discard: 'new', max_msgs: 9 }, numbered(9, () => ['foreign.a', 'x']));
+await app.jsm.consumers.add('AWAY', { durable_name: 'late', ack_policy: 'explicit', ack_wait: SECOND });
+await take(app, 'AWAY', 'late', 7);
+
+const cell = (page, stream, text) => row(page, stream).getByRole('cell', { name: text, exact: true }).first().waitFor();
+
+scenario('a visitor sees the names of all streams, and is told what is missing', async () => {
+  const page = await open(n1, 'streams');
+  await page.getByRole('heading', { name: '5 streams' }).waitFor();
+  await see(page.getByRole('note'), 'n1 holds 2 of 5 streams');
+  await see(row(page, 'AWAY'), 'on other servers');
+  await row(page, 'AWAY').click();
+  await see(page, 'only its settings are known');
+  await go(page, 'connections');
+  await see(page, 'These are the connections of n1.');
+  await go(page, 'overview');
+  await see(card(page, 'Needs attention'), 'Nothing in what this page can see.');
+});
+
+scenario('a user sees its own account on all servers', async () => {
+  await n2.connect('app', { name: 'remote-own' });
+  await n2.connect('other', { name: 'remote-foreign' });
+  const page = await openAs(n1, 'app', 'streams');
+  await cell(page, 'AWAY', '7');
+  await see(row(page, 'FOREIGN'), 'on other servers');
+  await see(page.getByRole('note'), 'The figures of APP come from all servers');
+  await go(page, 'overview');
+  await page.getByText('AWAY › late: 7 messages unacknowledged past ack_wait').click();
+  await button(page, 'Pause').waitFor();
+  await go(page, 'connections');
+  await page.getByLabel('Search').fill('remote-');
+  await page.getByRole('heading', { name: '1 connection' }).waitFor();
+  await see(row(page, 'remote-own'), 'n2');
+});
+
+scenario('a system user sees every account on all servers, and closes a connection of another', async () => {
+  const { nc } = await n3.connect('other', { name: 'far-away' });
+  const page = await openAs(n1, 'sys', 'streams');
+  await cell(page, 'FOREIGN', '9');
+  await cell(page, 'AWAY', '7');
+  assert.equal(await page.locator('tbody tr').count(), 5);
+  assert.equal(await page.getByRole('note').count(), 0);
+  await row(page, 'AWAY').click();
+  await see(row(page, 'late'), 'past ack_wait');
+  await button(page, 'Connect as a user of APP').waitFor();
+  await go(page, 'cluster');
+  await see(row(page, 'SHARED'), /n\d current/);
+  await go(page, 'overview');
+  await see(page, 'FOREIGN is full');
+  await go(page, 'connections');
+  await page.getByLabel('Search').fill('far-away');
+  await row(page, 'far-away').click();
+  await button(page, 'Close the connection').click();
+  await submit(page, 'Close far-away?', 'Disconnect');
+  await until(() => nc.isClosed());
+});
+
+scenario('pages of several servers have each connection once', async () => {
+  await Promise.all(numbered(130, i => [n1, n2, n3][i % 3].connect('other', { name: `spread-${i}` })));
+  const page = await openAs(n1, 'sys', 'connections');
+  await page.getByLabel('Search').fill('spread-');
+  await see(page, '1 to 100 of 130');
+  const names = () => page.locator('tbody b').allTextContents();
+  const first = await names();
+  await button(page, 'Next').click();
+  await until(async () => (await names()).length === 30);
+  assert.deepEqual([...first, ...await names()].sort(), numbered(130, i => `spread-${i}`).sort());
+});
+
+scenario('a server without JetStream shows the streams of the others', async () => {
+  const page = await open(n4, 'streams');
+  await see(page, 'n4 has no JetStream.');
+  await logIn(page, 'app');
+  await cell(page, 'AWAY', '7');
+  await logIn(page, 'sys');
+  await cell(page, 'FOREIGN', '9');
+});
+
+scenario('killed servers stay in the picture, with the streams that they had', async () => {
+  await until(async () => (await n1.read('historyz')).servers.length === 3);
+  await Promise.all([n3.kill(), n4.kill()]);
+  const page = await open(n1, 'cluster');
+  const servers = card(page, '4 servers');
+  await see(servers.getByRole('row').filter({ hasText: 'n3' }), 'missing');
+  await see(servers.getByRole('row').filter({ hasText: 'n4' }), 'missing');
+  await see(row(page, 'DOOMED'), 'is unavailable without n3');
+  await logIn(page, 'sys');
+  await go(page, 'streams');
+  await cell(page, 'FOREIGN', '9');
+  await see(row(page, 'DOOMED'), 'is unavailable without n3');
+  await see(row(page, 'SHARED'), 'misses n3');
+  await go(page, 'overview');
+  await see(page, 'Server n3 is missing');
+  await see(page, 'DOOMED is unavailable');
+});
+
+scenario('a cluster without credentials is shown whole without a login', async () => {
+  const [near, far] = await startCluster(...numbered(2, i => ({ accounts: '', more: `server_tags: [n${i}]` })));
+  const client = await far.connect('', { name: 'over-there' });
+  await until(() => fill(client, 'THERE', on(far)).then(() => true));
+  await Promise.all(numbered(3, () => client.js.publish('there.a', 'x')));
+  const page = await open(near, 'streams');
+  await cell(page, 'THERE', '3');
+  await go(page, 'connections');
+  await see(row(page, 'over-there'), 'n2');
+});

@@ -1,0 +1,138 @@
+import { SECOND, fill, numbered, startServer, take, until } from './servers.mjs';
+import { button, card, dialog, go, open, openAs, row, scenario, see, submit } from './browser.mjs';
+import assert from 'node:assert/strict';
+import { headers } from '@nats-io/transport-node';
+
+const server = await startServer();
+const app = await server.connect();
+
+const add = (stream, name, config) => app.jsm.consumers.add(stream, { durable_name: name, ack_policy: 'explicit', ...config });
+const info = (stream, name) => app.jsm.consumers.info(stream, name);
+const withHeader = (name, value) => {
+  const head = headers();
+  head.set(name, value);
+  return { headers: head };
+};
+
+scenario('no consumer is up to date with overdue messages, spent messages or dead letters', async () => {
+  await fill(app, 'DEAD');
+  await fill(app, 'JOBS', {}, numbered(3, i => ['jobs.a', String(i)]));
+  await add('JOBS', 'overdue', { ack_wait: SECOND });
+  await add('JOBS', 'spent', { max_deliver: 2 });
+  await add('JOBS', 'dying', { metadata: { 'natrium.dead_letter': 'DEAD' } });
+  await add('JOBS', 'fine', { metadata: { 'natrium.dead_letter': 'DEAD' } });
+  await take(app, 'JOBS', 'overdue', 3);
+  for (let i = 0; i < 2; i++) (await take(app, 'JOBS', 'spent', 3)).forEach(message => message.nak());
+  await (await app.js.consumers.get('JOBS', 'spent')).next({ expires: 1000 });
+  (await take(app, 'JOBS', 'dying', 3)).forEach(message => message.term());
+  await Promise.all((await take(app, 'JOBS', 'fine', 3)).map(message => message.ackAck()));
+  const page = await openAs(server, 'app', 'streams/APP/JOBS');
+  await see(row(page, 'overdue'), '3 messages unacknowledged past ack_wait');
+  await see(row(page, 'spent'), '3 messages reached max_deliver');
+  await see(row(page, 'dying'), '3 dead letters in DEAD');
+  await see(row(page, 'fine'), 'up to date');
+  await page.getByTitle('Disconnect').click();
+  await see(row(page, 'dying'), 'DEAD holds 3 dead letters');
+});
+
+scenario('dead letters, a full stream and a mirror without its origin need attention', async () => {
+  await fill(app, 'LOST');
+  await fill(app, 'FULL', { discard: 'new', max_msgs: 2 }, numbered(2, () => ['full.a', 'x']));
+  await fill(app, 'RING', { discard: 'old', max_msgs: 2 }, numbered(2, () => ['ring.a', 'x']));
+  await fill(app, 'ORIGIN', {}, [['origin.a', 'x']]);
+  await fill(app, 'COPY', { mirror: { name: 'ORIGIN' } });
+  await fill(app, 'ORPHAN', { mirror: { name: 'NOWHERE' } });
+  await until(async () => (await app.jsm.streams.info('COPY')).state.messages === 1);
+  await app.jsm.streams.delete('ORIGIN');
+  await add('RING', 'picky', { metadata: { 'natrium.dead_letter': 'LOST' } });
+  (await take(app, 'RING', 'picky', 2)).forEach(message => message.term());
+  const page = await open(server);
+  const attention = card(page, 'Needs attention');
+  await see(attention, 'LOST holds 2 dead letters');
+  await see(attention, 'FULL is full and rejects new messages: 2 of 2 messages');
+  await see(attention, 'ORPHAN cannot copy from NOWHERE');
+  await see(attention, 'COPY cannot copy from ORIGIN');
+  assert.equal(await attention.getByText('RING is').count(), 0);
+  await attention.getByText('FULL is full').click();
+  await page.getByRole('heading', { name: /FULL/ }).waitFor();
+});
+
+scenario('a consumer is created, paused, resumed, reset, edited and deleted', async () => {
+  await fill(app, 'WORK', {}, numbered(10, i => ['work.a', String(i)]));
+  const page = await openAs(server, 'app', 'streams/APP/WORK');
+  await button(page, 'Create').click();
+  await page.getByLabel('Name').fill('worker');
+  await submit(page, /Create a consumer/, 'Create');
+  await row(page, 'worker').click();
+  await see(page.getByRole('status'), 'waits for a pull request');
+  await see(card(page, 'Lag').locator('.legend'), '10');
+
+  await button(page, 'Pause').click();
+  await submit(page, 'Pause worker', 'Pause');
+  await see(page, 'paused for another');
+  assert.equal((await info('WORK', 'worker')).paused, true);
+  await button(page, 'Resume').click();
+  await submit(page, 'Resume worker?', 'Resume');
+  assert.ok(!(await info('WORK', 'worker')).paused);
+
+  await button(page, 'Reset').click();
+  await page.getByRole('spinbutton', { name: 'Sequence' }).fill('8');
+  await submit(page, 'Reset worker?', 'Reset');
+  assert.equal((await take(app, 'WORK', 'worker', 1))[0].seq, 8);
+  const second = Math.ceil(Date.now() / 1000) * 1000 + 1000;
+  await until(() => Date.now() > second);
+  await app.js.publish('work.a', 'late');
+  await button(page, 'Reset').click();
+  await page.getByLabel('Start at').selectOption('time');
+  await page.locator('input[name=time]').fill(new Date(second).toISOString().slice(0, 19).replace(/:00$/, ''));
+  await submit(page, 'Reset worker?', 'Reset');
+  assert.equal((await take(app, 'WORK', 'worker', 1))[0].seq, 11);
+
+  await button(page, 'Edit').click();
+  const field = dialog(page, 'Edit worker').getByRole('textbox');
+  await field.fill((await field.inputValue()).replace(/"max_ack_pending": \d+/, '"max_ack_pending": 7'));
+  await button(page, 'Review').click();
+  await submit(page, 'Edit worker', 'Apply');
+  assert.equal((await info('WORK', 'worker')).config.max_ack_pending, 7);
+
+  await button(page, 'Delete').click();
+  await submit(page, 'Delete worker?', 'Delete');
+  await see(page, 'Nobody reads this stream');
+  await assert.rejects(info('WORK', 'worker'), /not found/);
+});
+
+scenario('blocked keys are listed, from subjects and from headers', async () => {
+  await fill(app, 'EVENTS', {}, [...'abaabc'].map(key => [`events.${key}`, key, withHeader('Customer', `customer-${key}`)]));
+  await add('EVENTS', 'bytoken', { ack_wait: 600 * SECOND, metadata: { 'natrium.order_by': 'token:2' } });
+  await add('EVENTS', 'byheader', { ack_wait: 600 * SECOND, metadata: { 'natrium.order_by': 'header:customer' } });
+  await take(app, 'EVENTS', 'bytoken', 3);
+  await take(app, 'EVENTS', 'byheader', 3);
+  const page = await openAs(server, 'app', 'streams/APP/EVENTS/bytoken');
+  const cells = async () => (await card(page, 'Blocked keys').locator('td').allTextContents()).join(' ');
+  await until(async () => await cells() === 'a #1 2 b #2 1');
+  await go(page, 'streams/APP/EVENTS/byheader');
+  await until(async () => await cells() === 'customer-a #1 2 customer-b #2 1');
+});
+
+scenario('a dead letter is sent again with its payload and headers, or discarded', async () => {
+  await fill(app, 'GRAVE');
+  await fill(app, 'BILLS', {}, numbered(2, i => ['bills.new', `bill ${i}`, { ...withHeader('Trace', `t${i}`), msgID: `id${i}` }]));
+  for (const name of ['billing', 'audit']) {
+    await add('BILLS', name, { metadata: { 'natrium.dead_letter': 'GRAVE' } });
+    (await take(app, 'BILLS', name, 2)).forEach(message => message.term(`${name} failed`));
+  }
+  await until(async () => (await app.jsm.streams.info('GRAVE')).state.messages === 4);
+  const page = await openAs(server, 'app', 'streams/APP/BILLS/billing');
+  const letters = card(page, 'Dead letters').getByRole('listitem');
+  await see(letters, 'terminated: billing failed');
+  assert.equal(await letters.count(), 2);
+  await button(letters.filter({ hasText: 'bill 1' }), 'Send again').click();
+  await submit(page, /Send dead letter/, 'Send again');
+  await see(page, 'is now message 3 of BILLS');
+  const [again] = await take(app, 'BILLS', 'billing', 1);
+  assert.deepEqual([again.subject, again.string(), again.headers.get('Trace'), again.headers.has('Natrium-Reason')], ['bills.new', 'bill 1', 't1', false]);
+  await button(letters.filter({ hasText: 'bill 2' }), 'Discard').click();
+  await submit(page, /Discard dead letter/, 'Discard');
+  await see(page, 'There are none.');
+  assert.equal((await app.jsm.streams.info('GRAVE')).state.messages, 2);
+});
