@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What {@link KeyOrderSimulationTest} leaves out. */
@@ -92,6 +93,23 @@ class KeyOrderTest {
     assertEquals(
         "acknowledgements, natrium.look_ahead is full: key \"a\" waits for message 3",
         it.consumer.waitsFor(it.now));
+  }
+
+  @Test
+  void listsTheTenKeysThatHoldTheMost() {
+    Fixture it = ordered(BY_SUBJECT, all -> all);
+    for (int round = 0; round < 12; round++) {
+      for (int key = round; key < 12; key++) {
+        it.publish("k" + key, "text");
+      }
+    }
+    assertEquals(12, it.fetch(100).size());
+    assertEquals(
+        IntStream.iterate(11, key -> key - 1)
+            .limit(10)
+            .mapToObj(key -> new ConsumerInfo.BlockedKey("k" + key, key + 1, key))
+            .toList(),
+        it.consumer.order().blocked());
   }
 
   @Test
