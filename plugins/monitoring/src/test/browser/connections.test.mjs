@@ -80,3 +80,21 @@ scenario('a hidden page asks for nothing', async () => {
   await hide(false);
   await until(() => asked.length > 0);
 });
+
+scenario('a wrong password is refused, and the right one can send a request', async () => {
+  const { nc } = await server.connect();
+  nc.subscribe('echo', { callback: (error, message) => message.respond(`you said ${message.string()}`) });
+  await nc.flush();
+  const page = await open(server, 'messages');
+  await button(page.getByRole('main'), 'Connect').click();
+  await page.getByLabel('User', { exact: true }).fill('app');
+  await page.getByLabel('Password', { exact: true }).fill('guess');
+  await page.keyboard.press('Enter');
+  await see(page, 'Authorization Violation');
+  await page.getByLabel('Password', { exact: true }).fill(PASSWORD);
+  await submit(page, 'Connect as a client', 'Connect');
+  await card(page, 'Publish').getByLabel('Subject').fill('echo');
+  await page.getByLabel('Payload').fill('hello');
+  await button(page, 'Request').click();
+  await see(page, 'you said hello');
+});

@@ -24,7 +24,7 @@ accounts {
     users: [
       {user: app, password: ${PASSWORD}}
       {user: reader, password: ${PASSWORD}, permissions: {publish: ["$JS.API.STREAM.INFO.*", "$JS.API.STREAM.MSG.GET.*", "$SYS.REQ.USER.INFO"]}}
-      {user: alice, password: ${PASSWORD}, permissions: {publish: ["$JS.API.>", "$SYS.REQ.USER.INFO"], subscribe: ["$KV.*.alice.>", "_INBOX_alice.>"]}}
+      {user: alice, password: ${PASSWORD}, permissions: {publish: ["$JS.API.STREAM.INFO.*", "$JS.API.STREAM.MSG.GET.*"], subscribe: ["$KV.*.alice.>", "_INBOX_alice.>"]}}
     ]
   }
 }`;

@@ -177,3 +177,12 @@ scenario('the server pages, searches and sorts the streams', async () => {
   await see(page.locator('tbody tr').first(), 'MANY_160');
   assert.equal((await fetch(`${server.url}/streamz?sort=other`)).status, 400);
 });
+
+scenario('a list whose first request fails goes on refreshing', async () => {
+  const page = await open(server, 'server');
+  await see(page, 'monitoring');
+  await page.route('**/streamz?*', route => route.fulfill({ body: 'torn' }), { times: 1 });
+  await page.keyboard.press('4');
+  await page.getByRole('alert').waitFor();
+  await page.getByRole('heading', { name: /^\d+ streams?$/ }).waitFor();
+});

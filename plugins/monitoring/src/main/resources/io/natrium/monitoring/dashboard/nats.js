@@ -1,6 +1,7 @@
 // A client of the server: the NATS protocol over WebSocket, with the rights of whoever signs in.
 
 import { parse } from './json.js';
+import { read } from './server.js';
 import { sign } from './nkeys.js';
 
 const PATIENCE = 5000;
@@ -56,7 +57,7 @@ export class Client {
       client.close();
       throw error;
     });
-    const { data } = await client.request('$SYS.REQ.USER.INFO', '').then(m => m.json()).catch(() => ({}));
+    const { data } = await client.request('$SYS.REQ.USER.INFO', '').then(m => m.json()).catch(() => identityInConnz(client));
     client.accountId = data?.account || '$G';
     client.account = data?.account_name || client.accountId;
     client.user = data?.user_name || data?.user || '';
@@ -253,6 +254,12 @@ export class Client {
     if (!ack.stream) throw new Error(`A subscriber of ${subject} has answered in place of a stream, so the message may not be stored.`);
     return ack;
   }
+}
+
+/** For a user who may not ask who it is. */
+async function identityInConnz(client) {
+  const [own] = (await read('connz', { auth: true, cid: client.info.client_id })).connections;
+  return { data: own && { account: own.account, account_name: own.name_tag, user: own.authorized_user } };
 }
 
 function checked(message) {
