@@ -41,6 +41,7 @@
     <module>plugins/jetstream</module>
     <module>plugins/mqtt</module>
     <module>plugins/store-chronicle</module>
+    <module>plugins/shared/config</module>
     <module>plugins/shared/jwt-codec</module>
     <module>plugins/shared/link</module>
     <module>plugins/shared/log</module>
@@ -201,6 +202,11 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-jwt-codec</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-config</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -16,6 +16,10 @@
       <artifactId>natrium-spi</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-config</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.pf4j</groupId>
       <artifactId>pf4j</artifactId>
       <!-- only a plugins directory needs it -->

@@ -112,6 +112,11 @@
       </dependency>
       <dependency>
         <groupId>io.natrium</groupId>
+        <artifactId>natrium-config</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
         <artifactId>natrium-link</artifactId>
         <version>${project.version}</version>
       </dependency>

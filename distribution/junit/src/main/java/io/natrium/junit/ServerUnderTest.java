@@ -3,9 +3,11 @@ package io.natrium.junit;
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.NatsServer;
-import io.natrium.kernel.config.ConfigParser;
-import io.natrium.kernel.config.ConfigSource;
+import io.natrium.kernel.config.ConfigException;
 import io.natrium.kernel.config.Overlay;
+import io.natrium.shared.config.ConfigParser;
+import io.natrium.shared.config.ConfigSource;
+import io.natrium.shared.config.ConfigSyntaxException;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.tcp.TcpPlugin;
@@ -129,9 +131,17 @@ public final class ServerUnderTest implements AutoCloseable {
     return this;
   }
 
+  private static ConfigMap parse(String text) {
+    try {
+      return new ConfigParser(ConfigSource.system()).parseText(text);
+    } catch (ConfigSyntaxException broken) { // as the start of the server reports it
+      throw new ConfigException(broken.position(), broken.text(), broken.getCause());
+    }
+  }
+
   private Overlay overlay() {
     Overlay overlay = Overlay.none().text("host", LOOPBACK, "net").integer("port", port);
-    ConfigMap root = new ConfigParser(ConfigSource.system()).parseText(text());
+    ConfigMap root = parse(text());
     boolean configured = root.find("jetstream").isPresent();
     if (jetStream && !configured) {
       overlay = overlay.bool("jetstream", true);

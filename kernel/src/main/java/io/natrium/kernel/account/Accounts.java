@@ -1,5 +1,7 @@
 package io.natrium.kernel.account;
 
+import io.natrium.shared.config.account.AccountOptions;
+import io.natrium.shared.config.account.ImportCheck;
 import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.auth.Grant;

@@ -1,5 +1,6 @@
 package io.natrium.kernel.account;
 
+import io.natrium.shared.config.account.ServiceSubjects;
 import io.natrium.spi.account.AccountExport;
 import io.natrium.spi.account.AccountExport.Latency;
 import io.natrium.spi.account.AccountExport.ResponseType;

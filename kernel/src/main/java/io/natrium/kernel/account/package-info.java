@@ -1,5 +1,5 @@
 /**
- * Accounts: their subscriptions, specifications, mappings, imports and exports. Read here, applied
- * by the conductor, used by any thread. Knows no connection.
+ * Accounts: their subscriptions, specifications, mappings, imports and exports. Applied by the
+ * conductor, used by any thread. Knows no connection.
  */
 package io.natrium.kernel.account;

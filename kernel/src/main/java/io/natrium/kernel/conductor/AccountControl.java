@@ -3,9 +3,7 @@ package io.natrium.kernel.conductor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.account.Account;
-import io.natrium.kernel.account.AccountOptions;
 import io.natrium.kernel.account.Accounts;
-import io.natrium.kernel.account.AccountsSection;
 import io.natrium.kernel.account.Traffic;
 import io.natrium.kernel.auth.AuthCoordinator;
 import io.natrium.kernel.interest.SubscriptionIndex;
@@ -15,6 +13,8 @@ import io.natrium.kernel.session.Connections;
 import io.natrium.kernel.session.InterestWatch;
 import io.natrium.kernel.session.ServiceOffer;
 import io.natrium.kernel.session.Session;
+import io.natrium.shared.config.account.AccountOptions;
+import io.natrium.shared.config.account.AccountsSection;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.account.AccountSpec;

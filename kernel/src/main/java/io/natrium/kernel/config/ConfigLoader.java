@@ -1,5 +1,11 @@
 package io.natrium.kernel.config;
 
+import io.natrium.shared.config.ConfigDigest;
+import io.natrium.shared.config.ConfigParser;
+import io.natrium.shared.config.ConfigSyntaxException;
+import io.natrium.shared.config.EnvironmentValues;
+import io.natrium.shared.config.section.Reading;
+import io.natrium.shared.config.section.SectionRegistry;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problem;
@@ -98,10 +104,14 @@ public final class ConfigLoader {
   }
 
   private ConfigMap parse(ConfigOrigin origin, List<String> misread) {
-    if (origin instanceof ConfigOrigin.File file) {
-      return parser.parseFile(file.path(), misread);
+    try {
+      if (origin instanceof ConfigOrigin.File file) {
+        return parser.parseFile(file.path(), misread);
+      }
+      return parser.parseText(((ConfigOrigin.Text) origin).text(), misread);
+    } catch (ConfigSyntaxException broken) { // embedders catch the kernel's type
+      throw new ConfigException(broken.position(), broken.text(), broken.getCause());
     }
-    return parser.parseText(((ConfigOrigin.Text) origin).text(), misread);
   }
 
   /** A wrong encoding fails nothing by itself, but may be the cause of the errors. */

@@ -1,5 +1,6 @@
 package io.natrium.kernel.config;
 
+import io.natrium.shared.config.section.Reading;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.config.Problem;
 import java.util.List;

@@ -1,5 +1,9 @@
 package io.natrium.kernel.config;
 
+import io.natrium.shared.config.EnvironmentValues;
+import io.natrium.shared.config.section.KnownKeys;
+import io.natrium.shared.config.section.Reading;
+import io.natrium.shared.config.section.SectionRegistry;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.config.Problem;

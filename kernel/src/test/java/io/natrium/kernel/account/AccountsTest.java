@@ -3,6 +3,7 @@ package io.natrium.kernel.account;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import io.natrium.shared.config.account.AccountOptions;
 import io.natrium.spi.account.AccountExport;
 import io.natrium.spi.account.AccountExport.Access;
 import io.natrium.spi.account.AccountImport;

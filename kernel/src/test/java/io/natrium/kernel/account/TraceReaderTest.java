@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.natrium.kernel.config.ConfigLoader;
 import io.natrium.kernel.config.ConfigOrigin;
-import io.natrium.kernel.config.ConfigParser;
 import io.natrium.kernel.config.ConfigRejectedException;
-import io.natrium.kernel.config.ConfigSource;
 import io.natrium.kernel.config.Overlay;
-import io.natrium.kernel.config.SectionRegistry;
+import io.natrium.shared.config.ConfigParser;
+import io.natrium.shared.config.ConfigSource;
+import io.natrium.shared.config.account.AccountsSection;
+import io.natrium.shared.config.section.SectionRegistry;
 import io.natrium.spi.account.TraceDestination;
 import io.natrium.spi.config.Problem;
 import java.util.List;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.natrium.kernel.options.ServerOptionsSection;
+import io.natrium.shared.config.ConfigParser;
+import io.natrium.shared.config.section.SectionRegistry;
 import io.natrium.spi.config.ReloadPlan;
 import org.junit.jupiter.api.Test;
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.shared.config.ConfigParser;
 import io.natrium.spi.config.ConfigMap;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.options.ServerOptionsSection;
+import io.natrium.shared.config.ConfigParser;
+import io.natrium.shared.config.ConfigSource;
+import io.natrium.shared.config.ConfigSyntaxException;
+import io.natrium.shared.config.section.SectionRegistry;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.ReloadPlan;
 import java.io.IOException;
@@ -159,7 +163,7 @@ class ReferenceVerdictTest {
       try {
         return new String(Files.readAllBytes(folder().resolve(path)), StandardCharsets.UTF_8);
       } catch (IOException e) {
-        throw new ConfigException(
+        throw new ConfigSyntaxException(
             Position.none(), "open " + path + ": no such file or directory", e);
       }
     }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.shared.config.ConfigParser;
+import io.natrium.shared.config.section.SectionRegistry;
 import io.natrium.spi.config.ConfigSection;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.options.ServerOptionsSection;
+import io.natrium.shared.config.ConfigDigest;
+import io.natrium.shared.config.ConfigParser;
+import io.natrium.shared.config.ConfigSource;
+import io.natrium.shared.config.ConfigSyntaxException;
+import io.natrium.shared.config.section.SectionRegistry;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ReloadPlan;
 import java.nio.charset.Charset;
@@ -51,7 +56,7 @@ class SavedFilesTest {
   @ValueSource(strings = {"C:\\users", "\\u12", "\\ud83d", "\\udd11\\ud83d"})
   void refusesBrokenEscapes(String value) {
     String message =
-        assertThrows(ConfigException.class, () -> parser.parseText("a: \"" + value + '"'))
+        assertThrows(ConfigSyntaxException.class, () -> parser.parseText("a: \"" + value + '"'))
             .getMessage();
     assertTrue(message.contains("line 1") && message.contains("'\\u"), message);
   }

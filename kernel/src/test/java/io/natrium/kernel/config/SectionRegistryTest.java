@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.shared.config.ConfigParser;
+import io.natrium.shared.config.section.Reading;
+import io.natrium.shared.config.section.SectionRegistry;
 import io.natrium.spi.config.Problem;
 import io.natrium.spi.config.Problems;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.natrium.kernel.config;
 
+import io.natrium.shared.config.ConfigSource;
+import io.natrium.shared.config.ConfigSyntaxException;
 import io.natrium.spi.config.Position;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,7 +27,8 @@ final class TestSource implements ConfigSource {
   public String read(String path) {
     String text = files.get(path);
     if (text == null) {
-      throw new ConfigException(Position.none(), "open " + path + ": no such file or directory");
+      throw new ConfigSyntaxException(
+          Position.none(), "open " + path + ": no such file or directory");
     }
     return text;
   }

@@ -10,12 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.config.ConfigLoader;
 import io.natrium.kernel.config.ConfigOrigin;
-import io.natrium.kernel.config.ConfigParser;
 import io.natrium.kernel.config.ConfigRejectedException;
-import io.natrium.kernel.config.ConfigSource;
 import io.natrium.kernel.config.LoadedConfig;
 import io.natrium.kernel.config.Overlay;
-import io.natrium.kernel.config.SectionRegistry;
+import io.natrium.shared.config.ConfigParser;
+import io.natrium.shared.config.ConfigSource;
+import io.natrium.shared.config.section.SectionRegistry;
 import io.natrium.spi.config.Problem;
 import io.natrium.spi.config.ReloadPlan;
 import java.time.Duration;

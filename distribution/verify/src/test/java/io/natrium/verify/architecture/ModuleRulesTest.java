@@ -60,7 +60,7 @@ class ModuleRulesTest {
 
   static ArchRule kernelKnowsNoPlugin(Codebase code) {
     return noClasses()
-        .that(code.in("kernel", "spi"))
+        .that(code.in("kernel", "spi", "shared.config"))
         .should()
         .dependOnClassesThat(code.plugins())
         .because("the kernel meets plugins only through the SPI");
