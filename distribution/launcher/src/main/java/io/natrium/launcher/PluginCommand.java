@@ -1,8 +1,8 @@
 package io.natrium.launcher;
 
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
-import io.natrium.kernel.plugin.pf4j.PluginCatalog;
 import io.natrium.launcher.plugins.MonitoredServer;
+import io.natrium.launcher.plugins.PluginCatalog;
 import io.natrium.launcher.plugins.PluginChanges;
 import java.io.IOException;
 import java.io.PrintStream;

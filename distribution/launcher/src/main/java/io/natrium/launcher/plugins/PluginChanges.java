@@ -1,7 +1,6 @@
 package io.natrium.launcher.plugins;
 
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
-import io.natrium.kernel.plugin.pf4j.PluginCatalog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -55,6 +55,16 @@ public final class JarPluginSource implements PluginSource {
     return jars;
   }
 
+  /** The plugin that a jar says it holds; empty for none. */
+  public static String idOf(Path jar) {
+    return JarInspection.idOf(jar);
+  }
+
+  /** SHA-256 of a file in hexadecimal. */
+  public static String checksum(Path jar) throws IOException {
+    return JarInspection.checksum(jar);
+  }
+
   @Override
   public Found discover() {
     List<PluginUnit> units = new ArrayList<>();

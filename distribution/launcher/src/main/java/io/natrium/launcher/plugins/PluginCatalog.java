@@ -1,7 +1,9 @@
-package io.natrium.kernel.plugin.pf4j;
+package io.natrium.launcher.plugins;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.natrium.kernel.plugin.pf4j.Declared;
+import io.natrium.kernel.plugin.pf4j.JarPluginSource;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PluginUnit;
@@ -32,7 +34,7 @@ public final class PluginCatalog implements AutoCloseable {
 
   /** The plugin that a jar says it holds; empty for none. */
   public static String idOf(Path jar) {
-    return JarInspection.idOf(jar);
+    return JarPluginSource.idOf(jar);
   }
 
   /**
@@ -141,7 +143,7 @@ public final class PluginCatalog implements AutoCloseable {
 
     private void look(boolean verify) {
       try {
-        checksum = JarInspection.checksum(jar);
+        checksum = JarPluginSource.checksum(jar);
       } catch (IOException failure) {
         problems.add("it cannot be read: " + failure);
       }
