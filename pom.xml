@@ -32,6 +32,7 @@
   <modules>
     <module>spi</module>
     <module>kernel</module>
+    <module>plugins/system</module>
     <module>plugins/tcp</module>
     <module>plugins/websocket</module>
     <module>plugins/monitoring</module>
@@ -132,6 +133,11 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-kernel</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-system</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

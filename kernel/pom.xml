@@ -20,6 +20,12 @@
       <artifactId>natrium-config</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-system</artifactId>
+      <!-- found by ServiceLoader; the kernel is not compiled against it -->
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.pf4j</groupId>
       <artifactId>pf4j</artifactId>
       <!-- only a plugins directory needs it -->

@@ -42,6 +42,11 @@
       </dependency>
       <dependency>
         <groupId>io.natrium</groupId>
+        <artifactId>natrium-system</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
         <artifactId>natrium-launcher</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -95,6 +95,8 @@
       <includes>
         <include>io.natrium:natrium-launcher</include>
         <include>org.pf4j:pf4j</include>
+        <!-- For the system plugin. Maven reaches it through other plugins first. -->
+        <include>io.natrium:natrium-s2</include>
       </includes>
       <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}${dashClassifier?}.${artifact.extension}</outputFileNameMapping>
     </dependencySet>

@@ -2,10 +2,12 @@ package io.natrium.kernel.account;
 
 import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.spi.link.LinkRole;
+import io.natrium.spi.system.TrafficSnapshot;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.ToLongFunction;
 
 /**
  * Counts the messages of clients, for the server or for the former connections of an account. Links
@@ -29,20 +31,18 @@ public final class Traffic implements LinkReceiver.Meter {
     return known != null ? known : links.computeIfAbsent(kind, first -> new Traffic());
   }
 
-  /** One count of links of a kind. */
-  public long over(LinkRole role, ToLongFunction<Traffic> count) {
-    Traffic counted = links.get(role);
-    return counted == null ? 0 : count.applyAsLong(counted);
-  }
-
-  /** One count of clients and links together. */
-  public long total(ToLongFunction<Traffic> count) {
-    return count.applyAsLong(this) + ofLinks(count);
-  }
-
-  /** One count of all links. */
-  public long ofLinks(ToLongFunction<Traffic> count) {
-    return links.values().stream().mapToLong(count).sum();
+  public TrafficSnapshot snapshot() {
+    Map<LinkRole, TrafficSnapshot> ofLinks = new EnumMap<>(LinkRole.class);
+    links.forEach((role, counts) -> ofLinks.put(role, counts.snapshot()));
+    return new TrafficSnapshot(
+        messagesIn.sum(),
+        bytesIn.sum(),
+        messagesOut.sum(),
+        bytesOut.sum(),
+        stalls.sum(),
+        slowConsumers.sum(),
+        staleConnections.sum(),
+        Collections.unmodifiableMap(ofLinks));
   }
 
   public void received(long messages, long bytes) {
@@ -66,33 +66,5 @@ public final class Traffic implements LinkReceiver.Meter {
 
   public void stale() {
     staleConnections.increment();
-  }
-
-  public long messagesIn() {
-    return messagesIn.sum();
-  }
-
-  public long bytesIn() {
-    return bytesIn.sum();
-  }
-
-  public long messagesOut() {
-    return messagesOut.sum();
-  }
-
-  public long bytesOut() {
-    return bytesOut.sum();
-  }
-
-  public long stalls() {
-    return stalls.sum();
-  }
-
-  public long slowConsumers() {
-    return slowConsumers.sum();
-  }
-
-  public long staleConnections() {
-    return staleConnections.sum();
   }
 }

@@ -18,19 +18,17 @@ import io.natrium.kernel.inproc.InProcessTransport;
 import io.natrium.kernel.intercept.InterceptorRegistry;
 import io.natrium.kernel.link.Advertisements;
 import io.natrium.kernel.link.ServerLinks;
-import io.natrium.kernel.monitor.HealthDocument;
-import io.natrium.kernel.monitor.MonitorRegistry;
-import io.natrium.kernel.monitor.ServerFacts;
-import io.natrium.kernel.monitor.ServerHeader;
 import io.natrium.kernel.options.ListenerOptions;
 import io.natrium.kernel.options.ServerOptions;
 import io.natrium.kernel.outbound.BlockPool;
 import io.natrium.kernel.plugin.PluginHandle;
 import io.natrium.kernel.plugin.PluginState;
+import io.natrium.kernel.plugin.classpath.BuiltinSource;
 import io.natrium.kernel.plugin.context.KernelServices;
 import io.natrium.kernel.plugin.context.ProtocolRegistry;
+import io.natrium.kernel.plugin.lifecycle.HostControl;
 import io.natrium.kernel.plugin.lifecycle.PluginHost;
-import io.natrium.kernel.plugin.operations.PluginsDocument;
+import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.protocol.ClientProtocol;
 import io.natrium.kernel.route.LoopContexts;
 import io.natrium.kernel.session.Connections;
@@ -38,6 +36,8 @@ import io.natrium.kernel.session.InputBudget;
 import io.natrium.kernel.session.PendingLogins;
 import io.natrium.kernel.session.ServerSessions;
 import io.natrium.kernel.session.SessionEnvironment;
+import io.natrium.kernel.session.SessionEvents;
+import io.natrium.kernel.system.MonitorRegistry;
 import io.natrium.kernel.transport.TransportRegistry;
 import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.account.ConfiguredUsers;
@@ -54,13 +54,13 @@ import io.natrium.spi.plugin.ServerKeys;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.InternalClient;
-import io.natrium.spi.transport.PeerInfo;
+import io.natrium.spi.system.SystemPort;
+import io.natrium.spi.system.TrafficSnapshot;
 import io.natrium.spi.transport.TlsPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -85,7 +85,6 @@ public final class Conductor {
   /** For plugins that have to write data to a disk. */
   private static final Duration SERVICES_GRACE = Duration.ofSeconds(10);
 
-  private static final PeerInfo ANYBODY = new PeerInfo("tcp", "", 0, Map.of());
   private static final Duration CLOSED_WITHIN = Duration.ofMinutes(1);
 
   private final KeyPairs keys = new KeyPairs(); // first: what a start waits for longest
@@ -103,11 +102,10 @@ public final class Conductor {
   private final InterceptorRegistry interceptors = new InterceptorRegistry(accounts);
   private final AccountControl accountControl =
       new AccountControl(accounts, auth, connections, traffic, thread::execute);
-  private final SystemAccess system = new SystemAccess(accounts, connections, traffic);
   private final BlockPool blocks;
   private final LoopContexts loops = new LoopContexts(traffic);
   private final PluginHost plugins;
-  private final PluginAccess pluginAccess;
+  private final KernelPort system;
   private final Advertisements advertisements = new Advertisements(this::advertise);
   private final CurrentOptions current = new CurrentOptions(keys, advertisements::current);
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -117,7 +115,6 @@ public final class Conductor {
   private final ServerLinks links;
   private final InProcessTransport inProcess;
 
-  private ServerHeader header; // once it is identified
   private volatile Instant configured = Instant.now();
   private volatile LifecycleListener lifecycle = new LifecycleListener() {};
   private volatile ServerState state = ServerState.NEW;
@@ -147,7 +144,7 @@ public final class Conductor {
             traffic,
             loops,
             () -> current.identity().name(),
-            system::events);
+            this::events);
     this.protocol = new ClientProtocol(environment, current::info);
     this.listener = new ClientListener(transports, protocol, connections, thread);
     pendingLogins.observe(listener::pause);
@@ -156,8 +153,14 @@ public final class Conductor {
         new ServerLinks(
             environment, thread.executor(), advertisements, () -> current.identity().id());
     this.inProcess = new InProcessTransport(protocol);
-    this.plugins = new PluginHost(configuration, setup.sources());
-    this.pluginAccess = new PluginAccess(plugins, setup.sources(), setup.watchingPlugins());
+    List<PluginSource> sources = new ArrayList<>(setup.sources());
+    sources.add(new BuiltinSource(id -> plugins().plugin(id).isPresent()));
+    this.plugins = new PluginHost(configuration, sources);
+    this.system =
+        new KernelPort(
+            new LiveServer(this, current, configuration, advertisements, environment, listener),
+            monitoring,
+            new HostControl(plugins, setup.directories(), setup.watchingPlugins()));
     protocols.register(protocol);
     plugins.offer(ConfiguredUsers.class, accountControl);
     plugins.offer(AccountChanges.class, accountControl);
@@ -169,7 +172,13 @@ public final class Conductor {
     plugins.offer(TlsPolicy.class, () -> current.options().listener().allowNonTls());
     plugins.offer(ServerProfile.class, new Profile(current, configuration, setup.listening()));
     plugins.offer(ServerControl.class, this::end);
-    plugins.offer(SystemEvents.class, system::tell);
+    plugins.offer(SystemPort.class, system);
+    plugins.offer(
+        SystemEvents.class, (about, type, fields) -> system.observer().event(about, type, fields));
+  }
+
+  private SessionEvents events() {
+    return system.events();
   }
 
   private Optional<String> faultOf(String plugin) {
@@ -271,7 +280,7 @@ public final class Conductor {
         reportOpenness();
       }
       current.listensAt(listener.port());
-      pluginAccess.open(header, sessions.system());
+      system.observer().opening();
       protocol.open(true);
       state = ServerState.RUNNING;
       plugins.offerReady();
@@ -308,20 +317,8 @@ public final class Conductor {
   }
 
   private void startPlugins() {
-    monitoring.provide(
-        "HEALTHZ", new HealthDocument(() -> state == ServerState.RUNNING, monitoring)::write);
-    PluginsDocument ofPlugins = new PluginsDocument(plugins);
-    monitoring.provide("PLUGINZ", ofPlugins::write);
-    monitoring.health("plugins", ofPlugins);
     accountControl.watchReplies(thread);
     new MemoryUpkeep(blocks, loops, accounts, thread).begin();
-    header =
-        new ServerHeader(
-            current.identity(),
-            current.options().listener().host(),
-            current::options,
-            advertisements::current);
-    system.open(sessions, header, this::facts, monitoring, this::reload, thread);
     KernelServices services =
         new KernelServices(
             current.identity(),
@@ -335,6 +332,10 @@ public final class Conductor {
             monitoring,
             new LeavingSessions(connections));
     refuseFailed(plugins.startAll(services));
+    if (!system.isObserved()) {
+      LOG.warn(
+          "The jar natrium-system is missing: no $SYS services, monitoring or plugin requests");
+    }
   }
 
   private static void refuseFailed(List<PluginHandle> all) {
@@ -344,16 +345,6 @@ public final class Conductor {
             "plugin " + plugin.id() + " does not start: " + plugin.reason());
       }
     }
-  }
-
-  private ServerFacts facts() {
-    return new ServerFacts(
-        auth.required(),
-        auth.timeout(ANYBODY).orElseGet(() -> current.limits().authTimeout()),
-        listener.port(),
-        current.info().connectUrls(),
-        configuration.current().digest(),
-        configured);
   }
 
   private void end(String reason) {
@@ -466,7 +457,7 @@ public final class Conductor {
           }
           state = ServerState.LAME_DUCK;
           LOG.info("Entering lame duck mode, stop accepting new clients");
-          system.tellLameDuck();
+          system.observer().lameDuck();
           listener.close();
           protocol.open(false);
           plugins.drainAll(DrainReason.LAME_DUCK, Duration.ZERO);
@@ -490,12 +481,7 @@ public final class Conductor {
     if (!thread.isEnding()) {
       thread.finish(this::shutDown, CLOSED_WITHIN);
     }
-    awaitEnd();
-  }
-
-  private void awaitEnd() {
     thread.awaitEnd();
-    system.awaitEnd();
   }
 
   private void shutDown() {
@@ -507,7 +493,6 @@ public final class Conductor {
     if (wasServing) {
       LOG.info("Initiating Shutdown...");
     }
-    pluginAccess.close();
     listener.close();
     protocol.open(false);
     system.close();
@@ -535,13 +520,17 @@ public final class Conductor {
 
   public void awaitClosed() throws InterruptedException {
     closed.await();
-    awaitEnd();
+    thread.awaitEnd();
   }
 
   // ---- snapshots
 
   public ServerState state() {
     return state;
+  }
+
+  Instant configured() {
+    return configured;
   }
 
   public ServerOptions options() {
@@ -567,17 +556,18 @@ public final class Conductor {
   }
 
   public ServerStatistics statistics() {
+    TrafficSnapshot counted = traffic.snapshot();
     return new ServerStatistics(
         connections.count(),
         connections.total(),
         connections.slowConsumers(),
         connections.staleConnections(),
         accounts.subscriptions(),
-        traffic.total(Traffic::messagesIn),
-        traffic.total(Traffic::bytesIn),
-        traffic.total(Traffic::messagesOut),
-        traffic.total(Traffic::bytesOut),
-        traffic.stalls(),
+        counted.total(TrafficSnapshot::messagesIn),
+        counted.total(TrafficSnapshot::bytesIn),
+        counted.total(TrafficSnapshot::messagesOut),
+        counted.total(TrafficSnapshot::bytesOut),
+        counted.stalls(),
         blocks.lent());
   }
 

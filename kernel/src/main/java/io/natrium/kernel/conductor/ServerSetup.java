@@ -4,6 +4,7 @@ import io.natrium.kernel.config.ConfigOrigin;
 import io.natrium.kernel.config.Overlay;
 import io.natrium.kernel.options.ServerOptions;
 import io.natrium.kernel.plugin.source.PluginSource;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,5 +27,9 @@ public record ServerSetup(
 
   public ServerSetup {
     sources = List.copyOf(sources);
+  }
+
+  List<Path> directories() {
+    return sources.stream().flatMap(source -> source.directory().stream()).toList();
   }
 }

@@ -3,13 +3,13 @@ package io.natrium.kernel.session;
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.MatchCache;
 import io.natrium.kernel.route.LoopContext;
-import io.natrium.kernel.session.ConnectionSnapshot.Counts;
 import io.natrium.spi.Registration;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.Refusal;
 import io.natrium.spi.session.CloseReason;
+import io.natrium.spi.system.ConnectionSnapshot.Counts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -65,7 +65,7 @@ public final class AccountBinding {
       account = granted;
       granted.connections(leafNode).incrementAndGet();
       environment.connections().joined(session, granted);
-      joined = Counts.of(session);
+      joined = Snapshots.counts(session);
       environment.events().moved(granted);
       cache = context.cache(granted);
     }
@@ -219,7 +219,8 @@ public final class AccountBinding {
       subscriptions.clear();
       former.connections(session.isLeafNode()).decrementAndGet();
       environment.connections().left(session, former);
-      Counts now = session.isLeafNode() ? joined : Counts.of(session); // its link counts for it
+      Counts now =
+          session.isLeafNode() ? joined : Snapshots.counts(session); // its link counts for it
       former
           .past()
           .received(now.messagesIn() - joined.messagesIn(), now.bytesIn() - joined.bytesIn());

@@ -204,7 +204,7 @@ public final class Authorization {
     if (detailed) {
       json.name("kind")
           .value(session.kind())
-          .optional("client_type", session.isLeafNode() ? "" : ConnectionSnapshot.typeOf(session));
+          .optional("client_type", session.isLeafNode() ? "" : Snapshots.typeOf(session));
     }
     return json.endObject().text();
   }

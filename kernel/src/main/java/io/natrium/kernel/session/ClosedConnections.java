@@ -1,7 +1,8 @@
 package io.natrium.kernel.session;
 
-import io.natrium.kernel.session.ConnectionSnapshot.Subscribed;
 import io.natrium.spi.auth.ClientDescription;
+import io.natrium.spi.system.ConnectionSnapshot;
+import io.natrium.spi.system.ConnectionSnapshot.Subscribed;
 import java.util.ArrayDeque;
 import java.util.List;
 

@@ -549,7 +549,7 @@ public final class Session implements SubscriptionOwner, Publisher {
   private void end(CloseReason otherwise, Runnable freeing) {
     closing.compareAndSet(null, otherwise);
     CloseReason reason = closing.get();
-    environment.connections().closed().add(ConnectionSnapshot.last(this, reason));
+    environment.connections().closed().add(Snapshots.last(this, reason));
     input.end();
     binding.end(reason);
     freeing.run();

@@ -7,21 +7,18 @@ import io.natrium.spi.session.CloseReason;
 /** Observes connections. Thread: their loops; must not block. */
 public interface SessionEvents {
 
-  /** Ignores all events. */
-  SessionEvents NONE = new SessionEvents() {};
-
   /** A client has authenticated with its first CONNECT. */
-  default void connected(Session session) {}
+  void connected(Session session);
 
   /** A client failed to authenticate, at its CONNECT or later. */
-  default void refused(Session session, AuthError error) {}
+  void refused(Session session, AuthError error);
 
   /** An account has one connection more or less. */
-  default void moved(Account account) {}
+  void moved(Account account);
 
   /** A connection has closed; its account is null if the client never authenticated. */
-  default void disconnected(Session session, CloseReason reason) {}
+  void disconnected(Session session, CloseReason reason);
 
   /** The trace of a message is complete; the callee owns it from here on. */
-  default void traced(MessageTrace trace) {}
+  void traced(MessageTrace trace);
 }

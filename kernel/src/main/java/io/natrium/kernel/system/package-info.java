@@ -1,4 +1,5 @@
 /**
- * Services and events of the system account. They run on threads of the server, never on a loop.
+ * The kernel's side of {@code io.natrium.spi.system}: views of sessions and accounts, their events,
+ * and the registry of monitoring documents. Writes no document.
  */
 package io.natrium.kernel.system;

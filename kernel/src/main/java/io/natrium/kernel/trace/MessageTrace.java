@@ -2,6 +2,7 @@ package io.natrium.kernel.trace;
 
 import io.natrium.spi.intercept.TraceObserver;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.system.CompletedTrace;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
  * The trace of one message through this server. Owned by the publisher's loop until it is handed
  * over, and by the thread that publishes it from then on.
  */
-public final class MessageTrace {
+public final class MessageTrace implements CompletedTrace {
 
   /** A message to more receivers than that would make a document nobody can take. */
   private static final int MOST_EVENTS = 1 << 14;
@@ -67,11 +68,12 @@ public final class MessageTrace {
     }
   }
 
-  /** The account in which the document is published. */
+  @Override
   public String account() {
     return account;
   }
 
+  @Override
   public String destination() {
     return destination;
   }
@@ -100,8 +102,9 @@ public final class MessageTrace {
     return request.only();
   }
 
-  public ContentEncoding encoding() {
-    return request.encoding();
+  @Override
+  public String acceptEncoding() {
+    return request.acceptEncoding();
   }
 
   /** Adds an error to the first event: the message is not routed. */
@@ -174,7 +177,7 @@ public final class MessageTrace {
     add("co", out -> out.name("reply").value(reply));
   }
 
-  /** Writes the document; {@code server} writes the field of that name. */
+  @Override
   public void write(JsonOut out, Consumer<JsonOut> server) {
     out.beginObject();
     server.accept(out);

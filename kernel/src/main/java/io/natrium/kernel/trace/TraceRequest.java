@@ -168,7 +168,7 @@ public final class TraceRequest {
     return first(HOP);
   }
 
-  public ContentEncoding encoding() {
-    return ContentEncoding.accepted(first(ENCODING));
+  public String acceptEncoding() {
+    return first(ENCODING);
   }
 }

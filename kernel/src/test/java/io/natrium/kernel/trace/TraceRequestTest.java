@@ -48,7 +48,7 @@ class TraceRequestTest {
             "Nats-Trace-Dest:  a.b \t\r\nlower: x\r\nOther: 1\r\nOther: 2\r\nempty:\r\n"
                 + "Accept-Encoding: gzip\r\nNats-Trace-Hop: 1.2\r\n");
     assertEquals("a.b", request.destination());
-    assertEquals(ContentEncoding.GZIP, request.encoding());
+    assertEquals("gzip", request.acceptEncoding());
     assertFalse(request.external());
     assertFalse(request.only());
     assertEquals(

@@ -30,7 +30,7 @@ class KernelLayerRulesTest {
       List.of(
           List.of("conductor"),
           List.of("plugin"),
-          List.of("protocol", "inproc", "link", "monitor", "system"),
+          List.of("protocol", "inproc", "link", "system"),
           List.of("session"),
           List.of("service"),
           List.of("route", "auth"),
@@ -46,7 +46,7 @@ class KernelLayerRulesTest {
    * The packages of the plugin host, each of which knows those below it; the root is known by all.
    */
   private static final List<String> PLUGIN_HOST =
-      List.of("operations", "lifecycle", "context", "execution", "source", "");
+      List.of("lifecycle", "context", "execution", "source", "");
 
   /** Ways to find plugins, which know what a source is, and which the host does not know. */
   private static final List<String> PLUGIN_SOURCES = List.of("classpath", "pf4j");

@@ -20,12 +20,19 @@ import java.util.regex.Pattern;
 @AnalyzeClasses(packages = "io.natrium", importOptions = ShippedCode.class)
 class ShippedPluginsTest {
 
+  private static final String BUILTIN =
+      "src/main/resources/META-INF/services/io.natrium.spi.plugin.BuiltinPlugin";
   private static final Pattern PLUGIN_CLASS = Pattern.compile("<Plugin-Class>([\\w.]+)<");
 
   @ArchTest
   void shouldImportEveryPlugin(JavaClasses imported) throws IOException {
     Set<String> shipped = new TreeSet<>();
     for (Path pom : Repository.files("**/plugins/*/pom.xml", "plugins")) {
+      Path builtin = pom.resolveSibling(BUILTIN);
+      if (Files.exists(builtin)) {
+        shipped.addAll(Files.readAllLines(builtin));
+        continue;
+      }
       Matcher named = PLUGIN_CLASS.matcher(Files.readString(pom));
       assertTrue(named.find(), pom + " names no plugin class");
       shipped.add(named.group(1));

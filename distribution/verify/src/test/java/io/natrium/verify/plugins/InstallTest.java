@@ -8,11 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginState;
-import io.natrium.kernel.plugin.operations.PluginDirectoryWatcher;
+import io.natrium.kernel.plugin.lifecycle.HostControl;
 import io.natrium.kernel.plugin.pf4j.JarSigners;
 import io.natrium.launcher.plugins.MonitoredServer;
 import io.natrium.launcher.plugins.PluginChanges;
 import io.natrium.monitoring.MonitoringPlugin;
+import io.natrium.system.operations.PluginDirectoryWatcher;
 import io.natrium.verify.client.EmbeddedServer;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -77,10 +78,10 @@ class InstallTest {
         var watcher =
             new PluginDirectoryWatcher(
                 plugins,
-                server.server().pluginHost(),
+                new HostControl(server.server().pluginHost(), List.of(plugins), true),
                 Duration.ofMillis(10),
                 Duration.ofSeconds(5))) {
-      watcher.start();
+      watcher.start(Thread::new);
       assertTrue(changes(server).install(write(SourceJar.of("a", ""))).endsWith("as active"));
       var started = server.server().pluginHost().plugin("a").orElseThrow().startedAt();
       assertTrue(changes(server).reload("a").endsWith("as active"));

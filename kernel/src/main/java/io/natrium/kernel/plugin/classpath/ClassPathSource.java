@@ -3,6 +3,7 @@ package io.natrium.kernel.plugin.classpath;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.kernel.plugin.source.PluginUnit;
+import io.natrium.spi.plugin.BuiltinPlugin;
 import io.natrium.spi.plugin.ServerPlugin;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -110,6 +111,11 @@ public final class ClassPathSource implements PluginSource {
     @Override
     public boolean unloadable() {
       return false;
+    }
+
+    @Override
+    public boolean isBuiltin() {
+      return plugin instanceof BuiltinPlugin;
     }
 
     @Override

@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
 final class HotOperations {
 
   private static final Logger LOG = LoggerFactory.getLogger(HotOperations.class);
+  private static final String BUILTIN =
+      "it is built into the server, and runs until the server stops";
 
   private final PluginTable table;
   private final PluginPhases phases;
@@ -109,6 +111,9 @@ final class HotOperations {
       return refused(id, "there is no plugin " + id);
     }
     HostedPlugin plugin = known.get();
+    if (plugin.unit().isBuiltin()) {
+      return refused(id, BUILTIN);
+    }
     plugin.dismiss();
     if (plugin.isAskedForByKeys()) {
       missed.add(id);
@@ -129,6 +134,9 @@ final class HotOperations {
       return refused(id, "there is no plugin " + id);
     }
     HostedPlugin old = known.get();
+    if (old.unit().isBuiltin()) {
+      return refused(id, BUILTIN);
+    }
     PluginUnit unit = null;
     if (old.unit().jar().isPresent()) {
       try {
@@ -230,6 +238,9 @@ final class HotOperations {
       return refused(id, "there is no plugin " + id);
     }
     HostedPlugin plugin = known.get();
+    if (plugin.unit().isBuiltin()) {
+      return refused(id, BUILTIN);
+    }
     Set<HostedPlugin> affected = table.affectedBy(plugin);
     plugin.fail(why);
     phases.drain(one -> one != plugin && affected.contains(one), DrainReason.UNLOAD, Duration.ZERO);

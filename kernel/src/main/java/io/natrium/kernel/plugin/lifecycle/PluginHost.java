@@ -344,18 +344,21 @@ public final class PluginHost implements AutoCloseable {
     return PluginResult.refused(id, "the server is not running");
   }
 
-  /** Runs a step with the turn, and gives the plugins as it leaves them. */
+  /** Runs a step with the turn, and gives the plugins as it leaves them, built-in ones too. */
   private List<PluginHandle> phase(Runnable step) {
     return turn.take(
         () -> {
           step.run();
-          return plugins();
+          return table.all().stream().map(HostedPlugin::handle).toList();
         });
   }
 
-  /** All plugins as they are now, in the order in which they were found. */
+  /** The plugins as they are now, in the order in which they were found; not the built-in ones. */
   public List<PluginHandle> plugins() {
-    return table.all().stream().map(HostedPlugin::handle).toList();
+    return table.all().stream()
+        .filter(plugin -> !plugin.unit().isBuiltin())
+        .map(HostedPlugin::handle)
+        .toList();
   }
 
   /** A plugin as it is now. */

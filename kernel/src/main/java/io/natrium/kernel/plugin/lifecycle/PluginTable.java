@@ -8,6 +8,7 @@ import io.natrium.kernel.plugin.source.PluginManifest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -94,10 +95,12 @@ final class PluginTable {
     return running;
   }
 
-  /** Orders all plugins that have not failed. */
+  /** Orders all plugins that have not failed, the built-in ones first. */
   StartOrder.Plan plan() {
     Map<String, List<Need>> needs = new LinkedHashMap<>();
-    for (HostedPlugin plugin : all()) {
+    List<HostedPlugin> ordered = new ArrayList<>(all());
+    ordered.sort(Comparator.comparing(plugin -> !plugin.unit().isBuiltin()));
+    for (HostedPlugin plugin : ordered) {
       if (!plugin.is(PluginState.FAILED)) {
         needs.put(plugin.id(), needsOf(plugin));
       }

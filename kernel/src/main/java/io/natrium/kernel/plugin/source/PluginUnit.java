@@ -42,6 +42,11 @@ public interface PluginUnit {
    */
   boolean unloadable();
 
+  /** Whether it is a part of every server, which starts first and stays until the end. */
+  default boolean isBuiltin() {
+    return false;
+  }
+
   /** Makes the entry object. Runs code of the plugin, so on its control thread only. */
   ServerPlugin create() throws Exception;
 

@@ -1,0 +1,31 @@
+package io.natrium.system;
+
+import io.natrium.spi.plugin.BuiltinPlugin;
+import io.natrium.spi.plugin.Declaration;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.system.SystemPort;
+
+/**
+ * Serves the system account: monitoring documents, {@code $SYS} requests and events, the documents
+ * of traces, and operations on plugins. Owned by its control thread.
+ */
+public final class SystemPlugin implements BuiltinPlugin {
+
+  @Override
+  public String id() {
+    return "system";
+  }
+
+  @Override
+  public void declare(Declaration declaration) {
+    declaration.uses(SystemPort.class, true);
+  }
+
+  /** The kernel's service is there from the start and stays, so the listener runs once, at once. */
+  @Override
+  public void start(PluginContext context) {
+    context.whenAvailable(
+        SystemPort.class,
+        offered -> offered.ifPresent(port -> port.observe(new SystemAccount(port, context))));
+  }
+}

@@ -1,0 +1,63 @@
+package io.natrium.system.operations;
+
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.HealthCheck;
+import io.natrium.spi.monitor.MonitorRequest;
+import io.natrium.spi.system.PluginControl;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** Which plugins there are and how they do ({@code PLUGINZ}). Thread: any. */
+public record PluginsDocument(PluginControl host) implements HealthCheck {
+
+  /** One that failed is a problem, unless JetStream alone is asked for. */
+  @Override
+  public Optional<Problem> problem(MonitorRequest request) {
+    if (request.flag("js-enabled-only") || request.flag("js-server-only")) {
+      return Optional.empty();
+    }
+    return host.plugins().stream()
+        .filter(PluginControl.Status::failed)
+        .findFirst()
+        .map(plugin -> new Problem(plugin.id() + " failed: " + plugin.reason()))
+        .map(problem -> problem.remedy("mend what it says and reload the plugin"));
+  }
+
+  public void write(MonitorRequest request, JsonOut out) {
+    write(out);
+  }
+
+  void write(JsonOut out) {
+    out.beginObject().name("plugins").beginArray();
+    host.plugins().stream()
+        .sorted(Comparator.comparing(PluginControl.Status::id))
+        .forEach(plugin -> write(plugin, host.checksum(plugin.id()), out));
+    out.endArray().name("refused").beginArray();
+    host.refused().forEach(refusal -> write(refusal, out));
+    out.endArray().name("uncollected").value(host.uncollected());
+    out.name("refused_messages").value(host.refusedMessages()).endObject();
+  }
+
+  private static void write(PluginControl.Status plugin, Optional<String> checksum, JsonOut out) {
+    out.beginObject().name("id").value(plugin.id());
+    out.name("version").value(plugin.version());
+    out.name("source").value(plugin.source());
+    checksum.ifPresent(sum -> out.name("sha256").value(sum));
+    out.name("state").value(plugin.state());
+    out.optional("reason", plugin.reason());
+    out.name("calls").value(plugin.calls());
+    out.name("errors").value(plugin.errors());
+    out.name("time").value(plugin.timeSpent().toNanos());
+    out.name("p99").value(plugin.p99().toNanos());
+    out.name("longest").value(plugin.longest().toNanos());
+    out.name("loop_holds").value(plugin.loopHolds());
+    plugin.startedAt().ifPresent(at -> out.name("started").value(at.toString()));
+    out.endObject();
+  }
+
+  private static void write(PluginControl.Refused refusal, JsonOut out) {
+    out.beginObject().name("id").value(refusal.id());
+    out.name("source").value(refusal.source());
+    out.name("reason").value(refusal.reason()).endObject();
+  }
+}

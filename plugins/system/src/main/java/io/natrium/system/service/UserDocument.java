@@ -1,0 +1,54 @@
+package io.natrium.system.service;
+
+import io.natrium.spi.auth.Grant;
+import io.natrium.spi.auth.Permissions;
+import io.natrium.spi.auth.SubjectRules;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.system.ConnectionSnapshot;
+import io.natrium.spi.system.ConnectionView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Tells users who they are ({@code $SYS.REQ.USER.INFO}). Thread: any but a loop. */
+final class UserDocument {
+
+  private UserDocument() {}
+
+  static void write(JsonOut out, ConnectionView session) {
+    Grant grant = session.grant();
+    ConnectionSnapshot user = session.snapshot();
+    out.beginObject();
+    out.name("user").value(user.user());
+    out.name("account").value(user.account());
+    out.name("account_name").value(user.accountLabel());
+    out.optional("user_name", grant.token().name());
+    grant.permissions().ifPresent(permissions -> permissions(out, permissions));
+    if (grant.expires().isPresent()) {
+      Duration left = Duration.between(Instant.now(), grant.expires().get());
+      out.name("expires").value(Math.max(0, TimeUnit.NANOSECONDS.convert(left)));
+    }
+    out.endObject();
+  }
+
+  private static void permissions(JsonOut out, Permissions permissions) {
+    out.name("permissions").beginObject();
+    permissions.publish().ifPresent(rules -> rules(out, "publish", rules));
+    permissions.subscribe().ifPresent(rules -> rules(out, "subscribe", rules));
+    permissions
+        .responses()
+        .ifPresent(
+            rule -> {
+              out.name("responses").beginObject().name("max").value(rule.max());
+              out.name("ttl").value(rule.within().toNanos()).endObject();
+            });
+    out.endObject();
+  }
+
+  private static void rules(JsonOut out, String name, SubjectRules rules) {
+    out.name(name).beginObject();
+    out.optional("allow", rules.allow().orElse(List.of()));
+    out.optional("deny", rules.deny()).endObject();
+  }
+}

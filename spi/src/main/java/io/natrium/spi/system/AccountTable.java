@@ -1,0 +1,30 @@
+package io.natrium.spi.system;
+
+import io.natrium.spi.DoNotImplement;
+import io.natrium.spi.Preview;
+import java.util.List;
+import java.util.Optional;
+
+/** The accounts of a server. Thread: any. */
+@Preview
+@DoNotImplement
+public interface AccountTable {
+
+  /** All that are loaded. */
+  List<AccountView> all();
+
+  /** One that is loaded. */
+  Optional<AccountView> byName(String name);
+
+  /** The default account. */
+  AccountView global();
+
+  /** The account of the server's own clients, which exists even without {@link #hasSystem}. */
+  AccountView system();
+
+  /** False with {@code no_system_account}. */
+  boolean hasSystem();
+
+  /** How many subscriptions all accounts have. */
+  long subscriptions();
+}

@@ -1,0 +1,15 @@
+package io.natrium.spi.system;
+
+import io.natrium.spi.Preview;
+import io.natrium.spi.auth.AuthDecision;
+import io.natrium.spi.auth.ClientDescription;
+import io.natrium.spi.session.CloseReason;
+
+/**
+ * A failed authentication.
+ *
+ * @param user the name that the client gave
+ */
+@Preview
+public record LoginFailure(
+    ClientDescription client, String user, AuthDecision.Deny verdict, CloseReason reason) {}

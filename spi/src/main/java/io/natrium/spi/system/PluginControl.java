@@ -1,0 +1,90 @@
+package io.natrium.spi.system;
+
+import io.natrium.spi.DoNotImplement;
+import io.natrium.spi.Preview;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The plugins of a server. An operation returns at once, and completes when over. Thread: any. */
+@Preview
+@DoNotImplement
+public interface PluginControl {
+
+  /** All plugins as they are now. */
+  List<Status> plugins();
+
+  /** SHA-256 of the jar of a plugin, in hexadecimal. May read the file. */
+  Optional<String> checksum(String id);
+
+  /** What was not taken in and is still there. */
+  List<Refused> refused();
+
+  /** How many unloaded plugins left something behind that holds their classes. */
+  long uncollected();
+
+  /** Publishes that were refused because a plugin was away whose interceptor fails closed. */
+  long refusedMessages();
+
+  /** The plugins directories. */
+  List<Path> directories();
+
+  /** Whether changes in the directories are to be followed. */
+  boolean watchesDirectories();
+
+  /** Loads a plugin from a jar and starts it. */
+  CompletableFuture<Result> load(Path jar);
+
+  /** Drains, stops and unloads a plugin; those that cannot do without it stop first. */
+  CompletableFuture<Result> unload(String id, Duration grace);
+
+  /** Replaces a plugin by what its jar holds now. */
+  CompletableFuture<Result> reload(String id, Duration grace);
+
+  /**
+   * A plugin at one moment.
+   *
+   * @param source {@code class path} or the path of its jar
+   * @param state in lower case, such as {@code active}
+   * @param reason for the state, may be empty
+   * @param loopHolds how often it held an IO loop for too long
+   */
+  record Status(
+      String id,
+      String version,
+      String source,
+      String state,
+      boolean failed,
+      String reason,
+      long calls,
+      long errors,
+      Duration timeSpent,
+      Duration p99,
+      Duration longest,
+      long loopHolds,
+      Optional<Instant> startedAt) {}
+
+  /** A jar that was not taken in; the id is its file name if it has none. */
+  record Refused(String id, String source, String reason) {}
+
+  /**
+   * The end of an operation.
+   *
+   * @param reason empty if it is done
+   * @param affected other plugins that were stopped for it
+   */
+  record Result(String id, Outcome outcome, String reason, List<String> affected) {}
+
+  /** How an operation ended. */
+  enum Outcome {
+    /** As asked. */
+    DONE,
+    /** Nothing was changed. */
+    REFUSED,
+    /** It was carried out, but the plugin does not work. */
+    FAILED
+  }
+}
