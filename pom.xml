@@ -104,6 +104,7 @@
     <jnats.version>2.26.2</jnats.version>
     <spring-boot.version>4.2.0</spring-boot.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
 
     <!-- Quality gates; the profiles below choose newer versions for newer JDKs. -->

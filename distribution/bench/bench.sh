@@ -7,8 +7,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 if [ "${1:-}" = embedded ]; then
   exec "$here/with-server.sh" io.natrium.bench.Bench "$@"
 fi
-if [ ! -d "$here/target/classes" ]; then
+if [ ! -d "$here/target/classes" ] || [ ! -d "$here/target/lib" ]; then
   echo "bench.sh: build first: mvn -q compile -pl distribution/bench -am" >&2
   exit 69
 fi
-exec java -cp "$here/target/classes" io.natrium.bench.Bench "$@"
+exec java -cp "$here/target/classes:$here/target/lib/*" io.natrium.bench.Bench "$@"

@@ -1,28 +1,28 @@
 package io.natrium.bench.report;
 
+import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
-/**
- * JSON as maps, lists, strings, doubles, booleans and null: enough for our own results, which are
- * the only thing that is read.
- */
+/** JSON as maps, lists, strings, doubles, booleans and null, read and written by Jackson. */
 public final class Json {
 
-  private static final int DEEPEST = 32;
+  private static final JsonFactory FACTORY =
+      JsonFactory.builder().disable(JsonWriteFeature.ESCAPE_FORWARD_SLASHES).build();
 
-  private final String text;
-  private int at;
-  private int depth;
-
-  private Json(String text) {
-    this.text = text;
-  }
+  private Json() {}
 
   /**
    * Reads one value.
@@ -30,13 +30,17 @@ public final class Json {
    * @throws IllegalArgumentException if the text is not JSON
    */
   public static Object parse(String text) {
-    Json reader = new Json(text);
-    Object value = reader.value();
-    reader.skipBlanks();
-    if (reader.at < text.length()) {
-      throw reader.wrong("end of text");
+    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
+      if (parser.nextToken() != null) {
+        Object value = value(parser);
+        if (parser.nextToken() == null) {
+          return value;
+        }
+      }
+    } catch (JacksonException wrong) {
+      throw new IllegalArgumentException(wrong.getOriginalMessage() + " in " + text, wrong);
     }
-    return value;
+    throw new IllegalArgumentException("one JSON value expected in " + text);
   }
 
   /**
@@ -63,170 +67,60 @@ public final class Json {
     return object.get(name) instanceof Number number ? number.doubleValue() : 0;
   }
 
-  private IllegalArgumentException wrong(String expected) {
-    return new IllegalArgumentException(expected + " expected at " + at + " of " + text);
-  }
-
-  private void skipBlanks() {
-    while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
-      at++;
-    }
-  }
-
-  private boolean take(char character) {
-    skipBlanks();
-    if (at < text.length() && text.charAt(at) == character) {
-      at++;
-      return true;
-    }
-    return false;
-  }
-
-  private void expect(char character) {
-    if (!take(character)) {
-      throw wrong(Character.toString(character));
-    }
-  }
-
-  private Object value() {
-    if (++depth > DEEPEST) {
-      throw wrong("less depth");
-    }
-    try {
-      skipBlanks();
-      if (at >= text.length()) {
-        throw wrong("a value");
-      }
-      return switch (text.charAt(at)) {
-        case '{' -> members();
-        case '[' -> elements();
-        case '"' -> string();
-        default -> word();
-      };
-    } finally {
-      depth--;
-    }
-  }
-
-  private Map<String, Object> members() {
-    Map<String, Object> members = new LinkedHashMap<>();
-    expect('{');
-    if (take('}')) {
-      return members;
-    }
-    do {
-      skipBlanks();
-      String name = string();
-      expect(':');
-      members.put(name, value());
-    } while (take(','));
-    expect('}');
-    return members;
-  }
-
-  private List<Object> elements() {
-    List<Object> elements = new ArrayList<>();
-    expect('[');
-    if (take(']')) {
-      return elements;
-    }
-    do {
-      elements.add(value());
-    } while (take(','));
-    expect(']');
-    return elements;
-  }
-
-  private String string() {
-    expect('"');
-    StringBuilder result = new StringBuilder();
-    while (at < text.length()) {
-      char character = text.charAt(at++);
-      if (character == '"') {
-        return result.toString();
-      }
-      result.append(character == '\\' ? escaped() : character);
-    }
-    throw wrong("the end of a string");
-  }
-
-  private char escaped() {
-    if (at >= text.length()) {
-      throw wrong("an escape");
-    }
-    char character = text.charAt(at++);
-    switch (character) {
-      case 'n':
-        return '\n';
-      case 'r':
-        return '\r';
-      case 't':
-        return '\t';
-      case 'u':
-        if (at + 4 > text.length()) {
-          throw wrong("four digits");
-        }
-        at += 4;
-        return (char) Integer.parseInt(text.substring(at - 4, at), 16);
-      default:
-        return character;
-    }
-  }
-
-  private Object word() {
-    int start = at;
-    while (at < text.length() && ",]} \t\r\n".indexOf(text.charAt(at)) < 0) {
-      at++;
-    }
-    String word = text.substring(start, at);
-    return switch (word) {
-      case "true" -> Boolean.TRUE;
-      case "false" -> Boolean.FALSE;
-      case "null" -> null;
-      default -> number(word, start);
+  private static Object value(JsonParser parser) {
+    return switch (parser.currentToken()) {
+      case START_OBJECT -> members(parser);
+      case START_ARRAY -> elements(parser);
+      case VALUE_STRING -> parser.getString();
+      case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
+      case VALUE_NULL -> null;
+      default -> parser.getDoubleValue();
     };
   }
 
-  private Double number(String word, int start) {
-    try {
-      return Double.valueOf(word);
-    } catch (NumberFormatException notOne) {
-      at = start;
-      throw wrong("a value");
+  private static Map<String, Object> members(JsonParser parser) {
+    Map<String, Object> members = new LinkedHashMap<>();
+    for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+      parser.nextToken();
+      members.put(name, value(parser));
     }
+    return members;
+  }
+
+  private static List<Object> elements(JsonParser parser) {
+    List<Object> elements = new ArrayList<>();
+    while (parser.nextToken() != JsonToken.END_ARRAY) {
+      elements.add(value(parser));
+    }
+    return elements;
   }
 
   /** Writes a value on one line. */
   public static String write(Object value) {
-    StringBuilder into = new StringBuilder();
-    write(value, into);
-    return into.toString();
+    StringWriter text = new StringWriter();
+    try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+      write(value, out);
+    }
+    return text.toString();
   }
 
-  private static void write(Object value, StringBuilder into) {
+  private static void write(Object value, JsonGenerator out) {
     if (value instanceof Map<?, ?> map) {
-      into.append('{');
-      for (Iterator<? extends Map.Entry<?, ?>> it = map.entrySet().iterator(); it.hasNext(); ) {
-        Map.Entry<?, ?> entry = it.next();
-        writeString(entry.getKey().toString(), into);
-        into.append(':');
-        write(entry.getValue(), into);
-        into.append(it.hasNext() ? "," : "");
-      }
-      into.append('}');
+      out.writeStartObject();
+      map.forEach((name, member) -> write(member, out.writeName(name.toString())));
+      out.writeEndObject();
     } else if (value instanceof List<?> list) {
-      into.append('[');
-      for (int i = 0; i < list.size(); i++) {
-        into.append(i > 0 ? "," : "");
-        write(list.get(i), into);
-      }
-      into.append(']');
+      out.writeStartArray();
+      list.forEach(element -> write(element, out));
+      out.writeEndArray();
     } else if (value instanceof Number number) {
-      into.append(figure(number.doubleValue()));
-    } else if (value instanceof Boolean || value == null) {
-      into.append(value);
+      out.writeRawValue(figure(number.doubleValue()));
+    } else if (value instanceof Boolean flag) {
+      out.writeBoolean(flag);
+    } else if (value == null) {
+      out.writeNull();
     } else {
-      writeString(value.toString(), into);
+      out.writeString(value.toString());
     }
   }
 
@@ -240,20 +134,5 @@ public final class Json {
     return new BigDecimal(String.format(Locale.ROOT, "%.4f", number))
         .stripTrailingZeros()
         .toPlainString();
-  }
-
-  private static void writeString(String text, StringBuilder into) {
-    into.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char character = text.charAt(i);
-      if (character == '"' || character == '\\') {
-        into.append('\\').append(character);
-      } else if (character < ' ') {
-        into.append(String.format(Locale.ROOT, "\\u%04x", (int) character));
-      } else {
-        into.append(character);
-      }
-    }
-    into.append('"');
   }
 }
