@@ -46,7 +46,7 @@ public final class JacksonReader implements JsonReader {
     return flat == null ? parse(text) : flat;
   }
 
-  private static Map<String, Object> parse(String text) {
+  static Map<String, Object> parse(String text) {
     try (JsonParser parser = Json.FACTORY.createParser(ObjectReadContext.empty(), text)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw new JsonException("bad JSON: expected an object");
