@@ -171,7 +171,7 @@ public final class SystemServices implements AutoCloseable {
     SubscriberCount count = new SubscriberCount(port.accounts(), client, inbox, executor);
     listen("$SYS.DEBUG.SUBSCRIBERS", count::answerClient);
     listen(SubscriberCount.OF_SERVER, count::answerServer);
-    client.subscribe(inbox + '*', null, executor, count::add);
+    client.subscribe(inbox + '*', null, executor::deliver, count::add);
   }
 
   private void answerId(Message message) {
@@ -269,7 +269,7 @@ public final class SystemServices implements AutoCloseable {
   // ---- requests
 
   private Subscription listen(String subject, Consumer<Message> listener) {
-    return listen(subject, executor, listener);
+    return listen(subject, executor::deliver, listener);
   }
 
   private Subscription listen(String subject, Executor thread, Consumer<Message> listener) {

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread of the system account. Tasks beyond its bound are lost, so that nobody waits. */
+/** The thread of the system account. Events beyond its bound are lost, so that nobody waits. */
 public final class SystemThread implements Executor {
 
   private static final Logger LOG = LoggerFactory.getLogger(SystemThread.class);
@@ -28,13 +28,19 @@ public final class SystemThread implements Executor {
 
   @Override
   public void execute(Runnable task) {
-    if (waiting.incrementAndGet() > MOST_WAITING) {
-      waiting.decrementAndGet();
-      if (lost.getAndIncrement() % TOLD_EVERY == 0) {
-        LOG.warn("{} requests and events of the system account are lost so far", lost);
-      }
-      return;
+    if (waiting.get() < MOST_WAITING) {
+      deliver(task);
+    } else if (lost.getAndIncrement() % TOLD_EVERY == 0) {
+      LOG.warn("{} events of the system account are lost so far", lost);
     }
+  }
+
+  /**
+   * Takes the task of a subscription whatever waits. A subscription bounds its own queue and has
+   * one task at a time; after a lost one it would never deliver again.
+   */
+  void deliver(Runnable task) {
+    waiting.incrementAndGet();
     later(
         () -> {
           waiting.decrementAndGet();
