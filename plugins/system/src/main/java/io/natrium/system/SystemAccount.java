@@ -69,7 +69,7 @@ final class SystemAccount implements ServerObserver {
     services.serveCounts();
     thread.repeat(events::repeat, REPEAT_MILLIS, REPEAT_MILLIS);
     thread.repeat(() -> events.tell(stats), FIRST_STATS_MILLIS, STATS_MILLIS);
-    thread.execute(stats::load); // reads files, for which the start need not wait
+    thread.later(stats::load, FIRST_STATS_MILLIS); // reads files, which would slow the start
   }
 
   private void provideDocuments(

@@ -8,7 +8,6 @@ import io.natrium.kernel.plugin.source.PluginManifest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -99,7 +98,7 @@ final class PluginTable {
   StartOrder.Plan plan() {
     Map<String, List<Need>> needs = new LinkedHashMap<>();
     List<HostedPlugin> ordered = new ArrayList<>(all());
-    ordered.sort(Comparator.comparing(plugin -> !plugin.unit().isBuiltin()));
+    ordered.sort((a, b) -> Boolean.compare(b.unit().isBuiltin(), a.unit().isBuiltin()));
     for (HostedPlugin plugin : ordered) {
       if (!plugin.is(PluginState.FAILED)) {
         needs.put(plugin.id(), needsOf(plugin));

@@ -47,9 +47,6 @@ public record ConnectionsDocument(
   private static final long CLOSED = 1;
   private static final long ALL = 2;
 
-  private static final Comparator<Ranked> ORDER =
-      Comparator.comparingLong(Ranked::rank).thenComparingLong(Ranked::id);
-
   /**
    * A connection at its place in the list. An open one has a snapshot only once it is on the page,
    * so a long list takes some 60 bytes for each.
@@ -59,6 +56,11 @@ public record ConnectionsDocument(
    */
   private record Ranked(
       long rank, long id, @Nullable ConnectionView session, @Nullable ConnectionSnapshot snapshot) {
+
+    /** Made for the first request: the class cache cannot hold the lambdas of Comparator. */
+    static final Comparator<Ranked> ORDER =
+        Comparator.comparingLong(Ranked::rank).thenComparingLong(Ranked::id);
+
     ConnectionSnapshot connection() {
       return Objects.requireNonNull(snapshot);
     }
@@ -92,13 +94,13 @@ public record ConnectionsDocument(
     if (!subject.isEmpty() && !subject.equals(">")) {
       keepSubscribers(chosen, subject.getBytes(UTF_8));
     }
-    chosen.sort(ORDER);
+    chosen.sort(Ranked.ORDER);
     List<Ranked> shown =
         chosen.stream()
             .skip(request.offset())
             .limit(limit)
             .map(one -> one.onPage(order))
-            .sorted(ORDER)
+            .sorted(Ranked.ORDER)
             .toList();
     Map<Long, List<SubscriptionView>> subscriptions = subscriptions(shown, request);
     head(out, serverId, now, shown.size(), chosen.size(), request.offset(), limit);

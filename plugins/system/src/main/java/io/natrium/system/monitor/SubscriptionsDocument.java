@@ -25,12 +25,13 @@ public record SubscriptionsDocument(AccountTable accounts, String serverId) {
 
   private static final int MOST = 1024;
 
-  private static final Comparator<Found> ORDER =
-      Comparator.comparingLong(Found::connection)
-          .thenComparing(found -> found.entry().sid(), Arrays::compareUnsigned)
-          .thenComparing(found -> found.entry().subjectBytes(), Arrays::compareUnsigned);
-
   private record Found(AccountView account, SubscriptionView entry) {
+
+    /** Made for the first request: the class cache cannot hold the lambdas of Comparator. */
+    static final Comparator<Found> ORDER =
+        Comparator.comparingLong(Found::connection)
+            .thenComparing(found -> found.entry().sid(), Arrays::compareUnsigned)
+            .thenComparing(found -> found.entry().subjectBytes(), Arrays::compareUnsigned);
 
     long connection() {
       return entry.connection();
@@ -70,7 +71,7 @@ public record SubscriptionsDocument(AccountTable accounts, String serverId) {
     if (!found.isEmpty()) {
       out.name("subscriptions_list").beginArray();
       found.stream()
-          .sorted(ORDER)
+          .sorted(Found.ORDER)
           .skip(request.offset())
           .limit(limit)
           .forEach(one -> subscription(out, one.account(), one.entry()));

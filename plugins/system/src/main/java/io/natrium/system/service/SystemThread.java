@@ -50,7 +50,7 @@ public final class SystemThread implements Executor {
   }
 
   /** Runs a task after some milliseconds, unless the server has stopped by then. */
-  void later(Runnable task, long millis) {
+  public void later(Runnable task, long millis) {
     try {
       executor.schedule(() -> run(task), millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException stopped) {
