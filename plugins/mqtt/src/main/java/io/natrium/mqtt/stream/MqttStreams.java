@@ -28,8 +28,10 @@ public final class MqttStreams {
   private static final int DEFAULT_REPLICAS = 3;
   private static final String ALLOW_TTL = "allow_msg_ttl";
 
+  private static final int NO_CLUSTER = 10074;
+
   /** Error codes: too few peers, too few resources, no cluster, no limits for so many replicas. */
-  private static final Set<Integer> TOO_MANY_REPLICAS = Set.of(10005, 10023, 10074, 10120);
+  private static final Set<Integer> TOO_MANY_REPLICAS = Set.of(10005, 10023, NO_CLUSTER, 10120);
 
   private final StreamApi api;
   private final int replicas;
@@ -148,7 +150,7 @@ public final class MqttStreams {
                 return api.request("STREAM.INFO." + name);
               }
               return replicas <= 0 && count > 1 && TOO_MANY_REPLICAS.contains(code)
-                  ? create(name, config, count - 1)
+                  ? create(name, config, code == NO_CLUSTER ? 1 : count - 1)
                   : CompletableFuture.failedStage(failure);
             });
   }
