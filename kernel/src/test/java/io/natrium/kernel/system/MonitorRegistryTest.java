@@ -45,6 +45,14 @@ class MonitorRegistryTest {
   }
 
   @Test
+  void shouldNameAFailingStoreBeforeWhatFollowsFromIt() {
+    registry.health(
+        "jetstream cluster", request -> Optional.of(new HealthCheck.Problem("no leader")));
+    registry.health("journal", request -> Optional.of(new HealthCheck.Problem("cannot read")));
+    assertTrue(health(false).contains("journal: cannot read"), health(false));
+  }
+
+  @Test
   void shouldShowDocumentsOfPluginsBeforeThoseOfTheKernel() {
     registry.provide("VARZ", (request, out) -> out.value(1));
     MonitorEndpoint varz = endpoint("VARZ");

@@ -5,6 +5,7 @@ import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.HealthCheck.Problem;
 import io.natrium.spi.monitor.MonitorRequest;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +23,11 @@ public final class HealthDocument {
   private static final int NOT_FOUND = 404;
   private static final int FAILED = 500;
   private static final int UNAVAILABLE = 503;
+
+  /** A failing store also makes streams lose their leaders, and the first problem is the answer. */
+  private static final Comparator<String> CAUSES_FIRST =
+      Comparator.<String, Boolean>comparing(part -> !part.equals("disk") && !part.equals("journal"))
+          .thenComparing(Comparator.naturalOrder());
 
   private final BooleanSupplier ready;
   private final Map<String, HealthCheck> checks;
@@ -68,7 +74,7 @@ public final class HealthDocument {
 
   /** The problems of parts by name; a check that fails is a problem. */
   private Map<String, Problem> problems(MonitorRequest request) {
-    Map<String, Problem> problems = new TreeMap<>();
+    Map<String, Problem> problems = new TreeMap<>(CAUSES_FIRST);
     checks.forEach(
         (part, check) -> {
           try {
