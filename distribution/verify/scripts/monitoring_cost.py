@@ -3,12 +3,10 @@
 
   monitoring_cost.py REFERENCE_EXE EXE
 
-Prints the time of /metrics beside that of /connz (all connections) and /varz of the reference, in turn, and the share of
-a processor that five dashboards take: the requests of a minute of their first view, without the pauses.
+Prints the time of /metrics beside that of /connz (all connections) and /varz of the reference, in turn.
 """
 import http.client
 import multiprocessing
-import os
 import resource
 import socket
 import statistics
@@ -18,9 +16,6 @@ import time
 from compare_monitoring import Server
 
 CONNECTIONS = 10_000
-# What the first view asks of a server with so many connections, and after how many seconds again.
-DASHBOARD = {'/varz': 2, '/healthz?details=true': 6, '/jsz?consumers=true&config=true&max_consumers=1024': 5,
-             '/connz?sort=msgs_to&limit=64': 30, '/pluginz': 10}
 
 
 def hold(server, connected):
@@ -47,21 +42,12 @@ def seconds(server, *paths):
     return time.perf_counter() - began
 
 
-def used(server):
-    with open('/proc/%d/stat' % server.process.pid) as stat:
-        return sum(map(int, stat.read().split()[13:15])) / os.sysconf('SC_CLK_TCK')
-
-
 def measure(reference, own):
     for done in range(0, 1000, 200):
         pairs = [(seconds(own, '/metrics'), seconds(reference, '/connz?limit=20000', '/varz')) for _ in range(9)]
         here, there = (statistics.median(column) for column in zip(*pairs))
         print('after %d scrapes: %.1f ms beside %.1f ms, ratio %.3f' % (done, here * 1e3, there * 1e3, here / there))
         seconds(own, *['/metrics'] * 191)
-    for minute in range(1, 4):
-        before = used(own)
-        seconds(own, *[path for path, every in DASHBOARD.items() for _ in range(60 // every)] * 5)
-        print('five dashboards, minute %d: %.2f %% of a processor' % (minute, (used(own) - before) / 60 * 100))
 
 
 def main():

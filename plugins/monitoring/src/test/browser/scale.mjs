@@ -1,5 +1,6 @@
 // With 5,000 streams of one consumer each, 100,000 keys and 10,000 connections: how long each page takes to appear, and
-// what it costs the server while it is open. Needs Linux and 11,000 file descriptors. WATCH is the seconds for each page.
+// what it costs the server while it is open. Needs Linux and 11,000 file descriptors. WATCH is the seconds for each page,
+// and ONLY the name of a single one.
 
 import { PASSWORD, fill, numbered, startServer } from './servers.mjs';
 import { closeAll, closePages, go, logIn, open, see } from './browser.mjs';
@@ -9,7 +10,7 @@ import { loadavg } from 'node:os';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const WATCH = Number(process.env.WATCH ?? 30);
+const WATCH = Number(process.env.WATCH ?? 60);
 const TICKS_PER_SECOND = 100;
 
 const server = await startServer();
@@ -55,7 +56,8 @@ const PAGES = {
   cluster: ['cluster', 'No route'],
   server: ['server', 'monitoring'],
 };
-const WATCHED = ['overview', 'connections', 'connection search', 'streams', 'keys'];
+const isWanted = name => name === (process.env.ONLY ?? name);
+const WATCHED = ['overview', 'connections', 'connection search', 'streams', 'keys'].filter(isWanted);
 
 async function appear(page, [path, text, search]) {
   await go(page, 'messages');
@@ -82,7 +84,7 @@ try {
 
   const page = await logIn(await open(server, 'messages'), 'app');
   const results = {};
-  for (const [name, how] of Object.entries(PAGES)) {
+  for (const [name, how] of Object.entries(PAGES).filter(([each]) => isWanted(each))) {
     const times = [];
     for (let i = 0; i < 6; i++) times.push(await appear(page, how));
     results[name] = { 'first ms': times.shift(), 'median of 5 more': times.sort((a, b) => a - b)[2], load: loadavg()[0].toFixed(1) };

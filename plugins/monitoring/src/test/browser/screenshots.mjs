@@ -60,7 +60,7 @@ scenario('every page fits its window', async () => {
   const shoot = async (name, path, text) => {
     await go(page, path);
     await see(page, text);
-    if (name === 'consumer' || name === 'overview') await page.waitForTimeout(20_000); // for the charts
+    if (['consumer', 'overview', 'cluster'].includes(name)) await page.waitForTimeout(15_000); // for charts and rates
     for (const theme of ['light', 'dark']) {
       for (const width of [1280, 400]) {
         await page.setViewportSize({ width, height: 900 });

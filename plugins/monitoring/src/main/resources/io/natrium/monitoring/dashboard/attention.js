@@ -40,7 +40,7 @@ export function Attention() {
   const [limit, setLimit] = useState(SHOWN);
   const { data: plugins } = useDocument('pluginz', 10000);
   const { data: closed } = useDocument(live.varz.slow_consumers ? 'connz?state=closed&sort=stop&limit=512' : null, 10000);
-  const { data: streams, error } = usePolled(checkStreams, [clients], found => pauseFor(found?.known));
+  const { data: streams, error } = usePolled(checkStreams, [clients], found => pauseFor(4 * found?.known));
   const notes = [...serverNotes(plugins, closed), ...streams?.notes ?? []].sort((a, b) => (b.tone === 'bad') - (a.tone === 'bad'));
   const scope = streams && scopeOf(streams);
   const isComplete = streams && !scope && !streams.failed.length;

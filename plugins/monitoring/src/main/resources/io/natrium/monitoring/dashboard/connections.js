@@ -53,7 +53,7 @@ function List({ closed, search, go, cid, serverId }) {
   const { data, error, busy, again } = usePolled(
     () => listConnections({ search, closed, order }, pages.offsets, PAGE),
     [search, order, pages.number, clients],
-    page => pauseFor(Math.max(live.varz.connections, page?.total ?? 0) / (search ? 1 : 5)));
+    page => pauseFor(Math.max(live.varz.connections, page?.total ?? 0) * (search ? 3 : 0.2)));
   const rates = useRates();
   const side = [
     !closed && !search && h(Choice, { label: 'Which ones first', value: order, onChange: setOrder, options: Object.fromEntries(Object.entries(ORDERS).map(([name, [title]]) => [name, title])) }),

@@ -21,7 +21,7 @@ function serversOf(answers) {
   const all = new Map(names.map(name => [name, { name }]));
   missing().forEach(one => all.set(one.name, { ...one, gone: true }));
   for (const { server, statsz } of answers) {
-    all.set(server.name, { ...statsz, name: server.name, version: server.ver, place: server.cluster, time: server.time, messages: statsz?.received.msgs });
+    if (!all.get(server.name)?.gone) all.set(server.name, { ...statsz, name: server.name, version: server.ver, place: server.cluster, time: server.time, messages: statsz?.received.msgs });
   }
   all.set(varz.server_name, { ...varz, name: varz.server_name, place: varz.cluster?.name, time: varz.now, messages: varz.in_msgs });
   return [...all.values()].map(one => ({ ...one, key: one.name }));

@@ -54,7 +54,7 @@ export function usePolled(task, inputs, every = 3000) {
 }
 
 /** The pause between two requests that make the server look at so many things. */
-export const pauseFor = things => Math.min(30_000, 3000 + 2 * (things || 0));
+export const pauseFor = things => Math.min(60_000, 3000 + 2 * (things || 0));
 
 /** State outside of components. */
 export class Store {

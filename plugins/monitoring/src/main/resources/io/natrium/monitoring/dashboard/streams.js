@@ -72,7 +72,7 @@ function List({ search, go, buckets }) {
   const { data, error, busy, again } = usePolled(
     () => listStreams({ search, sort, buckets }, pages.offsets, PAGE),
     [search, sort, pages.number, clients],
-    page => pauseFor(page?.known / (sort === 'name' ? 5 : 1)));
+    page => pauseFor(page?.known * (sort === 'name' ? 0.5 : 4)));
   const rates = useRates();
   const noun = buckets ? 'bucket' : 'stream';
   if (!live.hasJetStream && !live.inCluster && !users.length) {
