@@ -52,7 +52,7 @@ class Flooder:
 
     def flush(self, seconds=60):
         before, end = self.counts[b"PONG\r\n"], time.time() + seconds
-        self.send("PING\r\n")
+        self.send("PONG\r\nPING\r\n")  # discard() answers no PING, and a slow run would end as a stale connection
         while self.counts[b"PONG\r\n"] == before and self.reader.is_alive() and time.time() < end:
             time.sleep(0.005)
 

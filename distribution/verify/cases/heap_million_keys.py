@@ -13,7 +13,8 @@ writer = Flooder(server)
 
 def write(first, end):
     for start in range(first, end, 10_000):
-        writer.send("".join(f"PUB kv.tenant.{n % 1000}.key.{n} 1\r\nx\r\n" for n in range(start, start + 10_000)))
+        if not writer.send("".join(f"PUB kv.tenant.{n % 1000}.key.{n} 1\r\nx\r\n" for n in range(start, start + 10_000))):
+            raise RuntimeError("the server has closed the writer's connection")
         writer.flush()
         state = js.state("KV")
     return state["num_subjects"]
