@@ -131,6 +131,36 @@ scenario('the configuration is edited after a review, and large numbers survive'
   for (const part of ['"max_age":3600000000000', '"max_msgs":9007199254740993', '"owner":"ops"']) assert.ok(info.includes(part), info);
 });
 
+scenario('an edit does not undo what somebody else has changed meanwhile', async () => {
+  await fill(app, 'RACE', { max_msgs: 2 });
+  const page = await openAs(server, 'app', 'streams/APP/RACE');
+  await button(page, 'Edit').click();
+  const field = dialog(page, 'Edit RACE').getByRole('textbox');
+  await field.fill((await field.inputValue()).replace('"max_age": 0', '"max_age": 3600000000000'));
+  await app.jsm.streams.update('RACE', { max_msgs: 100 });
+  await button(page, 'Review').click();
+  await button(page, 'Apply').click();
+  await see(page.getByRole('alert'), 'changed max_msgs meanwhile');
+  assert.equal((await app.jsm.streams.info('RACE')).config.max_msgs, 100);
+});
+
+scenario('a sequence that JavaScript would round is not offered for deletion', async () => {
+  await app.nc.request('$JS.API.STREAM.CREATE.HUGE', '{"name":"HUGE","subjects":["huge"],"first_seq":9007199254740993}', { timeout: 30_000 });
+  for (const text of ['a', 'b', 'c', 'd']) await app.nc.request('huge', text, { timeout: 30_000 });
+  const page = await openAs(server, 'app', 'streams/APP/HUGE');
+  await see(page.getByRole('alert'), 'above 2^53');
+  await see(card(page, 'Configuration'), 'about 9.01e+15');
+  assert.deepEqual(await sequences(page), []);
+});
+
+scenario('a refused publish does not count as sent', async () => {
+  const page = await openAs(server, 'reader', 'messages');
+  await card(page, 'Publish').getByLabel('Subject').fill('forbidden');
+  await button(page, 'Publish').click();
+  await see(page.getByRole('alert'), 'Permissions Violation');
+  assert.equal(await page.getByText('1 sent').count(), 0);
+});
+
 scenario('a stream is created, purged and deleted by keyboard', async () => {
   const page = await openAs(server, 'app');
   await page.keyboard.press('4');

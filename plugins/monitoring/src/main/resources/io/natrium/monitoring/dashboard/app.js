@@ -52,6 +52,11 @@ const systemTheme = matchMedia('(prefers-color-scheme: dark)');
 function useTheme() {
   const [theme, setTheme] = useState(localStorage.getItem(THEME) ?? (systemTheme.matches ? 'dark' : 'light'));
   document.documentElement.dataset.theme = theme;
+  useEffect(() => {
+    const changed = () => localStorage.getItem(THEME) ?? setTheme(systemTheme.matches ? 'dark' : 'light');
+    systemTheme.addEventListener('change', changed);
+    return () => systemTheme.removeEventListener('change', changed);
+  }, []);
   return [theme, () => {
     const next = theme === 'dark' ? 'light' : 'dark';
     localStorage.setItem(THEME, next);
@@ -81,7 +86,7 @@ function Status() {
   const { varz, health, error } = useLive();
   if (error) return h(Pill, { tone: 'bad', title: error.message }, 'no answer');
   const problems = health?.errors?.length ?? 0;
-  return varz && h('a', { href: '#/server' }, h(Pill, { tone: problems ? 'bad' : 'good' }, problems ? plural(problems, 'problem') : 'healthy'));
+  return varz && h('a', { href: '#/server' }, h(Pill, { tone: problems ? 'bad' : 'good' }, problems ? plural(problems, 'problem') : live.inCluster ? 'server healthy' : 'healthy'));
 }
 
 function Who() {

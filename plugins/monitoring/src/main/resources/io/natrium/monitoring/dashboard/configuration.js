@@ -1,16 +1,18 @@
 // Shows the whole configuration of a stream or consumer, and edits it as JSON.
 
 import { Card, Facts, Field, FormDialog, Trouble, h, useState } from './ui.js';
-import { bytes, duration } from './format.js';
+import { bytes, duration, whole } from './format.js';
 import { indent, members } from './json.js';
 
 const DURATIONS = /^(max_age|duplicate_window|subject_delete_marker_ttl|ack_wait|idle_heartbeat|inactive_threshold|max_expires|priority_timeout|backoff)$/;
+const ZERO_TIME = '0001-01-01T00:00:00Z';
 const SIZES = /^max_(bytes|msg_size)$/;
 
 function shown(name, value) {
   if (Array.isArray(value)) return value.map(one => shown(name, one)).join(', ');
   if (typeof value === 'object') return JSON.stringify(value);
   if (typeof value === 'number' && name.startsWith('max_') && value <= 0) return 'no limit';
+  if (Number.isInteger(value) && !Number.isSafeInteger(value) && !DURATIONS.test(name)) return whole(value);
   if (DURATIONS.test(name)) return duration(value / 1e9);
   return SIZES.test(name) ? bytes(value) : String(value);
 }
@@ -20,13 +22,13 @@ export function Configuration({ name, config: { metadata = {}, ...config }, clie
   const [editing, setEditing] = useState({});
   const edit = () => load().then(json => setEditing({ json }), error => setEditing({ error }));
   const facts = Object.fromEntries([
-    ...Object.entries(config).filter(([, value]) => value != null).map(([field, value]) => [field, shown(field, value)]),
+    ...Object.entries(config).filter(([, value]) => value != null && value !== ZERO_TIME).map(([field, value]) => [field, shown(field, value)]),
     ...Object.entries(metadata).filter(([key]) => !key.startsWith('_nats.') && key !== 'natrium.waits_for').map(([key, value]) => ['metadata: ' + key, value]),
   ]);
   return h(Card, { title: 'Configuration', side: client && h('button', { onClick: edit }, 'Edit') },
     h(Trouble, { error: editing.error }),
     h(Facts, { facts }),
-    client && editing.json && h(Editor, { name, before: editing.json, warning, save: json => save(json).then(again), onClose: () => setEditing({}) }));
+    client && editing.json && h(Editor, { name, before: editing.json, warning, load, save: json => save(json).then(again), onClose: () => setEditing({}) }));
 }
 
 function differences(before, after) {
@@ -35,7 +37,10 @@ function differences(before, after) {
     .map(field => ({ field, was: was.get(field) ?? 'not set', is: is.get(field) ?? 'not set' }));
 }
 
-function Editor({ name, before, warning, save, onClose }) {
+/** The server changes this entry of a consumer's metadata by itself. */
+const withoutWaits = json => json.replace(/"natrium\.waits_for":"(?:[^"\\]|\\.)*",|,?"natrium\.waits_for":"(?:[^"\\]|\\.)*"/, '');
+
+function Editor({ name, before, warning, load, save, onClose }) {
   const [text, setText] = useState(() => indent(before));
   const [changes, setChanges] = useState(null);
   const review = () => {
@@ -46,11 +51,17 @@ function Editor({ name, before, warning, save, onClose }) {
     setChanges(found);
     return false;
   };
+  // An update replaces the whole configuration, so it would undo what others have changed since the editor opened.
+  const apply = async () => {
+    const meanwhile = differences(withoutWaits(before), withoutWaits(await load())).map(({ field }) => field);
+    if (meanwhile.length) throw new Error(`Somebody has changed ${meanwhile.join(', ')} meanwhile. Cancel, and edit ${name} again.`);
+    await save(text);
+  };
   const onInput = event => {
     setText(event.target.value);
     setChanges(null);
   };
-  return h(FormDialog, { title: `Edit ${name}`, action: changes ? 'Apply' : 'Review', danger: Boolean(changes), send: changes ? () => save(text) : review, onClose },
+  return h(FormDialog, { title: `Edit ${name}`, action: changes ? 'Apply' : 'Review', danger: Boolean(changes), send: changes ? apply : review, onClose },
     h(Field, { label: 'Configuration', hint: 'As in the JetStream API: durations in nanoseconds, sizes in bytes, -1 for no limit.' },
       h('textarea', { rows: changes ? 8 : 20, spellcheck: false, autofocus: true, value: text, onInput })),
     changes && h('div', { role: 'status' },

@@ -36,6 +36,6 @@ function Reset({ client, stream, consumer, reset, onClose }) {
     h('p', { class: 'hint' }, 'It forgets what it has delivered. Messages before the new start are skipped, and those from there on are delivered again.'),
     h(Field, { label: 'Start at' }, h('select', { value: to, onChange: event => setTo(event.target.value) },
       h('option', { value: 'sequence' }, 'a sequence'), h('option', { value: 'time' }, 'a time'), h('option', { value: 'floor' }, 'the first unacknowledged message'))),
-    to === 'sequence' && h(Field, { label: 'Sequence', hint: range }, h('input', { name: 'sequence', type: 'number', min: 1, required: true, autofocus: true })),
+    to === 'sequence' && h(Field, { label: 'Sequence', hint: range }, h('input', { name: 'sequence', type: 'number', min: 1, max: Number.MAX_SAFE_INTEGER, required: true, autofocus: true })),
     to === 'time' && h(Field, { label: 'Time', hint: 'In your time zone.' }, h('input', { name: 'time', type: 'datetime-local', step: 1, required: true })));
 }

@@ -4,7 +4,8 @@ const grouped = new Intl.NumberFormat('en');
 const UNITS = ['B', 'KB', 'MB', 'GB', 'TB', 'PB'];
 
 /** 1234567 as 1,234,567. */
-export const whole = n => (n == null ? '–' : grouped.format(Math.round(n)));
+/** JavaScript has rounded a number above 2^53. */
+export const whole = n => (n == null ? '–' : n > Number.MAX_SAFE_INTEGER ? `about ${n.toPrecision(3)}` : grouped.format(Math.round(n)));
 
 const scaled = n => (n >= 100 || Number.isInteger(n) ? n.toFixed(0) : n >= 10 ? n.toFixed(1) : n.toFixed(2));
 

@@ -37,13 +37,16 @@ function Publisher({ client }) {
     try {
       if (asks) setAnswer(await client.request(fields.subject, fields.payload, { headers }));
       else client.publish(fields.subject, fields.payload, { headers });
-      setSent(sent + 1);
+      setSent(last => last + 1);
     } catch (failure) {
       setError(failure);
     }
   };
   useEffect(() => {
-    client.onDenied = text => setError(new Error(text));
+    client.onDenied = text => {
+      setError(new Error(text));
+      if (/for Publish/.test(text)) setSent(last => last - 1);
+    };
     return () => (client.onDenied = null);
   }, [client]);
   return h(Card, { title: `Publish in ${client.account}`, class: 'third', side: sent > 0 && h(Pill, {}, `${sent} sent`) },

@@ -39,10 +39,11 @@ export function Peek({ client, name, config, state, changed }) {
   return h(Card, { title: 'Messages' },
     h('form', { class: 'finder', onSubmit: look },
       h(Field, { label: 'Subject' }, h('input', { name: 'subject', placeholder: 'with * and >' })),
-      h(Field, { label: 'From sequence' }, h('input', { name: 'from', type: 'number', min: 1 })),
+      h(Field, { label: 'From sequence' }, h('input', { name: 'from', type: 'number', min: 1, max: Number.MAX_SAFE_INTEGER })),
       h(Field, { label: 'Or from time' }, h('input', { name: 'time', type: 'datetime-local', step: 1 })),
       h('button', {}, 'Find')),
     h(Trouble, { error }),
+    /no permission to read/.test(error?.message ?? '') && h('p', { class: 'hint' }, 'Enter a subject that this user may read.'),
     data && (data.messages.length
       ? h('ul', { class: 'messages', 'aria-busy': Boolean(busy) }, data.messages.map(message => h(MessageItem, { key: message.seq, message, file: `${name}-${message.seq}` },
         removable && h('button', { class: 'small danger', 'aria-label': `Delete message ${message.seq}`, onClick: () => setDeleting(message) }, 'Delete'))))

@@ -18,6 +18,8 @@ export const header = (message, name) => message.headers.find(([own]) => own.toL
 export async function getMessage(client, stream, request) {
   try {
     const { message: { subject, data, hdrs, seq, time } } = await client.api('STREAM.MSG.GET.' + stream, request);
+    // JavaScript would round it, and a delete would hit another message.
+    if (!Number.isSafeInteger(seq)) throw new Error('The dashboard cannot show messages with sequences above 2^53. Use the nats CLI.');
     return Object.assign(new Message(subject, '', fromBase64(data), hdrs && fromBase64(hdrs)), { seq, time });
   } catch (error) {
     if (error.code === NO_MESSAGE) return null;
