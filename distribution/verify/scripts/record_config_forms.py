@@ -117,7 +117,7 @@ BLOCKS = [
 def is_valid(server: str, folder: Path, config: str) -> bool:
     with tempfile.TemporaryDirectory() as scratch:
         file = Path(scratch, "server.conf")
-        places = {"%TLS%": folder.parent / "tls", "%CONFIG%": folder, "%DIR%": Path(scratch, "jwt")}
+        places = {"%TLS%": folder.parents[4] / "testkit/src/main/resources/tls", "%CONFIG%": folder, "%DIR%": Path(scratch, "jwt")}
         for name, path in places.items():
             config = config.replace(name, str(path))
         file.write_text(config + "\n", encoding="utf-8")

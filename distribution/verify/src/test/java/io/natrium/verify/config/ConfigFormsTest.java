@@ -42,6 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConfigFormsTest {
 
   private static final Path FOLDER = Path.of("src/test/resources/config").toAbsolutePath();
+  private static final Path CERTIFICATES =
+      Path.of("../testkit/src/main/resources/tls").toAbsolutePath();
 
   /** What nats-server finds only when it starts, and the bound on routes. */
   private static final Pattern CANNOT_START =
@@ -212,7 +214,7 @@ class ConfigFormsTest {
     return NatsServer.builder()
         .configText(
             config
-                .replace("%TLS%", FOLDER.resolveSibling("tls").toString())
+                .replace("%TLS%", CERTIFICATES.toString())
                 .replace("%CONFIG%", FOLDER.toString())
                 .replace("%DIR%", scratch.toString()))
         .plugin("tcp", new TcpPlugin())
