@@ -5,11 +5,12 @@ import resource
 import socket
 import subprocess
 import sys
-import time
 
 from cluster_lib import Cluster, problem
 from peer import check, done
 from storage_lib import COUNT, fill, tampered, tracer, use, verify
+
+RESERVED = 32  # descriptors that the listener leaves
 
 
 def start(cluster):
@@ -21,16 +22,18 @@ def start(cluster):
 @contextlib.contextmanager
 def no_descriptors(cluster):
     server = cluster.running["a"]
-    before = resource.prlimit(server.process.pid, resource.RLIMIT_NOFILE)
-    resource.prlimit(server.process.pid, resource.RLIMIT_NOFILE, (200, before[1]))
+    pid = server.process.pid
+    before = resource.prlimit(pid, resource.RLIMIT_NOFILE)
+    resource.prlimit(pid, resource.RLIMIT_NOFILE, (200 + RESERVED, before[1]))
     idle = [socket.create_connection(("127.0.0.1", server.port)) for _ in range(250)]
     for each in idle:
         each.sendall(b'CONNECT {"user":"app","pass":"p"}\r\n')
-    time.sleep(1)
+    check("the listener stops before the limit", server.wait_for("the last ones are reserved") and "Too many open files" not in server.log())
+    resource.prlimit(pid, resource.RLIMIT_NOFILE, (200, before[1]))  # takes the reserve away, as a full table of the system would
     yield
     for each in idle:
         each.close()
-    resource.prlimit(server.process.pid, resource.RLIMIT_NOFILE, before)
+    resource.prlimit(pid, resource.RLIMIT_NOFILE, before)
 
 
 for fault in (no_descriptors, tampered):

@@ -40,7 +40,7 @@ for crash in $(choose crash storage_one_server storage_three_servers); do
   if [ "$crash" = crash ]; then
     run crash python3 store/crash.py "$work/crash" "$server" --rounds 6
   elif command -v strace >/dev/null; then
-    run "$crash" ../cases/run.sh "$server" "$crash"
+    CASE_SECONDS=270 run "$crash" ../cases/run.sh "$server" "$crash"
   else
     echo "$crash: left out, it needs strace"
   fi

@@ -6,18 +6,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /**
  * A journal in files of Chronicle Queue, with one document for each batch. The library writes them;
- * they are forced, read and overwritten as plain files. Batches that come before the library is
+ * they are forced, read and overwritten as plain files. Batches that come while the library is not
  * loaded go to a {@link PlainSegment}.
  */
 final class ChronicleJournal implements Journal {
 
   private final Path directory;
   private final SegmentFiles files;
-  private final BooleanSupplier usesLibrary;
+  private final Library library;
 
   // owner
   private int number;
@@ -25,8 +24,8 @@ final class ChronicleJournal implements Journal {
   private PlainSegment plain;
   private int meanBatch;
 
-  ChronicleJournal(Path directory, BooleanSupplier usesLibrary) throws IOException {
-    this.usesLibrary = usesLibrary;
+  ChronicleJournal(Path directory, Library library) throws IOException {
+    this.library = library;
     this.directory = directory;
     Folders.clear(queue());
     files = new SegmentFiles(directory);
@@ -50,14 +49,19 @@ final class ChronicleJournal implements Journal {
 
   @Override
   public long append(ByteBuffer batch) throws IOException {
-    if (current == null && !usesLibrary.getAsBoolean()) {
+    if (current == null && !library.isUsed()) {
       return appendPlain(batch);
     }
     if (plain != null || current != null && !current.takes(batch.remaining())) {
       roll();
     }
     if (current == null) {
-      begin(batch.remaining());
+      try {
+        begin(batch.remaining());
+      } catch (LinkageError e) {
+        library.giveUp(e);
+        return appendPlain(batch);
+      }
     }
     long offset = current.append(batch);
     files.size(number, current.end());

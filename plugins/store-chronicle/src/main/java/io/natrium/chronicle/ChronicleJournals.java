@@ -13,7 +13,7 @@ public final class ChronicleJournals implements JournalProvider {
 
   private final Executor background;
   private final AtomicBoolean isPrepared = new AtomicBoolean();
-  private volatile boolean usesLibrary;
+  private final Library library;
 
   /**
    * Makes a provider whose first batch waits for the library.
@@ -32,7 +32,7 @@ public final class ChronicleJournals implements JournalProvider {
    */
   public ChronicleJournals(Executor background, boolean beginsPlain) {
     this.background = background;
-    usesLibrary = !beginsPlain;
+    library = new Library(beginsPlain);
   }
 
   @Override
@@ -47,7 +47,7 @@ public final class ChronicleJournals implements JournalProvider {
 
   @Override
   public Journal open(Path directory, long segmentSize) throws IOException {
-    ChronicleJournal journal = new ChronicleJournal(directory, () -> usesLibrary);
+    ChronicleJournal journal = new ChronicleJournal(directory, library);
     prepare();
     return journal;
   }
@@ -55,15 +55,7 @@ public final class ChronicleJournals implements JournalProvider {
   @Override
   public void prepare() {
     if (!isPrepared.getAndSet(true)) {
-      background.execute(this::load);
-    }
-  }
-
-  private void load() {
-    try {
-      ChronicleSegment.prepare();
-    } finally {
-      usesLibrary = true; // after a failure too, which the next append then reports
+      background.execute(library::load);
     }
   }
 }

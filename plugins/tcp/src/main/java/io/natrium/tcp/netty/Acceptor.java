@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.unix.UnixChannel;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -25,12 +26,14 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
   private static final long MIN_BACK_OFF_MILLIS = 10;
   private static final long MAX_BACK_OFF_MILLIS = 1_000;
+  private static final String NO_DESCRIPTORS = "too many open files, the last ones are reserved";
 
   private final Loops loops;
   private final TcpLoop home;
   private final String scheme;
   private final ChannelSetup setup;
   private final Deque<Arrival> arrivals = new ArrayDeque<>();
+  private final DescriptorLimit descriptors = new DescriptorLimit();
   private boolean looking;
   private long backOffMillis;
   private long failedAt;
@@ -46,6 +49,9 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     SocketChannel accepted = (SocketChannel) message;
+    if (accepted instanceof UnixChannel unix && descriptors.isReachedAfter(unix.fd().intValue())) {
+      backOff(context.channel(), NO_DESCRIPTORS);
+    }
     InetSocketAddress remote = accepted.remoteAddress();
     if (remote == null) {
       // It went away before it was looked at.
@@ -103,7 +109,12 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
   }
 
   private void resume(Channel channel) {
-    if (channel.isOpen() && !paused) {
+    if (!channel.isOpen() || paused) {
+      return;
+    }
+    if (channel instanceof UnixChannel && descriptors.isReached()) {
+      backOff(channel, NO_DESCRIPTORS);
+    } else {
       channel.config().setAutoRead(true);
     }
   }
@@ -119,6 +130,10 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
       LOG.error("Accepting connections failed", thrown);
       return;
     }
+    backOff(context.channel(), String.valueOf(thrown.getMessage()));
+  }
+
+  private void backOff(Channel channel, String reason) {
     // One success does not end the shortage: the store may have freed that descriptor for itself.
     long now = System.nanoTime();
     if (now - failedAt > TimeUnit.MILLISECONDS.toNanos(10 * MAX_BACK_OFF_MILLIS)) {
@@ -126,11 +141,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     }
     failedAt = now;
     backOffMillis = Math.min(MAX_BACK_OFF_MILLIS, Math.max(MIN_BACK_OFF_MILLIS, backOffMillis * 2));
-    LOG.error(
-        "Accepting connections failed, trying again in {} ms: {}",
-        backOffMillis,
-        thrown.getMessage());
-    Channel channel = context.channel();
+    LOG.error("Accepting connections failed, trying again in {} ms: {}", backOffMillis, reason);
     channel.config().setAutoRead(false);
     home.schedule(() -> resume(channel), backOffMillis, TimeUnit.MILLISECONDS);
   }

@@ -27,7 +27,7 @@ final class ReceiveBuffers implements RecvByteBufAllocator, RecvByteBufAllocator
    * Reads that have taken so long end the turn too. Right after a start, eight of them take longer
    * than clients wait for a PubAck, and the loop writes nothing meanwhile.
    */
-  private static final long MOST_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final NettyStream stream;
   private int attempted;
@@ -101,7 +101,7 @@ final class ReceiveBuffers implements RecvByteBufAllocator, RecvByteBufAllocator
     return last == attempted
         && ++reads < MOST_READS
         && !stream.readsHeldBack()
-        && System.nanoTime() - began < MOST_NANOS;
+        && System.nanoTime() - began < MAX_NANOS;
   }
 
   @Override
