@@ -1,29 +1,46 @@
 package io.natrium.shared.log;
 
+import java.lang.ref.SoftReference;
 import java.util.ArrayDeque;
 
-/** Batches to use again. Owner: the thread of the log. */
+/**
+ * Batches to use again. The collector may take them when the heap is short. Owner: the thread of
+ * the log.
+ */
 final class BatchPool {
 
   /** Bytes of spare batches: as much as a server has in flight. */
   private static final long MAX_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16);
 
-  private final ArrayDeque<Batch> spare = new ArrayDeque<>();
+  private static final class Spare {
+    final ArrayDeque<Batch> batches = new ArrayDeque<>();
+    long bytes;
+  }
 
-  private long bytes;
+  private SoftReference<Spare> kept = new SoftReference<>(null);
   private boolean isUsed;
 
   Batch take() {
     isUsed = true;
-    bytes -= spare.isEmpty() ? 0 : spare.peek().bytes().length;
-    return spare.isEmpty() ? new Batch() : spare.pop();
+    Spare spare = kept.get();
+    if (spare == null || spare.batches.isEmpty()) {
+      return new Batch();
+    }
+    Batch batch = spare.batches.pop();
+    spare.bytes -= batch.bytes().length;
+    return batch;
   }
 
   void give(Batch batch) {
-    if (bytes + batch.bytes().length <= MAX_BYTES) {
-      bytes += batch.bytes().length;
+    Spare spare = kept.get();
+    if (spare == null) {
+      spare = new Spare();
+      kept = new SoftReference<>(spare);
+    }
+    if (spare.bytes + batch.bytes().length <= MAX_BYTES) {
+      spare.bytes += batch.bytes().length;
       batch.clear();
-      spare.push(batch);
+      spare.batches.push(batch);
     }
   }
 
@@ -33,8 +50,7 @@ final class BatchPool {
       isUsed = false;
       return false;
     }
-    spare.clear();
-    bytes = 0;
+    kept.clear();
     return true;
   }
 }

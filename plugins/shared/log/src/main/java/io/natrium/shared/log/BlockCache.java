@@ -11,6 +11,7 @@ final class BlockCache {
   /** Heap that an entry takes beside its array, roughly. */
   private static final int OVERHEAD = 128;
 
+  private static final byte[] NO_ARRAY = {};
   private static final int FIRST_COPY = 4 << 10;
   private static final int MAX_KEPT_COPY = 2 << 20;
 
@@ -18,7 +19,7 @@ final class BlockCache {
   abstract static class Entry {
     private Entry older = this;
     private Entry newer = this;
-    private byte[] array = {};
+    private byte[] array = NO_ARRAY;
     private long cost;
 
     /** Takes the entry out of the place where readers find it. */
@@ -116,6 +117,10 @@ final class BlockCache {
     unlink(entry);
     size -= entry.cost;
     arrays.give(entry.array);
+    // Whoever still holds the entry would keep all that were evicted after it, with their arrays.
+    entry.older = entry;
+    entry.newer = entry;
+    entry.array = NO_ARRAY;
     entry.evicted();
   }
 

@@ -18,9 +18,6 @@ final class ChunkIndexes {
   /** Stands for the index among the parts of a chunk. */
   private static final int INDEX = -2;
 
-  /** A guess at the heap that an index takes for a message. */
-  private static final int ENTRY_BYTES = 8;
-
   private final StoreFiles files;
   private final Chunks chunks;
   private final BlockCache cache;
@@ -105,19 +102,19 @@ final class ChunkIndexes {
       if (isLoaded()) {
         return true;
       }
-      long bytes = (long) ENTRY_BYTES * chunk.descriptor.count();
       Loads.Read read =
           () -> {
             ChunkIndex index = read();
             return () -> {
               if (chunk.isPagedOut) {
-                cache.makeRoom(bytes);
-                cache.addBeside(this, bytes);
+                cache.makeRoom(index.heapBytes());
+                cache.addBeside(this, index.heapBytes());
                 loaded = index;
               }
             };
           };
-      return loads.await(chunk, INDEX, bytes, read, whenLoaded);
+      return loads.await(
+          chunk, INDEX, ChunkIndex.guessHeapBytes(chunk.descriptor), read, whenLoaded);
     }
 
     @Override

@@ -18,7 +18,7 @@ final class Frames {
   private static final int FULL = 32 << 10;
 
   /** A larger buffer is freed after use. */
-  private static final int KEPT = 4 << 20;
+  private static final long KEPT = Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 64);
 
   private record Destination(String carrier, String peer) {}
 
@@ -57,6 +57,7 @@ final class Frames {
         exchange.send(carrier, address, message.payload(payload, packed.position() - payload));
         packed = packed.bytes().length > KEPT ? new Packed() : packed;
         packed.clear();
+        message.wrap(packed.bytes()); // or it would keep a buffer that was given up
       }
     }
   }

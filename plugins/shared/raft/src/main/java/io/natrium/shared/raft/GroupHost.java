@@ -49,13 +49,13 @@ public final class GroupHost {
      */
     public static Limits of(
         long maxCatchup, long maxPending, long metaEntries, long metaBytes, int shards) {
-      long retained = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16) / shards;
-      long piece = maxCatchup > 0 ? maxCatchup / MOST_FETCHES : 2 << 20;
+      long heap = Runtime.getRuntime().maxMemory();
+      long retained = Math.min(64 << 20, heap / 16) / shards;
+      long piece = maxCatchup > 0 ? maxCatchup / MOST_FETCHES : Math.min(2 << 20, heap / 128);
       long entry = maxPending > 0 ? Math.min(maxPending / 4 * 3, LARGEST_ENTRY) : LARGEST_ENTRY;
       return new Limits(
           retained,
-          Math.max(
-              MIN_BACKLOG, Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 24) / shards),
+          Math.max(MIN_BACKLOG, Math.min(128 << 20, heap / 24) / shards),
           (int) Math.max(1, Math.min(piece, entry / 6)),
           entry,
           metaEntries,

@@ -24,6 +24,11 @@ public final class ChunkIndex {
 
   static final int TIME_SHIFT = 20;
 
+  /** Typical bytes of the entry of a message, and of that of a subject. */
+  private static final int ENTRY_BYTES = 8;
+
+  private static final int TEXT_BYTES = 32;
+
   private static final Headers[] HEADERS = Headers.values();
 
   private final ChunkSubjects subjects;
@@ -36,6 +41,20 @@ public final class ChunkIndex {
     this.subjects = subjects;
     this.messages = messages;
     this.count = count;
+  }
+
+  /** The heap that the index of a chunk will take; rather too much than too little. */
+  public static long guessHeapBytes(ChunkDescriptor chunk) {
+    // A compressed footer may have hardly more than a byte for each subject.
+    long subjects = Math.min(chunk.count(), chunk.subjectsLength());
+    return Math.max((long) ENTRY_BYTES * chunk.count(), chunk.messagesLength())
+        + Math.max(TEXT_BYTES * subjects, chunk.subjectsLength())
+        + ChunkSubjects.SUBJECT_BYTES * subjects;
+  }
+
+  /** The heap that it takes. */
+  public long heapBytes() {
+    return messages.length + subjects.heapBytes();
   }
 
   /** The subjects, with all messages that were sealed. */

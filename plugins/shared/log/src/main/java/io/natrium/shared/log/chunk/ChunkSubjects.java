@@ -14,6 +14,9 @@ import java.util.Arrays;
  * <p>Belongs to one thread at a time.
  */
 public final class ChunkSubjects {
+  /** Heap for each subject, beside its text. */
+  static final int SUBJECT_BYTES = 3 * Integer.BYTES + 2 * Long.BYTES;
+
   private Bytes text = new Bytes();
   private int[] offsets = new int[2];
   private int[] lengths = new int[2];
@@ -98,6 +101,10 @@ public final class ChunkSubjects {
     withHeaders += headers == ChunkIndex.Headers.NONE ? 0 : 1;
     withKeptHeaders += headers == ChunkIndex.Headers.KEPT ? 1 : 0;
     firstTime = firstTime == Long.MIN_VALUE ? time : firstTime;
+  }
+
+  long heapBytes() {
+    return text.array().length + (long) SUBJECT_BYTES * offsets.length;
   }
 
   /** Number of subjects. */
