@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
@@ -82,6 +83,24 @@ record Http(Optional<SSLSocketFactory> tls, Requests requests) implements HttpCl
       int connectMillis,
       int readMillis)
       throws IOException {
+    return request(url, method, headers, body, connectMillis, readMillis, content -> {});
+  }
+
+  /** The same client, which also passes on the body of each response. That saves a copy. */
+  HttpClient passing(Consumer<byte[]> bodies) {
+    return (url, method, headers, body, connectMillis, readMillis) ->
+        request(url, method, headers, body, connectMillis, readMillis, bodies);
+  }
+
+  private ResponseInputStream request(
+      URL url,
+      String method,
+      Map<String, String> headers,
+      byte @Nullable [] body,
+      int connectMillis,
+      int readMillis,
+      Consumer<byte[]> bodies)
+      throws IOException {
     HttpURLConnection http = (HttpURLConnection) url.openConnection();
     if (http instanceof HttpsURLConnection https) {
       tls.ifPresent(https::setSSLSocketFactory);
@@ -99,7 +118,9 @@ record Http(Optional<SSLSocketFactory> tls, Requests requests) implements HttpCl
     long millis = readMillis + (asked + (body == null ? 0 : body.length)) / MIN_BYTES_PER_MILLI;
     try {
       return requests.within(
-          millis, http::disconnect, () -> exchange(http, body, Math.max(asked, MAX_DOCUMENT)));
+          millis,
+          http::disconnect,
+          () -> exchange(http, body, Math.max(asked, MAX_DOCUMENT), bodies));
     } catch (IOException | RuntimeException e) {
       http.disconnect();
       // A disconnect from another thread can make the JDK fail in any way.
@@ -108,7 +129,8 @@ record Http(Optional<SSLSocketFactory> tls, Requests requests) implements HttpCl
   }
 
   private static ResponseInputStream exchange(
-      HttpURLConnection http, byte @Nullable [] body, long max) throws IOException {
+      HttpURLConnection http, byte @Nullable [] body, long max, Consumer<byte[]> bodies)
+      throws IOException {
     if (body != null) {
       http.setDoOutput(true);
       http.setFixedLengthStreamingMode(body.length);
@@ -126,6 +148,7 @@ record Http(Optional<SSLSocketFactory> tls, Requests requests) implements HttpCl
             : http.getErrorStream()) {
       content = in == null ? new byte[0] : read(in, http.getContentLengthLong(), max);
     }
+    bodies.accept(content);
     Map<String, List<String>> known = new HashMap<>();
     known.put("Content-Length", List.of(Integer.toString(content.length)));
     known.put("Content-Range", List.of(String.valueOf(http.getHeaderField("Content-Range"))));

@@ -3,6 +3,7 @@ package io.natrium.s3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.davidmoten.aws.lw.client.Client;
+import com.github.davidmoten.aws.lw.client.HttpClient;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import com.github.davidmoten.aws.lw.client.Request;
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
@@ -12,12 +13,14 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -63,10 +66,14 @@ final class S3Store implements ArchiveStore {
   }
 
   private Request request(HttpMethod method, String key) throws IOException {
+    return request(http, method, key);
+  }
+
+  private Request request(HttpClient client, HttpMethod method, String key) throws IOException {
     return Client.s3()
         .region(bucket.region())
         .credentials(identity.credentials())
-        .httpClient(http)
+        .httpClient(client)
         .readTimeout(bucket.timeout().toMillis(), TimeUnit.MILLISECONDS)
         .retryMaxAttempts(ATTEMPTS)
         .retryInitialInterval(
@@ -123,8 +130,9 @@ final class S3Store implements ArchiveStore {
   }
 
   private Optional<byte[]> read(String name, long offset, int length) throws IOException {
+    AtomicReference<byte[]> last = new AtomicReference<>(new byte[0]);
     ResponseInputStream response =
-        request(HttpMethod.GET, key(name))
+        request(http.passing(last::set), HttpMethod.GET, key(name))
             .header("Range", "bytes=" + offset + "-" + (offset + length - 1))
             .responseInputStream();
     if (isAbsent(response)) {
@@ -134,7 +142,7 @@ final class S3Store implements ArchiveStore {
     } else if (response.statusCode() / 100 != 2) {
       throw refusal(response);
     }
-    byte[] body = Http.body(response);
+    byte[] body = Objects.requireNonNull(last.get());
     Matcher range = RANGE.matcher(response.header("Content-Range").orElse(""));
     boolean isRight =
         range.matches()

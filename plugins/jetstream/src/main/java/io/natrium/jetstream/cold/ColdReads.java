@@ -1,11 +1,13 @@
 package io.natrium.jetstream.cold;
 
+import io.natrium.shared.log.ArrayPool;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.chunk.ChunkMessage;
 import io.natrium.shared.log.chunk.CorruptChunkException;
 import io.natrium.shared.log.chunk.MessageBlock;
 import io.natrium.shared.log.chunk.Spans;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cache of archived messages for the streams of a shard. A miss fetches one {@linkplain Spans
  * span} with one request. A reader that goes on from span to span is read ahead of, also into the
- * next chunk. Nothing here waits for an archive. Owner: the shard.
+ * next chunk, with several spans in a request. Nothing here waits for an archive. Owner: the shard.
  */
 public final class ColdReads {
   /** For so long reads of a span fail without another request. */
@@ -29,7 +31,10 @@ public final class ColdReads {
   /** A span leaves when nobody has read it for about so long. */
   private static final long IDLE_MILLIS = 15_000;
 
-  private static final int MAX_AHEAD = 32;
+  private static final int MAX_AHEAD = 64;
+
+  /** Spans in one request at most. A request costs as much CPU time as a megabyte does. */
+  private static final int MAX_RUN = 4;
 
   private static final class Span {
     final Catalog catalog;
@@ -76,10 +81,18 @@ public final class ColdReads {
   private final Executor shard;
   private final long capacity;
 
+  /** The blocks live long enough to be promoted, so as garbage they would need full collections. */
+  private final ArrayPool arrays;
+
+  /** Spans that are read ahead with one request; several requests fit into half of the cache. */
+  private final int run;
+
   /** The least recently used first. */
   private final Map<Key, Span> spans = new LinkedHashMap<>(16, 0.75f, true);
 
-  private final ArrayDeque<Span> queued = new ArrayDeque<>();
+  /** The requests that wait, each for spans that follow each other in one chunk. */
+  private final ArrayDeque<List<Span>> queued = new ArrayDeque<>();
+
   private final ChunkMessage found = new ChunkMessage();
   private @Nullable Span recent;
 
@@ -96,6 +109,8 @@ public final class ColdReads {
     this.shard = shard;
     long all = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 12);
     capacity = Math.max(4L * Spans.BYTES, all / shards);
+    arrays = new ArrayPool(capacity / 4);
+    run = (int) Math.max(1, Math.min(MAX_RUN, capacity / 10 / Spans.BYTES));
   }
 
   Buckets buckets() {
@@ -156,7 +171,7 @@ public final class ColdReads {
     int ordinal = Catalog.ordinal(position);
     Span span = find(chunk, ordinal);
     if (span == null) {
-      span = request(catalog, new Key(chunk, chunk.spans.of(ordinal)));
+      span = request(catalog, new Key(chunk, chunk.spans.of(ordinal)), 1).get(0);
     }
     span.isIdle = false;
     if (span.streak == 0) {
@@ -183,40 +198,63 @@ public final class ColdReads {
   private void readAhead(Span current) {
     Key next = neighbour(current.catalog, current.key(), 1);
     for (int left = Math.min(MAX_AHEAD, 4 * (current.streak - 1));
-        left > 0 && next != null && inFlight + unread < capacity / 2;
+        left > 0 && next != null && inFlight + unread + (long) run * Spans.BYTES <= capacity / 2;
         left--) {
       if (!spans.containsKey(next)) {
-        request(current.catalog, next);
+        request(current.catalog, next, run);
       }
       next = neighbour(current.catalog, next, 1);
     }
   }
 
-  private Span request(Catalog catalog, Key key) {
-    Span span = new Span(catalog, key.chunk(), key.span());
-    spans.put(key, span);
-    queued.add(span);
+  /** Requests a span, and those behind it in its chunk up to a max or to one that is there. */
+  private List<Span> request(Catalog catalog, Key first, int max) {
+    List<Span> wanted = new ArrayList<>(max);
+    ArchivedChunk chunk = first.chunk();
+    int end = Math.min(first.span() + max, chunk.spans.size());
+    long bytes = 0;
+    for (int number = first.span(); number < end && bytes < (long) max * Spans.BYTES; number++) {
+      Span span = new Span(catalog, chunk, number);
+      if (spans.putIfAbsent(span.key(), span) != null) {
+        break;
+      }
+      wanted.add(span);
+      bytes += span.cost;
+    }
+    queued.add(wanted);
     start();
-    return span;
+    return wanted;
   }
 
   private void start() {
     while (!queued.isEmpty() && inFlight < capacity / 2) {
-      Span span = queued.remove();
-      inFlight += span.cost;
-      onShard(fetch(span), blocks -> loaded(span, blocks), failure -> failed(span, failure));
+      fetch(queued.remove());
     }
   }
 
-  private CompletableFuture<List<MessageBlock>> fetch(Span span) {
-    ChunkObject object = span.chunk.object();
-    Spans all = span.chunk.spans;
-    int number = span.number;
-    return buckets
-        .get(object.archive(), name(span), all.offset(number), all.length(number))
-        .thenCompose(
-            bytes ->
-                buckets.work(() -> all.decode(number, bytes, object.descriptor(), object.key())));
+  /** Each span is decoded by itself, so that damage in one does not take the others. */
+  private void fetch(List<Span> wanted) {
+    Span first = wanted.get(0);
+    ChunkObject object = first.chunk.object();
+    Spans all = first.chunk.spans;
+    int offset = all.offset(first.number);
+    int length = all.offset(first.number + wanted.size()) - offset;
+    wanted.forEach(span -> inFlight += span.cost);
+    CompletableFuture<byte[]> stored = buckets.get(object.archive(), name(first), offset, length);
+    for (Span span : wanted) {
+      int from = all.offset(span.number) - offset;
+      onShard(
+          stored.thenCompose(bytes -> buckets.work(() -> decode(span, object, bytes, from))),
+          blocks -> loaded(span, blocks),
+          failure -> failed(span, failure, wanted.size() == 1));
+    }
+  }
+
+  /** On a worker. */
+  private List<MessageBlock> decode(Span span, ChunkObject object, byte[] stored, int from)
+      throws IOException {
+    return span.chunk.spans.decode(
+        span.number, stored, from, object.descriptor(), object.key(), arrays::take);
   }
 
   private static String name(Span span) {
@@ -249,14 +287,14 @@ public final class ColdReads {
     end(span);
   }
 
-  private void failed(Span span, Throwable failure) {
+  private void failed(Span span, Throwable failure, boolean wasAlone) {
     inFlight -= span.cost;
     Throwable cause = Buckets.cause(failure);
     if (cause instanceof DamagedObjectException || cause instanceof CorruptChunkException) {
       String missing = Buckets.missing(name(span));
       span.catalog.damaged(span.chunk, missing.equals(cause.getMessage()) ? missing : damage(span));
     } // else the buckets have reported it
-    if (span.streak == 0) {
+    if (span.streak == 0 || !wasAlone) { // the next try tells whether it is this span's fault
       remove(span);
     } else {
       later(FAILURE_MILLIS, () -> remove(span));
@@ -273,6 +311,7 @@ public final class ColdReads {
 
   private void remove(Span span) {
     if (spans.remove(span.key(), span) && !span.blocks.isEmpty()) {
+      span.blocks.forEach(block -> arrays.give(block.bytes()));
       size -= span.cost;
       unread -= span.streak == 0 ? span.cost : 0;
     }
@@ -296,6 +335,8 @@ public final class ColdReads {
     }
     if (size > 0) {
       tidyLater();
+    } else {
+      arrays.clear();
     }
   }
 }

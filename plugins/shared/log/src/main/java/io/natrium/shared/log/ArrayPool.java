@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Arrays to use again, so that a long replay leaves no garbage in the old generation. Thread: any.
  */
-final class ArrayPool {
+public final class ArrayPool {
 
   /** Smaller arrays are not worth keeping. */
   private static final int MIN_LENGTH = 4 << 10;
@@ -22,12 +22,13 @@ final class ArrayPool {
   private final Map<Integer, ArrayDeque<byte[]>> spare = new HashMap<>();
   private long size;
 
-  ArrayPool(long capacity) {
+  /** Makes a pool that keeps at most so many bytes. */
+  public ArrayPool(long capacity) {
     this.capacity = capacity;
   }
 
   /** An array of at least a length, with any content. */
-  byte[] take(int length) {
+  public byte[] take(int length) {
     if (length < MIN_LENGTH) {
       return new byte[length];
     }
@@ -44,14 +45,20 @@ final class ArrayPool {
     return array;
   }
 
-  synchronized void give(byte[] array) {
+  /** Takes an array that nobody reads any more. */
+  public synchronized void give(byte[] array) {
     if (array.length >= MIN_LENGTH && array.length <= capacity) {
       if (size + array.length > capacity) { // they have lengths that nobody asks for
-        spare.clear();
-        size = 0;
+        clear();
       }
       spare.computeIfAbsent(array.length, any -> new ArrayDeque<>()).push(array);
       size += array.length;
     }
+  }
+
+  /** Frees the arrays. */
+  public synchronized void clear() {
+    spare.clear();
+    size = 0;
   }
 }

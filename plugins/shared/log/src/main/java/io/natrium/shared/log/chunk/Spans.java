@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,31 +72,43 @@ public final class Spans {
   /**
    * Checks and decodes the bytes of a span.
    *
+   * @param stored has the span from {@code from} on
+   * @param arrays gives the array for a block, of at least a length
    * @throws CorruptChunkException if any of them is damaged, or belongs elsewhere
    */
   public List<MessageBlock> decode(
-      int span, byte[] stored, ChunkDescriptor chunk, @Nullable DataKey key) throws IOException {
+      int span,
+      byte[] stored,
+      int from,
+      ChunkDescriptor chunk,
+      @Nullable DataKey key,
+      IntFunction<byte[]> arrays)
+      throws IOException {
     Frames frames = new Frames();
     List<MessageBlock> blocks = new ArrayList<>();
     int ordinal = firsts[span];
-    for (int at = 0; ordinal < firsts[span + 1]; ) {
-      int length = stored.length - at < Frames.HEADER ? 0 : Frames.length(stored, at);
-      if (length > stored.length - at
+    int end = from + length(span);
+    for (int at = from; ordinal < firsts[span + 1]; ) {
+      int length = end - at < Frames.HEADER ? 0 : Frames.length(stored, at);
+      if (length > end - at
           || !frames.isSound(stored, at, length, chunk.id())
           || Frames.first(stored, at) != ordinal) {
         throw new CorruptChunkException("A block is damaged");
       }
-      byte[] frame = Arrays.copyOfRange(stored, at, at + length);
+      byte[] frame = chunk.isPlain() ? arrays.apply(length) : frames.stored(length);
+      System.arraycopy(stored, at, frame, 0, length);
       if (key != null && !Frames.isEncrypted(frame)) {
         throw new CorruptChunkException("A block is not authentic");
       }
       byte[] decoded = frame;
-      if (!Frames.isDecoded(frame)) {
-        decoded = new byte[Frames.decodedLength(frame)];
+      int decodedLength = length;
+      if (!chunk.isPlain()) {
+        decodedLength = Frames.decodedLength(frame);
+        decoded = arrays.apply(decodedLength);
         frames.decode(frame, key, chunk.id(), decoded);
       }
       int count = Frames.count(frame, 0);
-      blocks.add(new MessageBlock(decoded, decoded.length, ordinal, count, chunk.isPlain(), null));
+      blocks.add(new MessageBlock(decoded, decodedLength, ordinal, count, chunk.isPlain(), null));
       ordinal += count;
       at += length;
     }
