@@ -219,6 +219,21 @@ class ArchiveTest {
     stream.assertWhole();
   }
 
+  /** The stream is larger than the cache, so blocks go into arrays that held others before. */
+  @Test
+  void readsAheadWithSeveralSpansInARequest() throws Exception {
+    cold.chunkSize = 8 << 20;
+    start("");
+    stream.create(EVERYTHING, "");
+    stream.publish(20_000, 4000);
+    stream.awaitArchived(cold);
+    int before = cold.gets.get();
+    stream.assertDelivers(stream.subscribe("S", "s.>"), "");
+    int spans = 20_000 * 4000 / (512 << 10);
+    assertTrue(cold.gets.get() - before < spans / 2, cold.gets + " requests for " + spans);
+    stream.assertWhole();
+  }
+
   @Test
   void neitherSkipsNorServesWhatIsMissingOrDamaged() throws Exception {
     fill(2000);
