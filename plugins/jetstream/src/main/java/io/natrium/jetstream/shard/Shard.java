@@ -10,6 +10,7 @@ import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamTable;
 import io.natrium.shared.log.ApplyError;
+import io.natrium.shared.log.DeferredFsync;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -23,6 +24,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -68,6 +70,11 @@ public final class Shard implements Executor {
     /** How many file shards share the heap with this one, itself included; 1 in memory. */
     default int fileShards() {
       return 1;
+    }
+
+    /** The threads that run the fsyncs of the log; null if it has none. */
+    default ScheduledExecutorService workers() {
+      return null;
     }
 
     /** Makes the clock, in ns since 1970. */
@@ -127,6 +134,12 @@ public final class Shard implements Executor {
 
   /** Null unless the server is in a cluster. */
   private ShardReplicas replicas;
+
+  /** Null unless the shard's own thread may run fsyncs. */
+  private InlineFsync inlineFsync;
+
+  /** What the commit of this round has left, else null. */
+  private DeferredFsync fsync;
 
   private Parcel parcel;
   private int nextMessage;
@@ -195,6 +208,10 @@ public final class Shard implements Executor {
 
   /** Starts the thread of a shard that has recovered. */
   public void start() {
+    if (setting.workers() != null && !takesGuests) {
+      inlineFsync =
+          new InlineFsync(setting.workers(), () -> guardedRound(false), () -> inbox.waiting() > 0);
+    }
     turn.start();
   }
 
@@ -388,20 +405,30 @@ public final class Shard implements Executor {
     return !tasks.isEmpty() || !followers.isEmpty();
   }
 
+  private boolean guardedRound(boolean isGuest) {
+    try {
+      return turn.isOpen() && round(isGuest);
+    } catch (RuntimeException e) {
+      // A thread that failed would keep the turn, and all streams would stand still.
+      LOG.error("JetStream failed and goes on", e);
+      return false;
+    } catch (Error e) {
+      stop(e);
+      return false;
+    }
+  }
+
   private final class Rounds implements Turn.Work {
 
     @Override
     public boolean round(boolean isGuest) {
-      try {
-        return Shard.this.round(isGuest);
-      } catch (RuntimeException e) {
-        // A thread that failed would keep the turn, and all streams would stand still.
-        LOG.error("JetStream failed and goes on", e);
-        return false;
-      } catch (Error e) {
-        stop(e);
-        return false;
+      boolean isMore = guardedRound(isGuest);
+      DeferredFsync deferred = fsync;
+      fsync = null;
+      if (deferred != null && turn.isOpen()) {
+        inlineFsync.run(deferred, isMore || !tasks.isEmpty());
       }
+      return isMore;
     }
 
     @Override
@@ -475,7 +502,12 @@ public final class Shard implements Executor {
   private boolean runConsumers() {
     boolean isMore = consumers.run(now);
     writeSettled();
-    if (!log.isEmpty()) {
+    if (log.isEmpty()) {
+      return isMore;
+    }
+    if (inlineFsync != null && fsync == null && inlineFsync.isWanted()) {
+      fsync = log.commitAndDefer();
+    } else {
       log.commit();
     }
     return isMore;
@@ -569,22 +601,27 @@ public final class Shard implements Executor {
    * @return completes when the log is closed
    */
   public CompletionStage<Void> close() {
-    execute(
-        () -> {
-          turn.close();
-          try {
-            receive(Long.MAX_VALUE);
-            sources.end();
-            consumers.end(now);
-            table.writeSettled(now);
-            log.close();
-            answers.send();
-            allOutboxes.forEach(Outbox::close);
-            closed.complete(null);
-          } catch (IOException | RuntimeException e) {
-            closed.completeExceptionally(e);
-          }
-        });
+    execute(this::end);
     return closed;
+  }
+
+  private void end() {
+    if (inlineFsync != null && inlineFsync.isStalled()) {
+      execute(this::end); // only the shard's own thread may close the journal
+      return;
+    }
+    turn.close();
+    try {
+      receive(Long.MAX_VALUE);
+      sources.end();
+      consumers.end(now);
+      table.writeSettled(now);
+      log.close();
+      answers.send();
+      allOutboxes.forEach(Outbox::close);
+      closed.complete(null);
+    } catch (IOException | RuntimeException e) {
+      closed.completeExceptionally(e);
+    }
   }
 }

@@ -80,6 +80,9 @@ public final class JournalLog implements RecordLog {
   /** When records are forced that took effect before, where the settings do not say. */
   private static final long ASYNC_MILLIS = 100;
 
+  /** With more records in a batch, the next ones are likely to come during its fsync. */
+  private static final int MAX_DEFERRED = 8;
+
   /** What {@link #waiting} adds while writes have to wait for space. */
   private static final long THROTTLED = 1L << 40;
 
@@ -91,6 +94,7 @@ public final class JournalLog implements RecordLog {
   private final Chunks chunks;
   private final JournalWriter writer;
   private final BatchPool pool = new BatchPool();
+  private final Fsync fsync = new Fsync();
 
   private final RecordEncoder encoder;
   private final RecordDecoder decoder;
@@ -118,6 +122,8 @@ public final class JournalLog implements RecordLog {
   private boolean isWanted;
   private boolean isApplying;
   private IOException rejection;
+  private boolean mayDefer;
+  private boolean isDeferred;
   private boolean isForcing;
   private long forcing;
   private boolean isForceWanted;
@@ -284,6 +290,18 @@ public final class JournalLog implements RecordLog {
     proceedIfIdle();
   }
 
+  @Override
+  public DeferredFsync commitAndDefer() {
+    mayDefer = open.hasMessages() && open.count() <= MAX_DEFERRED;
+    isDeferred = false;
+    try {
+      commit();
+    } finally {
+      mayDefer = false;
+    }
+    return isDeferred ? fsync : null;
+  }
+
   private void proceedIfIdle() {
     if (flight == null && !isApplying) {
       proceed();
@@ -353,30 +371,70 @@ public final class JournalLog implements RecordLog {
   private void fly(BatchGroup written) {
     flight = written;
     flightEnd = writer.last();
-    force();
+    if (beginForce()) {
+      isDeferred = mayDefer;
+      if (!isDeferred) {
+        fsync.start();
+      }
+    }
   }
 
   /** Forces what is written, after the force that runs. */
   private void force() {
+    if (beginForce()) {
+      fsync.start();
+    }
+  }
+
+  /** False if a force runs already. */
+  private boolean beginForce() {
     isForceWanted = isForcing;
     if (isForcing) {
-      return;
+      return false;
     }
     isForcing = true;
     forcing = writer.last();
-    timers
-        .workers()
-        .execute(
-            () -> {
-              Optional<IOException> result = Optional.empty();
-              try {
-                files.journal().force();
-              } catch (IOException e) {
-                result = Optional.of(e);
-              }
-              forces.add(result);
-              timers.owner().execute(this::forced);
-            });
+    return true;
+  }
+
+  /** The force that has begun. There is one at a time. */
+  private final class Fsync implements DeferredFsync {
+    private final Runnable call = this::call;
+    private final Runnable ended = JournalLog.this::forced;
+    private final Runnable inBackground =
+        () -> {
+          call();
+          report();
+        };
+
+    private Optional<IOException> result = Optional.empty();
+
+    @Override
+    public void start() {
+      timers.workers().execute(inBackground);
+    }
+
+    @Override
+    public void await(Executor blocking) {
+      blocking.execute(call);
+      report();
+    }
+
+    private void call() {
+      try {
+        files.journal().force();
+        result = Optional.empty();
+      } catch (IOException e) {
+        result = Optional.of(e);
+      } catch (RuntimeException | LinkageError e) {
+        result = Optional.of(new IOException(e)); // such as from the journal of a plugin
+      }
+    }
+
+    private void report() {
+      forces.add(result);
+      timers.owner().execute(ended);
+    }
   }
 
   private void forceLater() {

@@ -179,6 +179,16 @@ public interface RecordLog extends AutoCloseable {
   void commit();
 
   /**
+   * Commits likewise, but may leave the fsync of a few messages to the caller.
+   *
+   * @return null if there is nothing left to do
+   */
+  default DeferredFsync commitAndDefer() {
+    commit();
+    return null;
+  }
+
+  /**
    * Reads a message.
    *
    * @param position from {@link Applier#apply}, {@link Applier#restore} or the last move
