@@ -16,7 +16,9 @@ import java.util.stream.Stream;
 /**
  * What the process that makes the class cache does. The cache holds the classes that this process
  * loads, so it does once what most servers do first. From JDK 25 on it also holds profiles, with
- * which a server compiles the paths of connections and messages at once. Thread: the main thread.
+ * which a server compiles the paths of connections and messages at once. A second training, with
+ * {@code natrium.train.core}, makes the cache for servers without JetStream and TLS. Thread: the
+ * main thread.
  */
 public final class Training {
 
@@ -63,7 +65,8 @@ public final class Training {
    * @param servers makes a server from a configuration file
    */
   public static void run(NatsServer first, Function<Path, NatsServer> servers) throws IOException {
-    boolean hasJetStream = first.pluginHost().plugin("jetstream").isPresent();
+    boolean isCore = Boolean.getBoolean("natrium.train.core");
+    boolean hasJetStream = !isCore && first.pluginHost().plugin("jetstream").isPresent();
     boolean hasCluster = first.pluginHost().plugin("cluster").isPresent();
     boolean hasMonitoring = first.pluginHost().plugin("monitoring").isPresent();
     boolean hasLeafNodes = first.pluginHost().plugin("leafnode").isPresent();
@@ -81,7 +84,9 @@ public final class Training {
       if (hasLeafNodes) {
         training.joinHub();
       }
-      training.useTls();
+      if (!isCore) {
+        training.useTls();
+      }
     } finally {
       training.deleteFolder();
     }

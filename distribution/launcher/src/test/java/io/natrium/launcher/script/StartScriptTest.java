@@ -387,6 +387,55 @@ class StartScriptTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "'-p 4222', '', true",
+    "'-js', '', false",
+    "'--jetstream=true -p 1', '', false",
+    "'--tlscert a.pem', '', false",
+    "'-c my.conf', 'port: 4222 # jetstream later', true",
+    "'--config=my.conf', 'JetStream: enabled', false",
+    "'-c my.conf', 'cluster { tls { } }', false",
+    "'-c my.conf', 'include other.conf', false",
+    "'-c /dev/stdin', '', false",
+    "'-c', '', false"
+  })
+  void usesTheSmallerCacheWithoutJetStreamAndTls(String arguments, String text, boolean isCore)
+      throws Exception {
+    useJdk("25.0.3");
+    Path cache = cache(run());
+    Files.createDirectories(cache.getParent());
+    Files.createFile(cache);
+    Files.createFile(core(cache));
+    Files.writeString(root.resolve("my.conf"), "\ufeff" + text + "\r\n");
+    assertTrue(run(arguments.split(" ")).has("-XX:AOTCache=" + (isCore ? core(cache) : cache)));
+  }
+
+  @Test
+  void makesTheSmallerCacheBehindTheOtherAndKeepsNoFormerOne() throws Exception {
+    useJdk("25.0.3");
+    Files.createFile(Files.createDirectories(home.resolve("plugins")).resolve("a-jetstream-1.jar"));
+    Path cache = cache(run());
+    Path former = Files.createDirectories(cache.getParent()).resolve("25.0.2+1-77.core.aot");
+    Files.createFile(former);
+    environment.put("NATRIUM_TRAIN", cache.toString());
+    environment.put("NATRIUM_TRAIN_KEY", "key");
+
+    assertTrue(run().has("-Dnatrium.train.core=true"));
+    assertTrue(Files.exists(cache) && Files.exists(core(cache)));
+    assertFalse(Files.exists(former));
+
+    environment.put("FAKE_JAVA", "[ \"$1\" = -Dnatrium.train.core=true ] && exit 1");
+    assertEquals(0, run().status());
+    try (Stream<Path> left = Files.list(cache.getParent())) {
+      assertEquals(Set.of(cache, Path.of(cache + ".key")), left.collect(toSet()));
+    }
+  }
+
+  private static Path core(Path cache) {
+    return Path.of(cache.toString().replace(".aot", ".core.aot"));
+  }
+
   private static void replace(Path jar, String content) throws IOException {
     Files.writeString(jar, content);
     Files.setLastModifiedTime(jar, FileTime.fromMillis(1_700_000_000_000L));
