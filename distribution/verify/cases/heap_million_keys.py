@@ -28,9 +28,14 @@ for number in range(300):
     js.consumer("KV", f"w{number}", filter_subject=f"kv.tenant.{number}.>", deliver_policy="new")
 survives(cluster, "listings")
 
-keys = write(1_000_000, 4_000_000)
+write(1_000_000, 4_000_000)
+for first in range(4_000_000, 4_200_000, 10_000):  # sealing may lag behind the flood, and frees a little heap
+    if refusal := problem(js.ask(f"kv.one.more.key.of.some.length.{first}", "x")):
+        break
+    write(first, first + 10_000)
+keys = js.state("KV")["num_subjects"]
 note("keys at most", keys)
-check("a new key is refused with 10023", problem(js.ask("kv.one.more.key.of.some.length", "x")).startswith("10023") and 2_000_000 < keys < 4_000_000)
+check("a new key is refused with 10023", refusal.startswith("10023") and 2_000_000 < keys < 4_000_000, refusal)
 check("a key is overwritten", not problem(js.ask("kv.tenant.1.key.1", "y")))
 check("a key is deleted", not problem(js.ask("kv.tenant.2.key.2", "", {"KV-Operation": "DEL"})))
 listed = js.ask("$JS.API.STREAM.INFO.KV", {"subjects_filter": ">"}, None, 60)

@@ -10,7 +10,7 @@ from cluster_lib import Cluster, problem
 from peer import check, done
 from storage_lib import COUNT, fill, tampered, tracer, use, verify
 
-RESERVED = 32  # descriptors that the listener leaves
+RESERVED = 48  # descriptors that the listener leaves
 
 
 def start(cluster):
@@ -20,7 +20,7 @@ def start(cluster):
 
 
 @contextlib.contextmanager
-def no_descriptors(cluster):
+def no_descriptors(cluster, has_reserve=False):
     server = cluster.running["a"]
     pid = server.process.pid
     before = resource.prlimit(pid, resource.RLIMIT_NOFILE)
@@ -29,12 +29,21 @@ def no_descriptors(cluster):
     for each in idle:
         each.sendall(b'CONNECT {"user":"app","pass":"p"}\r\n')
     check("the listener stops before the limit", server.wait_for("the last ones are reserved") and "Too many open files" not in server.log())
-    resource.prlimit(pid, resource.RLIMIT_NOFILE, (200, before[1]))  # takes the reserve away, as a full table of the system would
+    if not has_reserve:  # as when the table of the whole system is full
+        resource.prlimit(pid, resource.RLIMIT_NOFILE, (200, before[1]))
     yield
     for each in idle:
         each.close()
     resource.prlimit(pid, resource.RLIMIT_NOFILE, before)
 
+
+cluster = Cluster(names="a", start=False)
+js = start(cluster)
+with no_descriptors(cluster, has_reserve=True):
+    js.stream("FIRST", subjects=["first"])
+    check("the store opens while clients wait", js.fill_stream("first", 700, 100_000) == 700)
+    check("and health checks are answered", all(cluster.health("a") == "ok" for _ in range(5)))
+cluster.stop("a")
 
 for fault in (no_descriptors, tampered):
     cluster = Cluster(names="a", start=False)

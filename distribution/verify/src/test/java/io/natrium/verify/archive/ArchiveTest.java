@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -232,6 +233,27 @@ class ArchiveTest {
     int spans = 20_000 * 4000 / (512 << 10);
     assertTrue(cold.gets.get() - before < spans / 2, cold.gets + " requests for " + spans);
     stream.assertWhole();
+  }
+
+  @Test
+  void reportsACutObjectAlsoWhileItsBeginningIsRead() throws Exception {
+    cold.chunkSize = 8 << 20;
+    start("");
+    stream.create("", "");
+    stream.publish(500, 4000);
+    stream.update(EVERYTHING, "");
+    stream.awaitArchived(cold);
+    server.restart();
+    String name = cold.names("chunk").get(0);
+    byte[] intact = cold.objects.get(name);
+    cold.objects.put(name, Arrays.copyOf(intact, intact.length / 2));
+    await("the failure", () -> code(stream.get(450)) == 10051);
+    stream.assertGets(1);
+    assertTrue(stream.archive().text("error").contains("cut off"));
+
+    cold.objects.put(name, intact);
+    await("the repair", () -> code(stream.get(450)) == 0);
+    assertEquals("", stream.archive().text("error"));
   }
 
   @Test

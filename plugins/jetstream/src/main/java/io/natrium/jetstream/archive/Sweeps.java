@@ -185,7 +185,7 @@ final class Sweeps {
         } else if (found.getOrDefault(prefix + name, 0L) >= chunk.descriptor().length()) {
           catalog.mended(chunk, Buckets.missing(prefix + name));
         } else {
-          catalog.damaged(chunk, Buckets.missing(prefix + name));
+          catalog.cutOff(chunk, prefix + name, found.getOrDefault(prefix + name, 0L));
         }
       }
       shelf.contest =

@@ -24,6 +24,9 @@ public final class ArchivedChunk implements SealedChunk {
 
   final Spans spans;
 
+  /** While its object is reported as cut off: the most bytes that it was found to have. */
+  long cutAt;
+
   /** Where the log has the footer, -1 if nowhere. */
   long footerPosition = -1;
 

@@ -261,6 +261,12 @@ public final class Catalog {
     }
   }
 
+  /** Notes that an object is missing, or has at most so many bytes. */
+  public void cutOff(ArchivedChunk chunk, String name, long maxLength) {
+    chunk.cutAt = maxLength;
+    damaged(chunk, Buckets.missing(name));
+  }
+
   /** Takes {@link #damaged} back if it was for this problem. */
   public void mended(ArchivedChunk chunk, String problem) {
     damaged.remove(chunk, problem);

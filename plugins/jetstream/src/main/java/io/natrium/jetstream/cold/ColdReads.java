@@ -70,6 +70,10 @@ public final class ColdReads {
           && ordinal < chunk.spans.first(number + 1);
     }
 
+    int end() {
+      return chunk.spans.offset(number + 1);
+    }
+
     Key key() {
       return new Key(chunk, number);
     }
@@ -281,7 +285,9 @@ public final class ColdReads {
     spans.put(span.key(), span); // as the most recently used
     if (span.catalog.hasDamage()) {
       span.catalog.mended(span.chunk, damage(span));
-      span.catalog.mended(span.chunk, Buckets.missing(name(span)));
+      if (span.end() > span.chunk.cutAt) {
+        span.catalog.mended(span.chunk, Buckets.missing(name(span)));
+      }
     }
     tidyLater();
     end(span);
@@ -290,9 +296,12 @@ public final class ColdReads {
   private void failed(Span span, Throwable failure, boolean wasAlone) {
     inFlight -= span.cost;
     Throwable cause = Buckets.cause(failure);
-    if (cause instanceof DamagedObjectException || cause instanceof CorruptChunkException) {
-      String missing = Buckets.missing(name(span));
-      span.catalog.damaged(span.chunk, missing.equals(cause.getMessage()) ? missing : damage(span));
+    if (Buckets.missing(name(span)).equals(cause.getMessage())) {
+      if (wasAlone) {
+        span.catalog.cutOff(span.chunk, name(span), span.end() - 1);
+      }
+    } else if (cause instanceof DamagedObjectException || cause instanceof CorruptChunkException) {
+      span.catalog.damaged(span.chunk, damage(span));
     } // else the buckets have reported it
     if (span.streak == 0 || !wasAlone) { // the next try tells whether it is this span's fault
       remove(span);

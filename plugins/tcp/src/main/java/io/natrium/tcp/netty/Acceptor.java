@@ -33,7 +33,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
   private final String scheme;
   private final ChannelSetup setup;
   private final Deque<Arrival> arrivals = new ArrayDeque<>();
-  private final DescriptorLimit descriptors = new DescriptorLimit();
+  private final DescriptorLimit descriptors;
   private boolean looking;
   private long backOffMillis;
   private long failedAt;
@@ -44,6 +44,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     this.home = home;
     this.scheme = scheme;
     this.setup = setup;
+    descriptors = new DescriptorLimit(scheme);
   }
 
   @Override

@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
  * Owner: the accepting loop.
  */
 final class DescriptorLimit {
-  static final int RESERVED = 32;
+  static final int RESERVED = 48;
+
+  /** Health checks get in while clients wait, or an orchestrator would restart the server. */
+  static final int RESERVED_FROM_MONITORING = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(DescriptorLimit.class);
   private static final String OPEN_FILES = "Max open files";
@@ -24,16 +27,22 @@ final class DescriptorLimit {
   /** The limit can change, so it is read again whenever the numbers have risen by so much. */
   private static final int STEP = 16;
 
+  private final int reserved;
   private final IntSupplier currentLimit;
   private final IntSupplier lowestFree;
   private int limit = Integer.MAX_VALUE;
   private int nextRead;
 
-  DescriptorLimit() {
-    this(DescriptorLimit::readLimit, DescriptorLimit::findLowestFree);
+  /** Makes the limit of a listener, such as "tcp" or "https". */
+  DescriptorLimit(String scheme) {
+    this(
+        scheme.startsWith("http") ? RESERVED_FROM_MONITORING : RESERVED,
+        DescriptorLimit::readLimit,
+        DescriptorLimit::findLowestFree);
   }
 
-  DescriptorLimit(IntSupplier currentLimit, IntSupplier lowestFree) {
+  DescriptorLimit(int reserved, IntSupplier currentLimit, IntSupplier lowestFree) {
+    this.reserved = reserved;
     this.currentLimit = currentLimit;
     this.lowestFree = lowestFree;
   }
@@ -44,13 +53,13 @@ final class DescriptorLimit {
       nextRead = descriptor + STEP;
       limit = currentLimit.getAsInt();
     }
-    return nextRead >= limit - RESERVED && isReached();
+    return nextRead >= limit - reserved && isReached();
   }
 
   /** Whether the next connection would get a reserved descriptor. */
   boolean isReached() {
     limit = currentLimit.getAsInt();
-    return lowestFree.getAsInt() >= limit - RESERVED;
+    return lowestFree.getAsInt() >= limit - reserved;
   }
 
   /** Without a known limit nothing is reserved. */

@@ -12,7 +12,8 @@ class DescriptorLimitTest {
   private final BitSet open = new BitSet();
   private int max = 1000;
   private int probes;
-  private final DescriptorLimit limit = new DescriptorLimit(() -> max, this::probe);
+  private final DescriptorLimit limit =
+      new DescriptorLimit(DescriptorLimit.RESERVED, () -> max, this::probe);
 
   private int probe() {
     probes++;

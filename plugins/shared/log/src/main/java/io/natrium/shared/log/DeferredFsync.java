@@ -15,7 +15,7 @@ public interface DeferredFsync {
    * Runs it now. The batch takes effect in a task of the owner afterwards.
    *
    * @param blocking runs the system call and returns behind it. Another thread may use the log
-   *     meanwhile, but not close it; nothing is appended to the journal then
+   *     meanwhile, and abort it but not close it; nothing is appended to the journal then
    */
   void await(Executor blocking);
 }

@@ -32,11 +32,12 @@ final class SpareDescriptors extends ForwardingJournal {
 
   // guarded by this
   private final ArrayDeque<FileChannel> spare = new ArrayDeque<>();
+  private boolean isReserving;
   private boolean isClosed;
 
-  private SpareDescriptors(Journal journal) {
+  private SpareDescriptors(Journal journal) throws IOException {
     super(journal);
-    refill();
+    reserve();
   }
 
   /** Opens a journal, with a reserve where the system needs one. */
@@ -69,7 +70,7 @@ final class SpareDescriptors extends ForwardingJournal {
             return 0;
           });
     }
-    refill();
+    reserve();
   }
 
   @Override
@@ -134,8 +135,17 @@ final class SpareDescriptors extends ForwardingJournal {
     }
   }
 
+  /** A journal that opens during a shortage goes without a reserve, or it would take the rest. */
+  private synchronized void reserve() throws IOException {
+    if (!isReserving && !isClosed) {
+      isReserving = fillTo(2 * RESERVED);
+      trim(isReserving ? RESERVED : 0);
+    }
+    refill();
+  }
+
   private synchronized void refill() {
-    if (!isClosed) {
+    if (isReserving && !isClosed) {
       fillTo(RESERVED);
     }
   }
