@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the process that makes the class cache does. The cache holds the classes that this process
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
  */
 public final class Training {
 
+  private static final int ATTEMPTS = 3;
   private static final int CLIENTS = 1_000;
   private static final int BATCHES = 200;
   private static final int REQUESTS = 400;
@@ -71,24 +73,51 @@ public final class Training {
     boolean hasMonitoring = first.pluginHost().plugin("monitoring").isPresent();
     boolean hasLeafNodes = first.pluginHost().plugin("leafnode").isPresent();
     boolean hasMqtt = first.pluginHost().plugin("mqtt").isPresent();
-    gatherProfiles(first);
+    attemptOnce(() -> gatherProfiles(first));
     Training training = new Training(servers, Files.createTempDirectory("natrium-training-"));
     try {
-      exchangeMessages(training.start(sampleConfiguration()));
+      attempt(() -> exchangeMessages(training.start(sampleConfiguration())));
       if (hasCluster) {
-        training.joinCluster(hasMonitoring ? "http: '127.0.0.1:-1'\n" : "");
+        attempt(() -> training.joinCluster(hasMonitoring ? "http: '127.0.0.1:-1'\n" : ""));
       }
       if (hasJetStream) {
-        training.useStore(hasMqtt);
+        attempt(() -> training.useStore(hasMqtt));
       }
       if (hasLeafNodes) {
-        training.joinHub();
+        attempt(training::joinHub);
       }
       if (!isCore) {
-        training.useTls();
+        attempt(training::useTls);
       }
     } finally {
       training.deleteFolder();
+    }
+  }
+
+  /** A part of the training. */
+  interface Step {
+    void run() throws IOException;
+  }
+
+  /**
+   * The training has the lowest priority, so on a busy machine any step may time out. The cache is
+   * kept until the installation changes, so the step is repeated, and the others run in any case.
+   */
+  static void attempt(Step step) {
+    int left = ATTEMPTS;
+    while (left > 0 && !attemptOnce(step)) {
+      left--;
+    }
+  }
+
+  private static boolean attemptOnce(Step step) {
+    try {
+      step.run();
+      return true;
+    } catch (IOException | RuntimeException e) { // a plugin's too
+      LoggerFactory.getLogger(Training.class)
+          .warn("A step of the training fails: {}", e.toString());
+      return false;
     }
   }
 
