@@ -1,6 +1,7 @@
 package io.natrium.jetstream.shard;
 
 import io.natrium.shared.log.DeferredFsync;
+import io.natrium.shared.log.RecordLog;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -45,6 +46,9 @@ final class InlineFsync {
   /** Rises at the start and the end of each fsync, so it is odd during one. */
   private final AtomicLong phase = new AtomicLong();
 
+  /** What the commit of this round has left, else null. */
+  private DeferredFsync deferred;
+
   private long pausedUntil = System.nanoTime();
 
   /**
@@ -60,9 +64,13 @@ final class InlineFsync {
     this.hasMessages = hasMessages;
   }
 
-  /** Whether a commit should defer its fsync. */
-  boolean isWanted() {
-    return System.nanoTime() - pausedUntil >= 0 && !workers.isShutdown();
+  /** Commits in a round, which must end with {@link #endRound}. Thread: the one that runs it. */
+  void commit(RecordLog log) {
+    if (deferred == null && System.nanoTime() - pausedUntil >= 0 && !workers.isShutdown()) {
+      deferred = log.commitAndDefer();
+    } else {
+      log.commit();
+    }
   }
 
   /** Whether a worker runs the rounds. Thread: the one that runs a round. */
@@ -70,8 +78,13 @@ final class InlineFsync {
     return phase.get() < 0;
   }
 
-  /** Runs an fsync: here, unless the shard has other work. */
-  void run(DeferredFsync fsync, boolean isBusy) {
+  /** Runs the fsync that a commit has left: here, unless the shard has other work. */
+  void endRound(boolean isBusy) {
+    DeferredFsync fsync = deferred;
+    if (fsync == null) {
+      return;
+    }
+    deferred = null;
     if (isBusy || hasMessages.getAsBoolean()) {
       fsync.start();
     } else {

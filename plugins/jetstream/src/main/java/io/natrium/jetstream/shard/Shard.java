@@ -10,7 +10,6 @@ import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamTable;
 import io.natrium.shared.log.ApplyError;
-import io.natrium.shared.log.DeferredFsync;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -109,8 +107,6 @@ public final class Shard implements Executor {
 
   private static final long NEVER = Long.MAX_VALUE;
 
-  private record Alarm(long time, Stream stream) {}
-
   private final Setting setting;
   private final boolean takesGuests;
   private final long maxInFlight;
@@ -125,8 +121,7 @@ public final class Shard implements Executor {
   private final Message message = new Message();
   private final Map<String, Outbox> outboxes = new HashMap<>();
   private final List<Outbox> allOutboxes = new ArrayList<>();
-  private final PriorityQueue<Alarm> alarms =
-      new PriorityQueue<>((one, other) -> Long.compare(one.time(), other.time()));
+  private final Alarms alarms = new Alarms();
   private RecordLog log;
   private StreamTable table;
   private ShardConsumers consumers;
@@ -137,9 +132,6 @@ public final class Shard implements Executor {
 
   /** Null unless the shard's own thread may run fsyncs. */
   private InlineFsync inlineFsync;
-
-  /** What the commit of this round has left, else null. */
-  private DeferredFsync fsync;
 
   private Parcel parcel;
   private int nextMessage;
@@ -281,10 +273,7 @@ public final class Shard implements Executor {
 
   /** Has a stream look for expired messages at a time. */
   public void alarm(Stream stream, long time) {
-    if (time < stream.expiry().alarmed()) {
-      stream.expiry().alarmed(time);
-      alarms.add(new Alarm(time, stream));
-    }
+    alarms.set(stream, time);
   }
 
   // ---- for anybody
@@ -423,10 +412,8 @@ public final class Shard implements Executor {
     @Override
     public boolean round(boolean isGuest) {
       boolean isMore = guardedRound(isGuest);
-      DeferredFsync deferred = fsync;
-      fsync = null;
-      if (deferred != null && turn.isOpen()) {
-        inlineFsync.run(deferred, isMore || !tasks.isEmpty());
+      if (inlineFsync != null && turn.isOpen()) {
+        inlineFsync.endRound(isMore || !tasks.isEmpty());
       }
       return isMore;
     }
@@ -475,9 +462,7 @@ public final class Shard implements Executor {
     }
     boolean isMore = parking.run(now, log, maxInFlight) && waitsNot();
     isMore |= receive(ROUND_MESSAGES + received / 8);
-    while (!alarms.isEmpty() && alarms.peek().time() <= now) {
-      expire(alarms.poll());
-    }
+    alarms.run(now);
     boolean isBusy = runConsumers();
     if (consumers.due() == 0 || !log.isEmpty() && replicas == null) {
       // What is committed in memory is in effect at once, and may wake consumers or add records.
@@ -505,8 +490,8 @@ public final class Shard implements Executor {
     if (log.isEmpty()) {
       return isMore;
     }
-    if (inlineFsync != null && fsync == null && inlineFsync.isWanted()) {
-      fsync = log.commitAndDefer();
+    if (inlineFsync != null) {
+      inlineFsync.commit(log);
     } else {
       log.commit();
     }
@@ -578,18 +563,9 @@ public final class Shard implements Executor {
     return log.waiting() == 0;
   }
 
-  private void expire(Alarm alarm) {
-    Stream stream = alarm.stream();
-    if (stream.expiry().alarmed() == alarm.time()) {
-      stream.expiry().alarmed(NEVER);
-
-      alarm(stream, stream.expire(now));
-    }
-  }
-
   /** The ns from the last round until there is something to do. */
   public long delay() {
-    long due = Math.min(alarms.isEmpty() ? NEVER : alarms.peek().time(), consumers.due());
+    long due = Math.min(alarms.due(), consumers.due());
     due = Math.min(due, Math.min(settledBy, sources.due()));
     long delay = Math.min(Math.max(0, due - now), 1L << 40);
     return replicas == null ? delay : Math.min(delay, replicas.log().delay());

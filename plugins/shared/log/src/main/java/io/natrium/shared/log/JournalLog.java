@@ -6,11 +6,9 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
@@ -94,13 +92,10 @@ public final class JournalLog implements RecordLog {
   private final Chunks chunks;
   private final JournalWriter writer;
   private final BatchPool pool = new BatchPool();
-  private final Fsync fsync = new Fsync();
+  private final Fsyncs fsync;
 
   private final RecordEncoder encoder;
   private final RecordDecoder decoder;
-
-  /** Results of forcing, empty for success. */
-  private final BlockingQueue<Optional<IOException>> forces = new LinkedBlockingQueue<>();
 
   private Applier applier;
   private Maintenance maintenance;
@@ -169,6 +164,7 @@ public final class JournalLog implements RecordLog {
     files =
         new StoreFiles(
             path, provider, resources.chunks(), settings.segmentSize(), settings.encryption());
+    fsync = new Fsyncs(files, timers, this::forced);
     chunks = new Chunks(files.keys());
     encoder = new RecordEncoder(files.keys());
     decoder = new RecordDecoder(files.keys());
@@ -397,46 +393,6 @@ public final class JournalLog implements RecordLog {
     return true;
   }
 
-  /** The force that has begun. There is one at a time. */
-  private final class Fsync implements DeferredFsync {
-    private final Runnable call = this::call;
-    private final Runnable ended = JournalLog.this::forced;
-    private final Runnable inBackground =
-        () -> {
-          call();
-          report();
-        };
-
-    private Optional<IOException> result = Optional.empty();
-
-    @Override
-    public void start() {
-      timers.workers().execute(inBackground);
-    }
-
-    @Override
-    public void await(Executor blocking) {
-      blocking.execute(call);
-      report();
-    }
-
-    private void call() {
-      try {
-        files.journal().force();
-        result = Optional.empty();
-      } catch (IOException e) {
-        result = Optional.of(e);
-      } catch (RuntimeException | LinkageError e) {
-        result = Optional.of(new IOException(e)); // such as from the journal of a plugin
-      }
-    }
-
-    private void report() {
-      forces.add(result);
-      timers.owner().execute(ended);
-    }
-  }
-
   private void forceLater() {
     if (!isForceScheduled) {
       isForceScheduled = true;
@@ -446,13 +402,6 @@ public final class JournalLog implements RecordLog {
             isForceScheduled = false;
             force();
           });
-    }
-  }
-
-  private void forced() {
-    Optional<IOException> result = forces.poll();
-    if (result != null) { // or close has seen to it
-      forced(result);
     }
   }
 
@@ -629,7 +578,7 @@ public final class JournalLog implements RecordLog {
           if (!isForcing) {
             force();
           }
-          forced(forces.take());
+          fsync.join();
         }
         maintenance.note();
       }
