@@ -54,6 +54,7 @@ final class InlineFsync {
   /**
    * Begins.
    *
+   * @param workers null for a log without fsyncs
    * @param round runs a round of the shard and throws nothing; gives whether there is more to do
    * @param hasMessages whether messages wait for the shard
    */
@@ -66,7 +67,10 @@ final class InlineFsync {
 
   /** Commits in a round, which must end with {@link #endRound}. Thread: the one that runs it. */
   void commit(RecordLog log) {
-    if (deferred == null && System.nanoTime() - pausedUntil >= 0 && !workers.isShutdown()) {
+    if (workers != null
+        && deferred == null
+        && System.nanoTime() - pausedUntil >= 0
+        && !workers.isShutdown()) {
       deferred = log.commitAndDefer();
     } else {
       log.commit();

@@ -111,6 +111,7 @@ public final class Shard implements Executor {
   private final boolean takesGuests;
   private final long maxInFlight;
   private final Turn turn;
+  private final InlineFsync inlineFsync;
   private final Inbox inbox;
   private final Runnable wake = this::wake;
   private final Tasks tasks = new Tasks();
@@ -129,9 +130,6 @@ public final class Shard implements Executor {
 
   /** Null unless the server is in a cluster. */
   private ShardReplicas replicas;
-
-  /** Null unless the shard's own thread may run fsyncs. */
-  private InlineFsync inlineFsync;
 
   private Parcel parcel;
   private int nextMessage;
@@ -161,6 +159,8 @@ public final class Shard implements Executor {
     inbox = new Inbox(takesGuests ? MEMORY_SHARDS : fileShards(), fileShards());
     parking = new Parking(Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16) / fileShards());
     clock = setting.clock();
+    inlineFsync =
+        new InlineFsync(setting.workers(), () -> guardedRound(false), () -> inbox.waiting() > 0);
     turn = new Turn(new Rounds(), threads);
   }
 
@@ -200,10 +200,6 @@ public final class Shard implements Executor {
 
   /** Starts the thread of a shard that has recovered. */
   public void start() {
-    if (setting.workers() != null && !takesGuests) {
-      inlineFsync =
-          new InlineFsync(setting.workers(), () -> guardedRound(false), () -> inbox.waiting() > 0);
-    }
     turn.start();
   }
 
@@ -412,7 +408,7 @@ public final class Shard implements Executor {
     @Override
     public boolean round(boolean isGuest) {
       boolean isMore = guardedRound(isGuest);
-      if (inlineFsync != null && turn.isOpen()) {
+      if (turn.isOpen()) {
         inlineFsync.endRound(isMore || !tasks.isEmpty());
       }
       return isMore;
@@ -487,13 +483,8 @@ public final class Shard implements Executor {
   private boolean runConsumers() {
     boolean isMore = consumers.run(now);
     writeSettled();
-    if (log.isEmpty()) {
-      return isMore;
-    }
-    if (inlineFsync != null) {
+    if (!log.isEmpty()) {
       inlineFsync.commit(log);
-    } else {
-      log.commit();
     }
     return isMore;
   }
@@ -582,7 +573,7 @@ public final class Shard implements Executor {
   }
 
   private void end() {
-    if (inlineFsync != null && inlineFsync.isStalled()) {
+    if (inlineFsync.isStalled()) {
       execute(this::end); // only the shard's own thread may close the journal
       return;
     }
