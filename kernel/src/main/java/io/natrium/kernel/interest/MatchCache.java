@@ -11,7 +11,9 @@ import java.util.function.Predicate;
  * and a compare. Owned by one loop, or by one client inside the server.
  *
  * <p>Most reply subjects see one message. So the first message gets the ready result of its only
- * receiver, and the second a result for the subject, in a small table of their own.
+ * receiver, and the second a result for the subject, in a small table of their own. The keys of a
+ * bucket are as many and as rare, so a subject that goes to one sink alone is not kept either,
+ * unless it repeats soon.
  */
 public final class MatchCache {
 
@@ -23,7 +25,7 @@ public final class MatchCache {
               Math.max(1 << 13, Long.highestOneBit(Runtime.getRuntime().maxMemory() >>> 14)));
 
   private static final int LARGEST_OF_REPLIES = 1 << 11;
-  private static final int LATEST_REPLIES = 1 << 6;
+  private static final int LATEST = 1 << 6;
   private static final MatchResult NOBODY = MatchResult.only(null);
   private static final byte[] ACKNOWLEDGEMENT = "$JS.ACK.".getBytes(US_ASCII);
 
@@ -33,8 +35,11 @@ public final class MatchCache {
   private final MatchTable subjects;
   private final MatchTable replies;
 
-  /** Hashes of reply subjects that had a message lately. */
+  /** Hashes of subjects that had a message lately, and no result. */
   private int[] latest;
+
+  /** Whether the last new subject went to one sink alone; the next one is likely to. */
+  private boolean expectsSink;
 
   public MatchCache(SubscriptionIndex index) {
     this(index, null);
@@ -69,21 +74,25 @@ public final class MatchCache {
     if (known != null && known.holds(index)) {
       return known;
     }
-    if (reply && known == null && isFirst(hash)) {
+    if (known == null && (reply || expectsSink) && isFirst(hash)) {
       MatchResult alone = matchAlone(bytes, offset, length, hash);
-      if (alone != null) {
+      if (alone != null && (reply || alone.sinks().length == 1)) {
         return alone;
       }
     }
-    return remember(table, bytes, offset, length, hash);
+    MatchResult result = remember(table, bytes, offset, length, hash);
+    expectsSink = reply ? expectsSink : result.run() != result;
+    return result;
   }
 
   /** As {@link #match}, but always a {@linkplain MatchResult#isLasting lasting} result. */
   public MatchResult matchLasting(byte[] bytes, int offset, int length) {
     MatchResult result = match(bytes, offset, length);
-    return result.isLasting()
-        ? result
-        : remember(replies, bytes, offset, length, SubjectHash.of(bytes, offset, length));
+    if (result.isLasting()) {
+      return result;
+    }
+    MatchTable table = isReply(bytes, offset, length) ? replies : subjects;
+    return remember(table, bytes, offset, length, SubjectHash.of(bytes, offset, length));
   }
 
   /**
@@ -129,9 +138,9 @@ public final class MatchCache {
 
   private boolean isFirst(int hash) {
     if (latest == null) {
-      latest = new int[LATEST_REPLIES];
+      latest = new int[LATEST];
     }
-    int place = hash & (LATEST_REPLIES - 1);
+    int place = hash & (LATEST - 1);
     boolean first = latest[place] != hash;
     latest[place] = hash;
     return first;

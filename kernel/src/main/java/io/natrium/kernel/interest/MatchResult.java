@@ -52,6 +52,7 @@ public final class MatchResult {
   private final boolean formsRuns;
   private final boolean headersEverywhere;
   private final boolean reachesGateway;
+  private final MatchResult run;
 
   private MatchResult(
       byte[] subject,
@@ -87,6 +88,9 @@ public final class MatchResult {
             : Arrays.copyOfRange(plain, frames, plain.length);
     this.headersEverywhere = formsRuns && takeHeaders(wires);
     this.reachesGateway = hasGateway(wires);
+    boolean isLoneSink = isLasting() && plain.length == 1 && sinks.length == 1;
+    MatchResult shared = isLoneSink ? sinks[0].entry().alone() : null;
+    this.run = shared == null ? this : shared;
   }
 
   /**
@@ -143,7 +147,6 @@ public final class MatchResult {
         rules);
   }
 
-  /** Another server gets a message once, however many of its subjects match. */
   /** Bytes of heap that it takes, roughly: each receiver has the subject in its head. */
   long weight() {
     long receivers = plain.length;
@@ -155,6 +158,7 @@ public final class MatchResult {
     return 128 + keyLength + receivers * (72L + keyLength);
   }
 
+  /** Another server gets a message once, however many of its subjects match. */
   private static List<SubscriptionEntry> plainEntries(MatchCollector found) {
     List<SubscriptionEntry> entries = new ArrayList<>(found.count());
     Set<OutboundBuffer> links = null;
@@ -359,6 +363,14 @@ public final class MatchResult {
    */
   public boolean formsRuns() {
     return formsRuns;
+  }
+
+  /**
+   * The result that stands for this one in a run. All subjects that go to one sink alone share it,
+   * so a stream gets them in one run.
+   */
+  public MatchResult run() {
+    return run;
   }
 
   /** Receivers of a run that get frames. Not to be changed. */

@@ -153,7 +153,7 @@ public final class FanOut {
     boolean alone =
         publication.isReaddressed()
             || (match.reachesGateway() && publication.message().replyLength() > 0);
-    if (match == runMatch
+    if (match.run() == runMatch
         && headers == runHeaders
         && publisher == runPublisher
         && source == run.source()
@@ -169,7 +169,7 @@ public final class FanOut {
       spareSinks = null;
       runSinks.clear();
     }
-    runMatch = match;
+    runMatch = match.run();
     runPublisher = publisher;
     runHeaders = headers;
     run.begin(source);

@@ -145,6 +145,42 @@ class MatchCacheTest {
   }
 
   @Test
+  void shouldNotKeepTheKeysOfABucket() {
+    SubscriptionEntry bucket = subscribeSink("$KV.B.>");
+    MatchResult first = match("$KV.B.first".getBytes(US_ASCII));
+    int room = cache.room();
+    for (int i = 0; i < 20_000; i++) {
+      assertSame(first.run(), match(("$KV.B." + i).getBytes(US_ASCII)));
+    }
+    assertEquals(room, cache.room());
+    assertSame(bucket, first.run().sinks()[0].entry());
+
+    MatchResult repeated = match("$KV.B.19999".getBytes(US_ASCII));
+    assertTrue(repeated.isLasting());
+    assertSame(first.run(), repeated.run());
+  }
+
+  @Test
+  void shouldShareARunOnlyWhereTheSameSinkIsAlone() {
+    List<SubscriptionEntry> present = new ArrayList<>();
+    int shared = 0;
+    for (int step = 0; step < STEPS; step++) {
+      if (random.nextInt(20) == 0) {
+        if (present.size() == 8) {
+          index.remove(present.remove(random.nextInt(8)));
+        }
+        present.add(random.nextInt(4) == 0 ? subscribe(pattern()) : subscribeSink(pattern()));
+      }
+      byte[] subject = literal(200);
+      MatchResult result = match(subject);
+      assertEquals(expected(present, subject), receivers(result));
+      assertEquals(expected(present, subject), receivers(result.run()));
+      shared += result.run().isLasting() ? 0 : 1;
+    }
+    assertTrue(shared > STEPS / 20, shared + " results were shared");
+  }
+
+  @Test
   void shouldSeeEachChangeForNewReplySubjects() {
     assertTrue(match("$JS.ACK.s.c.1".getBytes(US_ASCII)).isEmpty());
     SubscriptionEntry stream = subscribe("$JS.ACK.s.>");
@@ -228,8 +264,12 @@ class MatchCacheTest {
   }
 
   private Set<SubscriptionEntry> found(byte[] subject) {
+    return receivers(match(subject));
+  }
+
+  private static Set<SubscriptionEntry> receivers(MatchResult result) {
     Set<SubscriptionEntry> found = Collections.newSetFromMap(new IdentityHashMap<>());
-    for (MatchResult.Target target : match(subject).plain()) {
+    for (MatchResult.Target target : result.plain()) {
       found.add(target.entry());
     }
     return found;
