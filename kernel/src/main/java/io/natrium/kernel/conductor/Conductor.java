@@ -69,6 +69,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,6 +95,7 @@ public final class Conductor {
   private final Accounts accounts = new Accounts();
   private final AuthCoordinator auth = new AuthCoordinator(() -> this.current.loginLimit());
   private final Connections connections = new Connections();
+  private final AtomicBoolean isAdvertised = new AtomicBoolean();
   private final PendingLogins pendingLogins = new PendingLogins();
   private final Traffic traffic = new Traffic();
   private final TransportRegistry transports = new TransportRegistry();
@@ -274,6 +276,7 @@ public final class Conductor {
       configuration.requireOptional(configuration.current(), plugins.refused());
       current.listensAt(current.options().listener().port());
       startPlugins();
+      isAdvertised.set(false); // the first INFO has it
       accountControl.joins(advertisements.current().cluster());
       if (setup.listening()) {
         listener.open(current.options(), plugins.faultOf(ClientListener.SCHEME));
@@ -386,10 +389,12 @@ public final class Conductor {
 
   /** A plugin advertises something else. Thread: any. */
   private void advertise() {
+    isAdvertised.set(true);
     try {
       thread.execute(
           () -> {
-            if (state == ServerState.RUNNING || state == ServerState.LAME_DUCK) {
+            boolean serves = state == ServerState.RUNNING || state == ServerState.LAME_DUCK;
+            if (serves && isAdvertised.getAndSet(false)) {
               accountControl.joins(advertisements.current().cluster());
               renewInfo();
             }
