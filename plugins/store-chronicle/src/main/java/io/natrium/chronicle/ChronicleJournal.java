@@ -8,15 +8,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A journal in files of Chronicle Queue, with one document for each batch. The library writes them;
- * they are forced, read and overwritten as plain files. Batches that come while the library is not
- * loaded go to a {@link PlainSegment}.
+ * A journal in files of Chronicle Queue. The library makes the files and their documents; batches
+ * are written, fsynced, read and overwritten as in plain files. Batches that come while the library
+ * is not loaded go to a {@link PlainSegment}.
  */
 final class ChronicleJournal implements Journal {
 
   private final Path directory;
   private final SegmentFiles files;
-  private final Library library;
+  private final LibraryState library;
 
   // owner
   private int number;
@@ -24,7 +24,7 @@ final class ChronicleJournal implements Journal {
   private PlainSegment plain;
   private int meanBatch;
 
-  ChronicleJournal(Path directory, Library library) throws IOException {
+  ChronicleJournal(Path directory, LibraryState library) throws IOException {
     this.library = library;
     this.directory = directory;
     Folders.clear(queue());

@@ -13,7 +13,7 @@ public final class ChronicleJournals implements JournalProvider {
 
   private final Executor background;
   private final AtomicBoolean isPrepared = new AtomicBoolean();
-  private final Library library;
+  private final LibraryState library;
 
   /**
    * Makes a provider whose first batch waits for the library.
@@ -32,7 +32,7 @@ public final class ChronicleJournals implements JournalProvider {
    */
   public ChronicleJournals(Executor background, boolean beginsPlain) {
     this.background = background;
-    library = new Library(beginsPlain);
+    library = new LibraryState(beginsPlain);
   }
 
   @Override

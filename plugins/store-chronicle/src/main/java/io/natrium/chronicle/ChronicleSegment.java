@@ -3,6 +3,7 @@ package io.natrium.chronicle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The segment that is written: a queue of its own with one file, so that the library never touches
  * the files of others. Owner: that of the journal.
+ *
+ * <p>The library adds a document, and batches are then written into it through the channel. Small
+ * batches share a document, because each fsync write-protects the mapped pages again: a document
+ * for each would cost a page fault, and another interrupt for all cores in the next fsync.
  */
 final class ChronicleSegment {
 
@@ -53,6 +58,9 @@ final class ChronicleSegment {
   /** With less usable space, the disk is nearly full. */
   private static final long LOW_SPACE = 8L * AHEAD;
 
+  /** Bytes of a document for small batches. The first one that does not fit leaves a gap. */
+  private static final int SHARED = 128 << 10;
+
   /** Bytes behind a document that the library may touch: padding and the next header. */
   private static final int TRAILER = 128;
 
@@ -63,6 +71,11 @@ final class ChronicleSegment {
   private final SingleChronicleQueue queue;
   private final ExcerptAppender appender;
   private final long largest;
+
+  /** Where the content of the last document begins and ends. */
+  private long documentStart;
+
+  private long documentEnd;
   private long end;
   private long filled;
 
@@ -126,9 +139,10 @@ final class ChronicleSegment {
               .build();
       appender = opened.createAppender();
       queue = opened;
-      write(ByteBuffer.allocate(4), false); // the file is made with its first document
+      addDocument(4); // the file is made with its first document
       Files.createLink(file, only(directory));
       channel = FileChannel.open(file, StandardOpenOption.WRITE);
+      end = documentEnd;
     } catch (IOException | RuntimeException | InternalError e) {
       if (opened != null) {
         opened.close();
@@ -187,12 +201,28 @@ final class ChronicleSegment {
   long append(ByteBuffer batch) throws IOException {
     int length = batch.remaining();
     meanBatch += (Math.min(length, SLICE) - meanBatch) / 16;
-    boolean isBulk = meanBatch >= BULK && hasRoomForBulk(length);
+    if (end + length > documentEnd) {
+      makeRoom(length);
+    }
+    long offset = end;
+    for (int done = 0; done < length; ) {
+      ByteBuffer slice = batch.slice(batch.position() + done, Math.min(SLICE, length - done));
+      done += channel.write(slice, offset + done);
+    }
+    batch.position(batch.limit());
+    end += length;
+    return offset;
+  }
+
+  /** Adds a document that has room for a batch. */
+  private void makeRoom(int batch) throws IOException {
+    boolean isBulk = meanBatch >= BULK && hasRoomForBulk(batch);
+    int length = isBulk || usableSpace() < LOW_SPACE ? batch : Math.max(batch, SHARED);
     if (!isBulk) {
-      fill(end + length + OWN, length);
+      fill(documentEnd + length + OWN, batch);
     }
     try {
-      return write(batch, isBulk);
+      addDocument(length);
     } catch (RuntimeException | InternalError e) {
       throw new IOException("Cannot append to " + file, e);
     }
@@ -218,7 +248,7 @@ final class ChronicleSegment {
     int piece = (int) Math.min(SLICE, Long.highestOneBit(4L * batch | PAGE));
     long ahead = Math.min(AHEAD, PIECES * piece);
     long most = usableSpace() < LOW_SPACE ? until : until + ahead;
-    filled = Math.max(filled, end + PAGE - 1 & -PAGE);
+    filled = Math.max(filled, documentEnd + PAGE - 1 & -PAGE);
     while (filled < most) {
       zeros.clear().limit(piece - (int) (filled % piece));
       filled += channel.write(zeros, filled);
@@ -229,42 +259,25 @@ final class ChronicleSegment {
     return file.toFile().getUsableSpace();
   }
 
-  private long write(ByteBuffer batch, boolean isBulk) throws IOException {
+  private void addDocument(int length) throws IOException {
+    long start;
     try (DocumentContext document = appender.writingDocument()) {
       try {
         Bytes<?> bytes = document.wire().bytes();
-        long offset = bytes.writePosition();
-        if (isBulk) {
-          writeThroughChannel(batch, bytes);
-        } else if (batch.hasArray()) {
-          bytes.write(batch.array(), batch.arrayOffset() + batch.position(), batch.remaining());
-        } else {
-          byte[] copy = new byte[batch.remaining()];
-          batch.duplicate().get(copy);
-          bytes.write(copy);
+        start = bytes.writePosition();
+        // The constructor has no channel yet. Without zeros ahead, this one finds a full disk.
+        if (channel != null && start + length + TRAILER > filled) {
+          channel.write(zeros.clear().limit(TRAILER), start + length);
         }
-        end = bytes.writePosition();
-        batch.position(batch.limit());
-        return offset;
+        bytes.writeSkip(length);
       } catch (IOException | RuntimeException | InternalError e) {
         document.rollbackOnClose();
         throw e;
       }
     }
-  }
-
-  /**
-   * Writes the content of an open document past the mapping. That needs no zeros and takes no page
-   * faults, so the disk gets each byte once.
-   */
-  private void writeThroughChannel(ByteBuffer batch, Bytes<?> document) throws IOException {
-    channel.write(zeros.clear().limit(TRAILER), document.writePosition() + batch.remaining());
-    for (int at = batch.position(); at < batch.limit(); ) {
-      ByteBuffer slice = batch.slice(at, Math.min(SLICE, batch.limit() - at));
-      int written = channel.write(slice, document.writePosition());
-      document.writeSkip(written); // a rollback clears the document up to here
-      at += written;
-    }
+    documentStart = start;
+    documentEnd = start + length;
+    end = start;
   }
 
   /** Closes the queue and frees what it has not used. The channel stays open. */
@@ -272,9 +285,18 @@ final class ChronicleSegment {
     try {
       appender.close();
       queue.close();
+      shortenLastDocument();
       channel.truncate(end);
     } finally {
       Folders.clear(directory);
+    }
+  }
+
+  /** Keeps the file readable for the library. A document begins with its length. */
+  private void shortenLastDocument() throws IOException {
+    if (end < documentEnd) {
+      ByteBuffer header = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+      channel.write(header.putInt(0, (int) (end - documentStart)), documentStart - Integer.BYTES);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.natrium.chronicle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.junit.contract.JournalContract;
 import io.natrium.spi.store.Journal;
@@ -14,7 +15,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import net.openhft.chronicle.bytes.Bytes;
+import net.openhft.chronicle.queue.ChronicleQueue;
+import net.openhft.chronicle.queue.ExcerptTailer;
+import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
+import net.openhft.chronicle.queue.rollcycles.LegacyRollCycles;
+import net.openhft.chronicle.wire.DocumentContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +55,43 @@ class ChronicleJournalTest extends JournalContract {
         assertEquals(each.getValue(), read.flip());
       }
     }
+  }
+
+  @Test
+  void leavesAFileThatTheLibraryReads(@TempDir Path folder, @TempDir Path copy) throws IOException {
+    Map<Long, ByteBuffer> written = new TreeMap<>();
+    try (Journal journal = provider.open(folder, 64 << 20)) {
+      for (int i = 1; i <= 1000; i++) {
+        append(journal, i == 500 ? 400_000 : 4 * i, written);
+      }
+    }
+    Files.copy(folder.resolve("0000000001.cq4"), copy.resolve("19700102-0000.cq4"));
+    int documents = 0;
+    try (ChronicleQueue queue =
+            SingleChronicleQueueBuilder.binary(copy).rollCycle(LegacyRollCycles.MINUTELY).build();
+        ExcerptTailer tailer = queue.createTailer()) {
+      for (boolean isPresent = true; isPresent; documents++) {
+        try (DocumentContext document = tailer.readingDocument()) {
+          isPresent = document.isPresent();
+          if (isPresent) {
+            Bytes<?> content = document.wire().bytes();
+            written.entrySet().removeIf(batch -> holds(content, batch.getKey(), batch.getValue()));
+          }
+        }
+      }
+    }
+    assertEquals(Set.of(), written.keySet(), "batches outside the documents");
+    assertTrue(documents < 50, "small batches share documents: " + documents);
+  }
+
+  private static boolean holds(Bytes<?> content, long position, ByteBuffer batch) {
+    long offset = Journal.offset(position);
+    if (offset < content.readPosition() || offset + batch.remaining() > content.readLimit()) {
+      return false;
+    }
+    byte[] found = new byte[batch.remaining()];
+    content.read(offset, found, 0, found.length);
+    return batch.equals(ByteBuffer.wrap(found));
   }
 
   @Test

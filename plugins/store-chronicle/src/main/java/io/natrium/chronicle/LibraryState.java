@@ -5,14 +5,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Whether journals write with Chronicle Queue now, or plain segments. Thread: any. */
-final class Library {
-  private static final Logger LOG = LoggerFactory.getLogger(Library.class);
+final class LibraryState {
+  private static final Logger LOG = LoggerFactory.getLogger(LibraryState.class);
 
   private final AtomicBoolean isBroken = new AtomicBoolean();
   private volatile boolean isLoading;
 
   /** Begins; {@code isLoading} means that it is not used before {@link #load} has ended. */
-  Library(boolean isLoading) {
+  LibraryState(boolean isLoading) {
     this.isLoading = isLoading;
   }
 
