@@ -48,14 +48,17 @@ public enum MetadataKeys {
 
   /** One sentence for each key that has the prefix, in any case, and no effect. */
   public List<String> warnings(Map<String, String> metadata) {
-    List<String> unknown =
-        metadata.keySet().stream()
-            .filter(key -> key.regionMatches(true, 0, PREFIX, 0, PREFIX.length()))
-            .filter(key -> !known().contains(key))
-            .sorted()
-            .toList();
+    List<String> unknown = new ArrayList<>();
+    for (String key : metadata.keySet()) {
+      if (key.regionMatches(true, 0, PREFIX, 0, PREFIX.length()) && !known().contains(key)) {
+        unknown.add(key);
+      }
+    }
+    unknown.sort(null);
     List<String> warnings = new ArrayList<>();
-    unknown.stream().limit(MAX_WARNINGS).forEach(key -> warnings.add(warning(key)));
+    for (int at = 0; at < Math.min(unknown.size(), MAX_WARNINGS); at++) {
+      warnings.add(warning(unknown.get(at)));
+    }
     if (unknown.size() > MAX_WARNINGS) {
       warnings.add(unknown.size() - MAX_WARNINGS + " more metadata keys are unknown");
     }

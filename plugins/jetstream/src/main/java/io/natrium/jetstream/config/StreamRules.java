@@ -53,7 +53,7 @@ public record StreamRules(
           !streams.config(config.name()).filter(config::equals).isPresent());
       return config;
     }
-    List<StreamConfig> others = others(config);
+    List<StreamConfig> others = streams.configs();
     enterTier(config, others);
     resources(config, 0, others);
     overlap(config, others);

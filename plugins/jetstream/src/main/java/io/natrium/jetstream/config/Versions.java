@@ -4,6 +4,7 @@ import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.session.HeaderBlock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Entries of the metadata that say which level of the API a stream or consumer needs, and which one
@@ -19,6 +20,7 @@ public final class Versions {
   private static final String SERVER = "_nats.ver";
   private static final String SERVER_LEVEL = "_nats.level";
   private static final String WAITS_FOR = "natrium.waits_for";
+  private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
   private Versions() {}
 
@@ -32,7 +34,7 @@ public final class Versions {
     if (level != null && level.startsWith(ReadLimit.LEVEL)) {
       level = level.replace(ReadLimit.LEVEL, ""); // once for each limit
     }
-    return level == null || level.matches("[0-9]{1,9}") && Integer.parseInt(level) <= LEVEL;
+    return level == null || parse(level) <= LEVEL;
   }
 
   private static Map<String, String> required(Map<String, String> metadata, int level) {
@@ -101,7 +103,11 @@ public final class Versions {
 
   /** The level that the metadata of a stream or consumer asks for. */
   public static int requiredLevel(Map<String, String> metadata) {
-    String level = metadata.getOrDefault(REQUIRED, "0");
-    return level.matches("[0-9]{1,9}") ? Integer.parseInt(level) : Integer.MAX_VALUE;
+    return parse(metadata.getOrDefault(REQUIRED, "0"));
+  }
+
+  /** What is no number is higher than any level. */
+  private static int parse(String level) {
+    return NUMBER.matcher(level).matches() ? Integer.parseInt(level) : Integer.MAX_VALUE;
   }
 }

@@ -104,10 +104,7 @@ final class LocalStreams implements AccountStreams {
 
   /** Bytes of heap that a configuration takes more than that of a place, which may be null. */
   private static long growth(Place former, StreamConfig config) {
-    if (former == null) {
-      return weight(config);
-    }
-    return former.config().equals(config) ? 0 : weight(config) - weight(former.config());
+    return weight(config) - (former == null ? 0 : weight(former.config()));
   }
 
   private static long weight(StreamConfig config) {
