@@ -6,20 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.ingest.OpenBatches;
-import io.natrium.jetstream.ingest.StorageUsage;
-import io.natrium.jetstream.stream.FakeClient;
-import io.natrium.jetstream.stream.NoConsumers;
-import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
-import io.natrium.jetstream.stream.StreamTable;
 import io.natrium.shared.log.FileJournals;
 import io.natrium.shared.log.JournalLog;
 import io.natrium.shared.log.RecordLog;
-import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.store.Journal;
@@ -215,7 +207,7 @@ class InlineFsyncTest {
     }
   }
 
-  private final class Setting implements Shard.Setting, StreamTable.Listener {
+  private final class Setting extends BareSetting {
     @Override
     public RecordLog open(Executor owner) throws IOException {
       return new JournalLog(directory, new Disk(), JournalLog.Settings.durable(), owner, workers);
@@ -227,41 +219,13 @@ class InlineFsyncTest {
     }
 
     @Override
-    public InternalClient client(String account) {
-      return new FakeClient().client();
-    }
-
-    @Override
-    public ShardConsumers consumers(Shard of) {
-      return new NoConsumers();
-    }
-
-    @Override
-    public StreamTable.Listener listener(Shard of) {
-      return this;
-    }
-
-    @Override
-    public Stream make(long number, StreamState state) {
-      StorageUsage usage = new StorageUsage(null, (kind, copies) -> -1);
-      OpenBatches batches = new OpenBatches(() -> BatchLimits.DEFAULT);
-      return new Stream(number, state, shard.log(), usage, batches, "");
-    }
-
-    @Override
-    public void changed(Stream changed) {
-      changed.outbox(shard.outbox("A"));
+    void found(Shard in, Stream changed) {
       stream = changed;
     }
 
     @Override
     public void removed(Stream removed) {
       stream = null;
-    }
-
-    @Override
-    public void alarm(Stream of, long time) {
-      shard.alarm(of, time);
     }
   }
 }

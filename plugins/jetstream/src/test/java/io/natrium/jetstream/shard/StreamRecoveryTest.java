@@ -3,25 +3,17 @@ package io.natrium.jetstream.shard;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.SubjectPage;
-import io.natrium.jetstream.ingest.OpenBatches;
-import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.stream.AccountStreams;
-import io.natrium.jetstream.stream.FakeClient;
-import io.natrium.jetstream.stream.NoConsumers;
-import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.StreamState;
-import io.natrium.jetstream.stream.StreamTable;
 import io.natrium.shared.log.FileJournals;
 import io.natrium.shared.log.JournalLog;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
-import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import java.io.IOException;
@@ -68,7 +60,7 @@ class StreamRecoveryTest {
     return shard;
   }
 
-  private final class Setting implements Shard.Setting {
+  private final class Setting extends BareSetting {
 
     private final Path store;
 
@@ -83,45 +75,16 @@ class StreamRecoveryTest {
     }
 
     @Override
-    public InternalClient client(String account) {
-      return new FakeClient().client();
+    void found(Shard shard, io.natrium.jetstream.stream.Stream stream) {
+      streams.put(stream.name(), stream);
+      sinks.computeIfAbsent(
+          stream.name(), name -> shard.entrance(stream, Integer.MAX_VALUE, Long.MAX_VALUE));
     }
 
     @Override
-    public ShardConsumers consumers(Shard shard) {
-      return new NoConsumers();
-    }
-
-    @Override
-    public StreamTable.Listener listener(Shard shard) {
-      StorageUsage usage = new StorageUsage(null, (kind, copies) -> -1);
-      return new StreamTable.Listener() {
-        @Override
-        public io.natrium.jetstream.stream.Stream make(long number, StreamState state) {
-          OpenBatches batches = new OpenBatches(() -> BatchLimits.DEFAULT);
-          return new io.natrium.jetstream.stream.Stream(
-              number, state, shard.log(), usage, batches, "");
-        }
-
-        @Override
-        public void changed(io.natrium.jetstream.stream.Stream stream) {
-          stream.outbox(shard.outbox("A"));
-          streams.put(stream.name(), stream);
-          sinks.computeIfAbsent(
-              stream.name(), name -> shard.entrance(stream, Integer.MAX_VALUE, Long.MAX_VALUE));
-        }
-
-        @Override
-        public void removed(io.natrium.jetstream.stream.Stream stream) {
-          streams.remove(stream.name());
-          sinks.remove(stream.name());
-        }
-
-        @Override
-        public void alarm(io.natrium.jetstream.stream.Stream stream, long time) {
-          shard.alarm(stream, time);
-        }
-      };
+    public void removed(io.natrium.jetstream.stream.Stream stream) {
+      streams.remove(stream.name());
+      sinks.remove(stream.name());
     }
   }
 
