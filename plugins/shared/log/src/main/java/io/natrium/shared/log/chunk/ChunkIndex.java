@@ -43,7 +43,7 @@ public final class ChunkIndex {
     this.count = count;
   }
 
-  /** The heap that the index of a chunk will take; rather too much than too little. */
+  /** The heap that the index of a chunk will take, roughly: at least half of it. */
   public static long guessHeapBytes(ChunkDescriptor chunk) {
     // A compressed footer may have hardly more than a byte for each subject.
     long subjects = Math.min(chunk.count(), chunk.subjectsLength());
