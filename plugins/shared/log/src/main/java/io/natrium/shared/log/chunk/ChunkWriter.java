@@ -30,7 +30,7 @@ public final class ChunkWriter {
   private final Output output;
   private final IndexBuilder index;
   private final BlockTable table = new BlockTable();
-  private final Bytes block = new Bytes();
+  private final Bytes block;
   private final Bytes offsets = new Bytes();
   private int count;
   private long first;
@@ -55,6 +55,7 @@ public final class ChunkWriter {
     this.frames = frames;
     this.output = output;
     index = new IndexBuilder(keepsHeaders);
+    block = frames.blocks().take();
   }
 
   /** Whether a message may be the next one. */
@@ -127,7 +128,7 @@ public final class ChunkWriter {
     return frame.position();
   }
 
-  /** Writes the rest of a chunk that has at least one message. */
+  /** Writes the rest of a chunk that has at least one message. The last call. */
   public ChunkDescriptor finish() throws IOException {
     endBlock();
     table.write(Frames.begin(block));
@@ -135,6 +136,7 @@ public final class ChunkWriter {
     index.subjects().write(Frames.begin(block));
     int subjectsLength = write(block, Kind.SUBJECTS, Codec.S2, key);
     int messagesLength = write(index.messages(), Kind.MESSAGES, Codec.S2, key);
+    frames.blocks().give(block);
     long keyId = key == null ? ChunkDescriptor.NO_KEY : Integer.toUnsignedLong(key.id());
     return new ChunkDescriptor(
         stream,

@@ -54,12 +54,17 @@ public final class Frames {
 
   private final Bytes compressed = new Bytes();
   private final Bytes encrypted = new Bytes();
+  private final BlockBuffers blocks = new BlockBuffers();
   private Aead aead = new Aead(nonce, associated);
   private @Nullable BlockEncoder s2;
   private @Nullable SecureRandom random;
 
   /** Makes a codec, which allocates what it needs on first use. */
   public Frames() {}
+
+  BlockBuffers blocks() {
+    return blocks;
+  }
 
   /** Empties a buffer and leaves room for the header. */
   static Bytes begin(Bytes frame) {
