@@ -14,11 +14,21 @@ final class BlockList {
   /** Two blocks with no more messages than this become one. */
   private static final int SPARSE = Block.MOST * 3 / 4;
 
+  /** A message takes several times the heap in the open block, so a small stream packs early. */
+  private static final int FIRST_LIMIT = Block.MOST / 8;
+
+  private static final int BLOCKS_PER_LIMIT = 8;
+
   private Block[] blocks = new Block[2];
   private long[] firsts = new long[2];
   private int start;
   private int end;
   private OpenBlock open = new OpenBlock();
+
+  /** The messages at which the open block is full, and how often it was. */
+  private int limit = FIRST_LIMIT;
+
+  private int filled;
 
   /** Bytes of the blocks before the open one. */
   private long packedBytes;
@@ -49,8 +59,11 @@ final class BlockList {
 
   /** The open block, which has room for a message. */
   OpenBlock open() {
-    if (open.isFull()) {
+    if (open.count() >= limit) {
       close();
+      if (limit < Block.MOST && ++filled % BLOCKS_PER_LIMIT == 0) {
+        limit *= 2;
+      }
     }
     return open;
   }

@@ -168,6 +168,14 @@ class MessageIndexTest {
   }
 
   @Test
+  void shouldTakeFewBytesForMessagesOfASmallStream() {
+    for (long i = 1; i <= 3_000; i++) {
+      index.add(i, i * 1_000_000, 0, 200, time + i * 1_000_000);
+      assertTrue(index.bytes() < 2_500 + 20 * i, index.bytes() + " bytes for " + i);
+    }
+  }
+
+  @Test
   void shouldTakeFewBytesForMessagesOfABusyStream() {
     for (long i = 1; i <= 1_000_000; i++) {
       index.add(i, (i >> 18) << 40 | (i & 0x3ffff) * 200, (int) (i % 10_000), 180, time + i * 9000);
