@@ -57,14 +57,9 @@ class Worker(Js):
 
     def __init__(self, server, options):
         super().__init__(server, options)
-        self.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.inbox = "_INBOX." + os.urandom(6).hex()
         self.sub(self.inbox + ".*", "0")
         self.flush()
-
-    def fill(self):
-        super().fill()
-        self.seen = b""
 
     def read(self, seconds):
         """Waits for one message, and files it under its subscription; an answer under its subject."""
@@ -72,7 +67,7 @@ class Worker(Js):
             return False
         while len(self.buffer) < 5:
             self.fill()
-        message = {"line": self.line()} if self.buffer.startswith(b"INFO ") else self.message()
+        message = {"line": self.frame()} if self.buffer.startswith(b"INFO ") else self.message()
         if message.get("line") == "PING":
             self.send("PONG\r\n")
         elif "sid" in message:
@@ -89,11 +84,7 @@ class Worker(Js):
     def post(self, subject, body="", headers=None):
         inbox = f"{self.inbox}.{next(NUMBERS)}"
         body = body if isinstance(body, bytes) else (body if isinstance(body, str) else json.dumps(body)).encode()
-        if headers:
-            head = ("NATS/1.0\r\n" + "".join(f"{key}: {value}\r\n" for key, value in headers.items()) + "\r\n").encode()
-            self.send(f"HPUB {subject} {inbox} {len(head)} {len(head) + len(body)}\r\n".encode() + head + body + b"\r\n")
-        else:
-            self.pub(subject, body, inbox)
+        self.pub(subject, body, inbox, headers)
         return inbox
 
     def insist(self, subject, body="", headers=None, seconds=30):

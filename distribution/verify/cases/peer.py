@@ -14,6 +14,9 @@ import sys
 import tempfile
 import time
 
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "scripts"))
+from rig import Connection, Delivery, ServerProcess, free_port
+
 BAD = []
 tempfile.tempdir = tempfile.mkdtemp(prefix="case-")  # everything below it, gone at the end
 atexit.register(shutil.rmtree, tempfile.tempdir, ignore_errors=True)
@@ -36,32 +39,19 @@ def done():
     sys.exit(1 if BAD else 0)
 
 
-def free_port(host="127.0.0.1"):
-    family = socket.AF_INET6 if ":" in host else socket.AF_INET
-    with socket.socket(family) as found:
-        found.bind((host, 0))
-        return found.getsockname()[1]
-
-
-class Server:
+class Server(ServerProcess):
     """A server of the executable in argv[1]. In the configuration @PORT@, @WS@ and @DIR@ are replaced."""
 
     def __init__(self, config, *, files=None, args=(), env=None, ready=True, folder=None, exe=None, port=None):
         self.dir = folder or tempfile.mkdtemp(prefix="case-")
         self.port, self.ws = port or free_port(), free_port()
-        self.exe = exe or sys.argv[1]
         for name, text in (files or {}).items():
             self.write(name, text)
         self.conf = self.write("server.conf", config)
-        self.log_path = os.path.join(self.dir, "log")
-        self.out = open(self.log_path, "ab")
-        self.process = subprocess.Popen(
-            [self.exe, "-c", self.conf, *args],
-            stdout=self.out, stderr=self.out, stdin=subprocess.DEVNULL, env={**os.environ, **(env or {})},
-        )
-        if ready and not self.wait_for("Server is ready"):
-            self.stop()
-            raise RuntimeError("the server did not start:\n" + self.log())
+        super().__init__(os.path.join(self.dir, "log"))
+        self.launch([exe or sys.argv[1], "-c", self.conf, *args], env=env, keep_log=True)
+        if ready:
+            self.await_start(20)
 
     def write(self, name, text):
         path = os.path.join(self.dir, name)
@@ -70,44 +60,12 @@ class Server:
             file.write(text)
         return path
 
-    def log(self):
-        with open(self.log_path, errors="replace") as file:
-            return file.read()
-
-    def wait_for(self, text, seconds=20, start=0):
-        """Waits for words in the log, looking from the given place on."""
-        end = time.time() + seconds
-        while time.time() < end:
-            if text in self.log()[start:]:
-                return True
-            if self.process.poll() is not None:
-                return text in self.log()[start:]
-            time.sleep(0.005)
-        return False
-
-    def reload(self):
-        """HUP; true if the log tells of a reload, false if of a failure."""
-        start = len(self.log())
-        self.process.send_signal(signal.SIGHUP)
-        end = time.time() + 15
-        while time.time() < end:
-            new = self.log()[start:]
-            if "Reloaded server configuration" in new:
-                return True
-            if "Failed to reload" in new:
-                return False
-            time.sleep(0.02)
-        return False
-
     def stop(self, how=signal.SIGTERM):
-        if self.process.poll() is None:
-            self.process.send_signal(how)
-            try:
-                self.process.wait(15)
-            except subprocess.TimeoutExpired:
-                self.process.kill()
-                self.process.wait()
-        return self.process.returncode
+        """The exit status, which is that of SIGKILL if the server took too long."""
+        try:
+            return super().stop(how, 15)
+        except subprocess.TimeoutExpired:
+            return self.process.returncode
 
     def __enter__(self):
         return self
@@ -116,16 +74,14 @@ class Server:
         self.stop()
 
 
-class Client:
-    """One connection. Blocking; everything read is kept in .seen."""
+class Client(Connection):
+    """A connection that logs in, and gives what it reads as dicts."""
 
     def __init__(self, port, options=None, *, host="127.0.0.1", connect=True, tls=None, first=False, timeout=5):
-        self.sock = socket.create_connection((host, port), timeout=timeout)
-        self.buffer = b""
-        self.seen = b""
+        super().__init__(port, host=host, timeout=timeout)
         if tls and first:
             self.sock = tls.wrap_socket(self.sock, server_hostname="localhost")
-        self.info = json.loads(self.line()[5:])
+        self.info = json.loads(self.frame()[5:])
         if tls and not first:
             self.sock = tls.wrap_socket(self.sock, server_hostname="localhost")
         if connect:
@@ -133,46 +89,15 @@ class Client:
 
     def hello(self, options=None):
         said = {"verbose": False, "pedantic": False, "headers": True, "no_responders": True, "protocol": 1, "lang": "cases", "version": "1"}
-        said.update(options or {})
-        self.send("CONNECT " + json.dumps(said) + "\r\n")
-
-    def send(self, text):
-        self.sock.sendall(text.encode() if isinstance(text, str) else text)
-
-    def fill(self):
-        got = self.sock.recv(1 << 16)
-        if not got:
-            raise EOFError
-        self.buffer += got
-        self.seen += got
-
-    def line(self):
-        while b"\r\n" not in self.buffer:
-            self.fill()
-        line, self.buffer = self.buffer.split(b"\r\n", 1)
-        return line.decode(errors="replace")
-
-    def exactly(self, count):
-        while len(self.buffer) < count:
-            self.fill()
-        got, self.buffer = self.buffer[:count], self.buffer[count:]
-        return got
+        super().hello({**said, **(options or {})})
 
     def message(self):
         """The next MSG or HMSG as a dict; other lines come as {'line': ...}, but the INFO that follows a login is left out."""
-        line = self.line()
-        while line.startswith("INFO ") and '"ldm":true' not in line:
-            self.info = json.loads(line[5:])
-            line = self.line()
-        words = line.split(" ")
-        if words[0] == "MSG":
-            body = self.exactly(int(words[-1]) + 2)[:-2]
-            return {"subject": words[1], "sid": words[2], "reply": words[3] if len(words) == 5 else None, "headers": b"", "data": body}
-        if words[0] == "HMSG":
-            size = int(words[-2])
-            body = self.exactly(int(words[-1]) + 2)[:-2]
-            return {"subject": words[1], "sid": words[2], "reply": words[3] if len(words) == 6 else None, "headers": body[:size], "data": body[size:]}
-        return {"line": line}
+        while not isinstance(frame := self.frame(), Delivery):
+            if not frame.startswith("INFO ") or '"ldm":true' in frame:
+                return {"line": frame}
+            self.info = json.loads(frame[5:])
+        return {**frame._asdict(), "reply": frame.reply or None}
 
     def next(self):
         """The next message; a PING is answered on the way."""
@@ -186,14 +111,9 @@ class Client:
         """PING, and all that came before its PONG."""
         self.send("PING\r\n")
         got = []
-        while True:
-            message = self.message()
-            if message.get("line") == "PONG":
-                return got
-            if message.get("line") == "PING":
-                self.send("PONG\r\n")
-                continue
+        while (message := self.next()).get("line") != "PONG":
             got.append(message)
+        return got
 
     def within(self, seconds):
         """Everything that comes within a time; 'closed' at the end if the server closed."""
@@ -216,16 +136,6 @@ class Client:
                 break
         self.sock.settimeout(5)
         return got
-
-    def pub(self, subject, data=b"", reply=None):
-        data = data.encode() if isinstance(data, str) else data
-        self.send(f"PUB {subject}{' ' + reply if reply else ''} {len(data)}\r\n".encode() + data + b"\r\n")
-
-    def sub(self, subject, sid, queue=None):
-        self.send(f"SUB {subject}{' ' + queue if queue else ''} {sid}\r\n")
-
-    def close(self):
-        self.sock.close()
 
 
 # Ed25519 after RFC 8032, slow and small; nkeys and their tokens.

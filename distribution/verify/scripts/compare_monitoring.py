@@ -12,13 +12,13 @@ import json
 import os
 import re
 import shutil
-import socket
-import subprocess
 import sys
 import tempfile
 import time
 import urllib.error
 import urllib.request
+
+from rig import Connection, Delivery, ServerProcess
 
 CONFIG = """
 port: -1
@@ -170,7 +170,7 @@ EXPECTED = [
 ]
 
 
-class Server:
+class Server(ServerProcess):
     """A running server with its monitoring port and the load that both get."""
 
     def __init__(self, executable, more):
@@ -178,31 +178,23 @@ class Server:
         config = os.path.join(self.dir, 'server.conf')
         with open(config, 'w') as out:
             out.write(CONFIG % {'dir': self.dir, 'more': more})
-        self.log = open(os.path.join(self.dir, 'log'), 'w')
-        self.process = subprocess.Popen([executable, '-c', config], stderr=self.log, stdout=self.log)
-        ports = os.path.join(self.dir, 'nats-server_%d.ports' % self.process.pid)
-        for _ in range(600):
-            if os.path.exists(ports) and os.path.getsize(ports):
-                break
-            time.sleep(0.05)
-        with open(ports) as found:
-            urls = json.load(found)
+        super().__init__(os.path.join(self.dir, 'log'))
+        self.launch([executable, '-c', config])
+        urls = self.await_ports(self.dir)
         self.port = int(urls['nats'][0].rsplit(':', 1)[1])
         self.url = urls['monitoring'][0]
         self.clients = []
 
     def client(self, user, *lines, keep=True):
-        made = socket.create_connection(('127.0.0.1', self.port))
-        made.settimeout(5)
+        made = Connection(self.port, timeout=5)
         connect = {'user': user, 'pass': 'pw', 'name': user + ' client', 'lang': 'python', 'version': '1.2.3',
                    'verbose': False, 'headers': True, 'no_responders': True}
-        made.recv(65536)
-        made.sendall(('CONNECT %s\r\nPING\r\n' % json.dumps(connect)).encode())
-        self.until(made, b'PONG')
+        made.frame()
+        made.hello(connect)
+        self.flush(made)
         for line in lines:
-            made.sendall((line + '\r\n').encode())
-        made.sendall(b'PING\r\n')
-        self.until(made, b'PONG')
+            made.send(line + '\r\n')
+        self.flush(made)
         if keep:
             self.clients.append(made)
         else:
@@ -210,21 +202,25 @@ class Server:
         return made
 
     @staticmethod
-    def until(client, wanted):
-        seen = b''
-        while wanted not in seen:
-            data = client.recv(65536)
-            if not data:
-                raise EOFError(seen)
-            seen += data
-        return seen
+    def flush(client):
+        """Leaves the server's PINGs unanswered, or /connz would have an rtt on one server and not yet on the other."""
+        client.send('PING\r\n')
+        while client.frame() != 'PONG':
+            pass
+
+    @staticmethod
+    def ask(client, subject, text, reply):
+        client.pub(subject, text, reply)
+        while not (isinstance(answer := client.frame(), Delivery) and answer.subject == reply):
+            pass
+        if not answer.data.endswith(b'}'):
+            raise ValueError('%s: %s' % (subject, answer))
+        return answer.data.decode()
 
     def request(self, client, subject, body):
-        text = json.dumps(body) if body is not None else ''
-        client.sendall(('PUB %s _INBOX.1 %d\r\n%s\r\n' % (subject, len(text.encode()), text)).encode())
-        answer = self.until(client, b'}\r\n')
-        if b'"error"' in answer:
-            raise ValueError('%s: %s' % (subject, answer.decode()))
+        answer = self.ask(client, subject, json.dumps(body) if body is not None else '', '_INBOX.1')
+        if '"error"' in answer:
+            raise ValueError('%s: %s' % (subject, answer))
 
     def load(self):
         self.client('app', 'SUB app.help workers 1', 'SUB app.> 2', 'SUB a.*.c 3')
@@ -245,14 +241,12 @@ class Server:
             config = {'durable_name': name, 'ack_policy': 'explicit', **more}
             self.request(publisher, api + 'CONSUMER.DURABLE.CREATE.ORDERS.' + name,
                          {'stream_name': 'ORDERS', 'config': config})
-        publisher.sendall(b'PUB $JS.API.CONSUMER.MSG.NEXT.ORDERS.BILLING _INBOX.2 1\r\n3\r\n')
+        publisher.pub(api + 'CONSUMER.MSG.NEXT.ORDERS.BILLING', '3', '_INBOX.2')
         time.sleep(1.5)
 
     def get(self, path):
         if path.startswith('$SYS'):
-            client = self.client('sys', 'SUB answer 1')
-            client.sendall(b'PUB %s answer 0\r\n\r\n' % path.encode())
-            return 200, {}, self.until(client, b'}\r\n').decode().split('\r\n')[-2]
+            return 200, {}, self.ask(self.client('sys', 'SUB answer 1'), path, '', 'answer')
         if '{cid}' in path:
             path = path.replace('{cid}', str(json.loads(self.get('/connz')[2])['connections'][0]['cid']))
         try:
@@ -261,11 +255,10 @@ class Server:
         except urllib.error.HTTPError as failed:
             return failed.code, failed.headers, failed.read().decode()
 
-    def stop(self):
+    def close(self):
         for client in self.clients:
             client.close()
-        self.process.terminate()
-        self.process.wait(20)
+        self.stop(seconds=20)
         shutil.rmtree(self.dir)
 
 
@@ -339,8 +332,8 @@ def main():
                     left += 1
                     print(line)
     finally:
-        reference.stop()
-        own.stop()
+        reference.close()
+        own.close()
     print('%d differences, %d expected ones' % (left, expected))
     sys.exit(1 if left else 0)
 

@@ -8,12 +8,12 @@ Prints the time of /metrics beside that of /connz (all connections) and /varz of
 import http.client
 import multiprocessing
 import resource
-import socket
 import statistics
 import sys
 import time
 
 from compare_monitoring import Server
+from rig import Connection
 
 CONNECTIONS = 10_000
 
@@ -22,11 +22,12 @@ def hold(server, connected):
     """Runs in a process of its own, which has descriptors enough for one server's clients."""
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     for i in range(CONNECTIONS):
-        client = socket.create_connection(('127.0.0.1', server.port))
-        client.sendall(b'CONNECT {"user":"app","pass":"pw","verbose":false}\r\nSUB s.%d 1\r\nPING\r\n' % i)
+        client = Connection(server.port)
+        client.send(b'CONNECT {"user":"app","pass":"pw","verbose":false}\r\nSUB s.%d 1\r\nPING\r\n' % i)
         server.clients.append(client)
         if i % 200 == 199:
-            server.until(client, b'PONG')
+            while client.frame() != 'PONG':
+                pass
     connected.set()
     time.sleep(600)
 
@@ -63,7 +64,7 @@ def main():
         measure(*servers)
     finally:
         for server in servers:
-            server.stop()
+            server.close()
 
 
 if __name__ == '__main__':

@@ -12,7 +12,6 @@ import contextlib
 import random
 import signal
 import socket
-import subprocess
 import sys
 import tempfile
 import threading
@@ -23,13 +22,10 @@ import paho.mqtt.client as mqtt
 from paho.mqtt.packettypes import PacketTypes
 from paho.mqtt.properties import Properties
 
+from rig import ServerProcess, free_port
+
 WINDOW = 10
 PATIENCE = 60
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return probe.getsockname()[1]
 
 
 def wait_until(condition):
@@ -39,15 +35,15 @@ def wait_until(condition):
     return condition()
 
 
-class Server:
+class Server(ServerProcess):
     def __init__(self, command, folder, number, routes):
+        super().__init__(f"{folder}/{number}.log")
         self.port = free_port()
-        self.log = folder / f"{number}.log"
         config = folder / f"{number}.conf"
         urls = ", ".join(f'"nats://127.0.0.1:{port}"' for port in routes)
         cluster = f'cluster {{ name: c, listen: "127.0.0.1:{routes[number]}", routes: [{urls}] }}'
         config.write_text(f"""
-            server_name: s{number}, listen: "127.0.0.1:-1", log_file: "{self.log}"
+            server_name: s{number}, listen: "127.0.0.1:-1"
             jetstream {{ store_dir: "{folder}/{number}" }}
             mqtt {{ listen: "127.0.0.1:{self.port}", ack_wait: "5s" }}
             {cluster if len(routes) > 1 else ""}
@@ -56,15 +52,11 @@ class Server:
         self.start()
 
     def start(self):
-        self.process = subprocess.Popen(self.words)
+        self.launch(self.words, keep_log=True)
 
     def listens(self):
         with socket.socket() as probe:
             return probe.connect_ex(("127.0.0.1", self.port)) == 0
-
-    def kill(self, how=signal.SIGKILL):
-        self.process.send_signal(how)
-        self.process.wait()
 
 
 class Device(mqtt.Client):
@@ -142,7 +134,7 @@ def disturb(flows, servers, given):
         if not goes_on():
             return False
         victim = servers[kill % len(servers)]
-        victim.kill(signal.Signals["SIG" + given.signal])
+        victim.stop(signal.Signals["SIG" + given.signal])
         if len(servers) > 1 and not goes_on():
             return False
         victim.start()
@@ -171,7 +163,7 @@ def main():
             wait_until(lambda: all(len(set(flow.received)) == flow.acknowledged == flow.sent for flow in flows))
         if not all([flow.report() for flow in flows]) or not alive:
             for server in servers:
-                print(server.log.read_text(), file=sys.stderr)
+                print(server.log(), file=sys.stderr)
             sys.exit("messages are lost or doubled" if alive else "the traffic has stopped")
 
 

@@ -12,10 +12,10 @@ import json
 import os
 import re
 import socket
-import subprocess
 import sys
 import tempfile
-import threading
+
+from rig import ServerProcess
 
 GOLDEN = os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'src', 'test', 'resources', 'golden')
 READ_LIMIT = 15.0  # seconds; a server that says nothing for so long fails the scenario
@@ -175,29 +175,20 @@ class Connection:
 # ---- the server -------------------------------------------------------------------------------------------------
 
 
-class Server:
+class Server(ServerProcess):
     def __init__(self, exe, config):
         self.dir = tempfile.TemporaryDirectory()
         path = os.path.join(self.dir.name, 'server.conf')
         with open(path, 'w', encoding='utf-8') as out:
             out.write(config)
-        self.process = subprocess.Popen([exe, '-c', path], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
-                                        text=True, errors='replace')
-        self.address = None
-        lines = []
-        for line in self.process.stderr:
-            lines.append(line)
-            if m := re.search(r'Listening for client connections on (\S+):(\d+)', line):
-                self.address = (m[1].strip('[]'), int(m[2]))
-            if 'Server is ready' in line:
-                break
-        else:
-            raise RuntimeError('the server did not start: ' + ' '.join(''.join(lines).split())[:300])
-        threading.Thread(target=lambda: [None for _ in self.process.stderr], daemon=True).start()
+        super().__init__(os.path.join(self.dir.name, 'log'))
+        self.launch([exe, '-c', path])
+        self.await_start()
+        host, port = re.search(r'Listening for client connections on (\S+):(\d+)', self.log()).groups()
+        self.address = (host.strip('[]'), int(port))
 
     def close(self):
-        self.process.kill()
-        self.process.wait()
+        self.kill()
         self.dir.cleanup()
 
 

@@ -17,65 +17,37 @@ import glob
 import json
 import os
 import re
-import socket
-import subprocess
 import sys
 import tempfile
 import time
+
+from rig import Connection, Delivery, ServerProcess, publication
 
 FILES = os.path.join(os.path.dirname(os.path.abspath(__file__)),
                      '..', '..', '..', 'plugins', 'jetstream', 'src', 'test', 'resources', 'api')
 HIDDEN = {'created', 'ts', 'time', 'first_ts', 'last_ts', 'last_active', 'pause_remaining', 'cluster'}
 
 
-class Client:
+class Client(Connection):
     """A connection that sends one request after another."""
 
     def __init__(self, port):
-        self.socket = socket.create_connection(('127.0.0.1', port))
-        self.socket.settimeout(1)
-        self.buffer = b''
+        super().__init__(port, timeout=1)
         self.count = 0
-        self.line()
-        self.send('CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\nSUB _INBOX.* 1\r\n')
-
-    def send(self, text):
-        self.socket.sendall(text.encode())
-
-    def fill(self):
-        data = self.socket.recv(65536)
-        if not data:
-            raise EOFError('the server closed the connection')
-        self.buffer += data
-
-    def line(self):
-        while b'\r\n' not in self.buffer:
-            self.fill()
-        line, self.buffer = self.buffer.split(b'\r\n', 1)
-        return line.decode()
-
-    def bytes(self, count):
-        while len(self.buffer) < count + 2:
-            self.fill()
-        data, self.buffer = self.buffer[:count], self.buffer[count + 2:]
-        return data
+        self.frame()
+        self.hello({'verbose': False, 'headers': True, 'no_responders': True})
+        self.sub('_INBOX.*', 1)
 
     def request(self, subject, body='', headers=()):
         """Returns the answer, or None when there is none."""
         self.count += 1
         reply = f'_INBOX.{self.count}'
-        head = 'NATS/1.0\r\n' + ''.join(h.replace(':', ': ', 1) + '\r\n' for h in headers) + '\r\n' if headers else ''
-        sizes = f'{len(head)} ' if head else ''
-        self.send(f'{"H" if head else ""}PUB {subject} {reply} {sizes}{len((head + body).encode())}\r\n{head}{body}\r\n')
+        self.send(publication(subject, body.encode(), reply, [h.replace(':', ': ', 1) for h in headers]))
         try:
             while True:
-                words = self.line().split()
-                if words[0] == 'PING':
-                    self.send('PONG\r\n')
-                elif words[0] in ('MSG', 'HMSG'):
-                    data = self.bytes(int(words[-1]))
-                    if words[1] == reply:
-                        return data[int(words[-2]):].decode() if words[0] == 'HMSG' else data.decode()
+                frame = self.receive()
+                if isinstance(frame, Delivery) and frame.subject == reply:
+                    return frame.data.decode()
         except TimeoutError:
             return None
 
@@ -123,16 +95,14 @@ def main():
         config = os.path.join(folder, 'server.conf')
         with open(config, 'w', encoding='utf-8') as file:
             file.write(f'listen: "127.0.0.1:-1"\nports_file_dir: "{ports}"\njetstream {{ store_dir: "{folder}/js" }}\n')
-        server = subprocess.Popen([options.server, '-c', config], stderr=subprocess.DEVNULL)
+        server = ServerProcess(os.path.join(folder, 'log'))
+        server.launch([options.server, '-c', config])
         try:
-            while not (found := glob.glob(ports + '/*.ports')):
-                time.sleep(0.05)
-            port = int(json.load(open(found[0], encoding='utf-8'))['nats'][0].rsplit(':', 1)[1])
+            port = int(server.await_ports(ports)['nats'][0].rsplit(':', 1)[1])
             for path in options.files or sorted(glob.glob(FILES + '/*.txt')):
                 record(Client(port), path)
         finally:
-            server.terminate()
-            server.wait(10)
+            server.stop(seconds=10)
 
 
 if __name__ == '__main__':

@@ -6,7 +6,9 @@
 Environment: ACCOUNTS (1000), USERS (10000), RELOADS (5), CLIENTS (8), SECONDS (5; of quiet traffic).
 A round trip is a message that a client publishes to itself, one at a time on each client. Nothing is judged.
 """
-import os, signal, socket, subprocess, sys, tempfile, threading, time
+import os, subprocess, sys, tempfile, threading, time
+
+from rig import Connection, Delivery, ServerProcess, free_port
 
 ACCOUNTS, USERS = int(os.environ.get('ACCOUNTS', 1000)), int(os.environ.get('USERS', 10000))
 RELOADS, CLIENTS = int(os.environ.get('RELOADS', 5)), int(os.environ.get('CLIENTS', 8))
@@ -34,32 +36,23 @@ def config(port, extra):
     return '\n'.join(lines) + '\n'
 
 
-class Client:
+class Client(Connection):
     def __init__(self, port, n):
-        self.socket = socket.create_connection(('127.0.0.1', port), 10)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.file = self.socket.makefile('rb')
-        self.file.readline()
+        super().__init__(port, timeout=10)
         self.subject = f'a{n}.x'
-        self.send(f'CONNECT {{"verbose":false,"user":"u{n}_0","pass":"secret0"}}\r\nSUB {self.subject} 1\r\nPING\r\n')
-        while not self.file.readline().startswith(b'PONG'):
+        self.frame()
+        self.hello({'verbose': False, 'user': f'u{n}_0', 'pass': 'secret0'})
+        self.sub(self.subject, 1)
+        self.send('PING\r\n')
+        while self.receive() != 'PONG':
             pass
-
-    def send(self, text):
-        self.socket.sendall(text.encode())
 
     def trip(self):
         begin = time.perf_counter()
-        self.send(f'PUB {self.subject} 1\r\nx\r\n')
-        while True:
-            line = self.file.readline()
-            if line.startswith(b'MSG '):
-                self.file.readline()
-                return begin, time.perf_counter() - begin
-            if not line:
-                raise EOFError('the server closed the connection')
-            if line.startswith(b'PING'):
-                self.send('PONG\r\n')
+        self.pub(self.subject, b'x')
+        while not isinstance(self.receive(), Delivery):
+            pass
+        return begin, time.perf_counter() - begin
 
 
 def follow(client, trips, stop):
@@ -77,28 +70,19 @@ def show(name, times):
           f' longest {quantile(times, 1):.1f} ms')
 
 
-def wait_for(log, text, count):
-    begin = time.perf_counter()
-    while open(log, errors='replace').read().count(text) < count:
-        if time.perf_counter() - begin > 60:
-            sys.exit(f'"{text}" did not come: {open(log).read()[-2000:]}')
-        time.sleep(0.005)
-    return time.perf_counter() - begin
-
-
 def measure(exe, folder):
-    with socket.socket() as free:
-        free.bind(('127.0.0.1', 0))
-        port = free.getsockname()[1]
+    port = free_port()
     path, log = os.path.join(folder, 'server.conf'), os.path.join(folder, 'server.log')
     open(path, 'w').write(config(port, 0))
     begin = time.perf_counter()
     subprocess.run([exe, '-c', path, '-t'], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     print(f'{exe}: {os.path.getsize(path) // 1024} KiB of configuration\n  -t {time.perf_counter() - begin:.2f} s')
-    with open(log, 'w') as out:
-        server = subprocess.Popen([exe, '-c', path], stdout=out, stderr=out)
+    server = ServerProcess(log)
+    server.launch([exe, '-c', path])
     try:
-        print(f'  ready after {wait_for(log, "Server is ready", 1):.2f} s')
+        begin = time.perf_counter()
+        server.await_start()
+        print(f'  ready after {time.perf_counter() - begin:.2f} s')
         clients = [Client(port, n * (ACCOUNTS // CLIENTS)) for n in range(CLIENTS)]
         trips, stop = [[] for _ in clients], threading.Event()
         threads = [threading.Thread(target=follow, args=(c, t, stop)) for c, t in zip(clients, trips)]
@@ -110,8 +94,9 @@ def measure(exe, folder):
         for n in range(RELOADS):
             open(path, 'w').write(config(port, n % 2 + 1))
             begin = time.perf_counter()
-            server.send_signal(signal.SIGHUP)
-            taken = wait_for(log, 'Reloaded server configuration', n + 1)
+            if not server.reload(60):
+                sys.exit(f'no reload: {server.log()[-2000:]}')
+            taken = time.perf_counter() - begin
             spans.append((begin, begin + taken))
             print(f'  reload {n + 1}: {taken:.2f} s')
             time.sleep(0.2)
@@ -122,8 +107,7 @@ def measure(exe, folder):
         show('during reloads', [took for begun, took in times
                                 if any(start <= begun + took and begun <= end for start, end in spans)])
     finally:
-        server.terminate()
-        server.wait()
+        server.stop()
 
 
 for exe in sys.argv[1:] or sys.exit(__doc__):

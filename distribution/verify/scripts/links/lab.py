@@ -15,6 +15,9 @@ import time
 import traceback
 import urllib.request
 
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..'))
+from rig import READY, Connection, Delivery, ServerProcess, publication
+
 Message = collections.namedtuple('Message', 'subject reply headers data')
 numbers = itertools.count(1)
 ports = itertools.count(10000 + os.getpid() % 20 * 1000)  # below those that the system gives to clients
@@ -52,11 +55,12 @@ def hang_up(connection):
     connection.close()
 
 
-class Server:
+class Server(ServerProcess):
     def __init__(self, lab, kind, name):
-        self.lab, self.kind, self.name, self.process, self.config = lab, kind, name, None, ''
+        self.lab, self.kind, self.name, self.config = lab, kind, name, ''
         self.port, self.http, self.route, self.gateway, self.leaf = (free_port() for _ in range(5))
         self.path = f'{lab.folder}/{name}.{self.port}'
+        super().__init__(self.path + '.log')
         lab.callback(self.stop)
 
     def write(self, config):
@@ -65,30 +69,21 @@ class Server:
             file.write(f'server_name: {self.name}\nlisten: 127.0.0.1:{self.port}\nhttp: 127.0.0.1:{self.http}\n'
                        + self.config.replace('STORE', f'"{self.path}.store"') + '\n')
 
-    def start(self, config=None, sign='Server is ready'):
+    def start(self, config=None, sign=READY):
         self.write(config)
-        with open(self.path + '.log', 'w') as log:
-            self.process = subprocess.Popen([self.lab.programs[self.kind], '-c', self.path + '.conf'], stderr=log)
-        until(lambda: sign in self.log() or self.process.poll() is not None, 'ready', 60)
-        assert self.process.poll() is None, self.log()
+        self.launch([self.lab.programs[self.kind], '-c', self.path + '.conf'])
+        self.await_start(sign=sign)
         return self
 
     def reload(self, config=None):
         """True if the server took the configuration."""
-        before = len(self.log())
         self.write(config)
-        self.process.send_signal(signal.SIGHUP)
-        until(lambda: 'server configuration' in self.log()[before:], 'reload')
-        return 'Reloaded server configuration' in self.log()[before:]
+        taken = super().reload(30)
+        assert taken is not None, 'not within 30 s: reload'
+        return taken
 
     def stop(self, how=signal.SIGKILL):
-        if self.process:
-            self.process.send_signal(how)
-            self.process.wait()
-
-    def log(self):
-        with open(self.path + '.log', errors='replace') as file:
-            return file.read()
+        super().stop(how)
 
     def get(self, page):
         direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -100,40 +95,34 @@ class Server:
         return client
 
 
-class Client:
+class Client(Connection):
     """A client that does not reconnect. The password of a user is its name."""
 
     def __init__(self, port, user):
-        self.socket = socket.create_connection(('127.0.0.1', port))
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        super().__init__(port)
         self.lock, self.pongs = threading.Lock(), threading.Semaphore(0)
         self.handlers, self.errors, self.info = {}, [], {}
         self.reader = background(self.read)
-        hello = {'verbose': False, 'headers': True, 'no_responders': True, 'protocol': 1, 'user': user, 'pass': user}
-        self.send(f'CONNECT {json.dumps(hello)}\r\n')
+        self.hello({'verbose': False, 'headers': True, 'no_responders': True, 'protocol': 1, 'user': user, 'pass': user})
         self.flush()
 
     def read(self):
-        with contextlib.suppress(OSError), self.socket.makefile('rb') as lines:
-            for line in lines:
-                verb, *words = line.decode().split()
-                if verb in ('MSG', 'HMSG'):
-                    body = lines.read(int(words.pop()) + 2)[:-2].decode('latin-1')
-                    split = int(words.pop()) if verb == 'HMSG' else 0
-                    self.handlers[words[1]](Message(words[0], ''.join(words[2:]), body[:split], body[split:]))
-                elif verb == 'PING':
-                    self.send('PONG\r\n')
-                elif verb == 'PONG':
+        with contextlib.suppress(OSError, EOFError):  # the end of this thread tells of it
+            while True:
+                frame = self.receive()
+                if isinstance(frame, Delivery):
+                    self.handlers[frame.sid](Message(frame.subject, frame.reply, frame.headers.decode('latin-1'), frame.data.decode('latin-1')))
+                elif frame == 'PONG':
                     self.pongs.release()
-                elif verb == 'INFO':
-                    self.info = json.loads(line[5:])
+                elif frame.startswith('INFO '):
+                    self.info = json.loads(frame[5:])
                 else:
-                    self.errors.append(line)
+                    self.errors.append(frame)
         self.pongs.release()
 
     def send(self, text):
         with self.lock:
-            self.socket.sendall(text.encode('latin-1'))
+            super().send(text.encode('latin-1') if isinstance(text, str) else text)
 
     def flush(self):
         with contextlib.suppress(OSError):  # the reader notes why
@@ -144,16 +133,14 @@ class Client:
         """The subject may have a queue group behind it. Returns a list that fills with the messages."""
         sid, messages = str(next(numbers)), []
         self.handlers[sid] = handler or messages.append
-        self.send(f'SUB {subject} {sid}\r\n')
+        self.sub(subject, sid)
         return messages
 
     def serve(self, subject, answer='ok'):
         self.subscribe(subject, lambda request: self.publish(request.reply, answer))
 
     def publish(self, subject, data='', reply='', header='', before=''):
-        block = header and f'NATS/1.0\r\n{header}\r\n\r\n'
-        line = f'HPUB {subject} {reply} {len(block)}' if header else f'PUB {subject} {reply}'
-        self.send(f'{before}{line} {len(block + data)}\r\n{block}{data}\r\n')
+        self.send(before.encode() + publication(subject, data.encode('latin-1'), reply, [header] if header else ()))
 
     def request(self, subject, data='', seconds=5):
         """The data of the answer. None without an answer or a responder."""
@@ -174,7 +161,7 @@ class Client:
         return json.loads(self.request('$JS.API.' + path, json.dumps(body) if body else '', 3) or '{"error":"silence"}')
 
     def close(self):
-        hang_up(self.socket)
+        hang_up(self.sock)
 
 
 def settle(*clients):

@@ -11,7 +11,6 @@ import resource
 import selectors
 import socket
 import struct
-import subprocess
 import time
 
 import speed
@@ -137,12 +136,11 @@ def bounds(lab, kinds):
 def small_heap(lab, kind):
     """The edge build stores six times its heap while the hub is down, and forwards all of it."""
     hub, site, count = lab.server(kind, 'hub'), lab.server('N', 'site'), 200_000
-    with open(site.path + '.conf', 'w') as config, open(site.path + '.log', 'w') as log:
+    with open(site.path + '.conf', 'w') as config:
         print(f'listen: 127.0.0.1:{site.port}\njetstream {{ domain: site, store_dir: "{site.path}" }}',
               leafnodes('', remote(hub.leaf, account='"$G"')), file=config, flush=True)
-        site.process = subprocess.Popen([os.environ['EDGE'], '-c', config.name], stderr=log,
-                                        env=dict(os.environ, NATRIUM_JAVA_OPTS='-Xmx32m'))
-    until(lambda: 'Server is ready' in site.log(), 'ready')
+    site.launch([os.environ['EDGE'], '-c', config.name], env={'NATRIUM_JAVA_OPTS': '-Xmx32m'})
+    site.await_start(30)
     idle, near = used(site)[1], site.client()
     until(lambda: 'error' not in near.api('STREAM.CREATE.S', name='S'), 'a stream')
     nats(lab, '-s', f'127.0.0.1:{site.port}', *f'bench js pub async S --stream S --size 1000 --msgs {count} --no-progress'.split())

@@ -228,7 +228,7 @@ def one_round(history):
     settings = command, f'{OPTIONS.directory}/store', f'scrub_interval: "5s"\n{history.encryption()}'
     if random.random() < 0.2:
         starting = Server(*settings)
-        wait_for(lambda: 'Using configuration' in starting.logged(), 'the start')
+        wait_for(lambda: 'Using configuration' in starting.log(), 'the start')
         time.sleep(random.random())
         starting.kill()
     with Server(*settings) as server:
@@ -254,7 +254,7 @@ def one_round(history):
             load.run(10**9)
         except ConnectionError:
             server.process.wait()
-        errors = [line for line in server.logged().splitlines() if '[ERR]' in line and 'No space left' not in line]
+        errors = [line for line in server.log().splitlines() if '[ERR]' in line and 'No space left' not in line]
         assert not errors, errors
     if OPTIONS.fault == 'power':  # the image lacks what the file system has not written yet
         shell('cp disk cut && umount store && mv cut disk && mount -o loop disk store')

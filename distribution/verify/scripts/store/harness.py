@@ -1,12 +1,15 @@
-"""A server process and a small client, for the scripts in this folder. Standard library only."""
+"""A server with JetStream and a client of its API, for the scripts in this folder. Standard library only."""
 import collections
 import itertools
 import json
 import os
 import signal
-import socket
 import subprocess
+import sys
 import time
+
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..'))
+from rig import Connection, Delivery, ServerProcess, free_port
 
 CLI = os.environ.get('NATS_CLI', 'nats')
 PATIENCE = 60
@@ -24,22 +27,19 @@ def wait_for(condition, what):
         time.sleep(0.05)
 
 
-class Server:
+class Server(ServerProcess):
     """A server with JetStream on a store_dir. Its configuration and its log lie beside that."""
 
     def __init__(self, command, store, jetstream='', more=''):
-        with socket.create_server(('127.0.0.1', 0)) as free:
-            self.port = free.getsockname()[1]
-        self.log = f'{store}.log'
+        super().__init__(f'{store}.log', own_group=True)
+        self.port = free_port()
         with open(f'{store}.conf', 'w') as conf:
             conf.write(f'listen: "127.0.0.1:{self.port}"\njetstream {{ store_dir: "{store}"\n{jetstream}\n}}\n{more}\n')
-        with open(self.log, 'w') as log:
-            self.process = subprocess.Popen(command.split() + ['-c', f'{store}.conf'], stderr=log, start_new_session=True)
+        self.launch(command.split() + ['-c', f'{store}.conf'])
 
     def __enter__(self):
         try:
-            wait_for(lambda: 'Server is ready' in self.logged() or self.process.poll() is not None, 'the start')
-            assert self.process.poll() is None, self.logged()
+            self.await_start(PATIENCE)
             self.client = Client(self.port)
             return self
         except BaseException:
@@ -47,16 +47,7 @@ class Server:
             raise
 
     def __exit__(self, *failure):
-        self.kill(signal.SIGTERM)
-
-    def logged(self):
-        with open(self.log, errors='replace') as log:
-            return log.read()
-
-    def kill(self, how=signal.SIGKILL):
-        if self.process.poll() is None:
-            os.killpg(self.process.pid, how)
-            self.process.wait()
+        self.stop()
 
     def cpu_seconds(self):
         with open(f'/proc/{self.process.pid}/stat') as stat:
@@ -72,49 +63,38 @@ class Server:
         return done.stdout
 
 
-class Client:
+class Client(Connection):
     """Calls handlers from `step`, on the thread of the caller. A lost connection is a ConnectionError."""
 
     def __init__(self, port):
-        self.socket = socket.create_connection(('127.0.0.1', port), PATIENCE)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.input = self.socket.makefile('rb', 1 << 18)
+        super().__init__(port, timeout=PATIENCE)
         self.prefix = '_INBOX.' + os.urandom(4).hex()
         self.numbers = itertools.count(1)
         self.subscriptions = {}
         self.waiting = {}
-        self.socket.sendall(b'CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\n')
+        self.hello({'verbose': False, 'headers': True, 'no_responders': True})
         self.subscribe(self.prefix + '.*', lambda answer: self.waiting.pop(answer.subject, id)(answer))
 
     def subscribe(self, subject, handler):
         number = next(self.numbers)
         self.subscriptions[number] = handler
-        self.socket.sendall(f'SUB {subject} {number}\r\n'.encode())
+        self.sub(subject, number)
 
     def publish(self, subject, payload=b'', headers=None, reply='', then=None):
         if then:
             reply = f'{self.prefix}.{next(self.numbers)}'
             self.waiting[reply] = then
-        line = f'PUB {subject} {reply} {len(payload)}\r\n'
-        if headers:
-            block = 'NATS/1.0\r\n' + ''.join(f'{name}: {value}\r\n' for name, value in headers.items()) + '\r\n'
-            line = f'HPUB {subject} {reply} {len(block)} {len(block) + len(payload)}\r\n{block}'
-        self.socket.sendall(line.encode() + payload + b'\r\n')
+        self.pub(subject, payload, reply, headers)
 
     def step(self):
-        line = self.input.readline()
-        if not line.endswith(b'\n'):
-            raise ConnectionError('the server has closed the connection')
-        verb, *words = line.decode().split()
-        if verb == 'PING':
-            self.socket.sendall(b'PONG\r\n')
-        elif verb in ('MSG', 'HMSG'):
-            size = int(words.pop())
-            split = int(words.pop()) if verb == 'HMSG' else 0
-            body = self.input.read(size + 2)
-            if len(body) < size + 2:
-                raise ConnectionError('the server has closed the connection')
-            self.subscriptions[int(words[1])](Message(words[0], ''.join(words[2:]), body[:split], body[split:size]))
+        try:
+            frame = self.frame()
+        except EOFError as closed:
+            raise ConnectionError(closed) from closed
+        if frame == 'PING':
+            self.send('PONG\r\n')
+        elif isinstance(frame, Delivery):
+            self.subscriptions[int(frame.sid)](Message(frame.subject, frame.reply, frame.headers, frame.data))
 
     def settle(self, most=0):
         """Waits until so many requests at most have no answer."""

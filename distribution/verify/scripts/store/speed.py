@@ -40,7 +40,7 @@ def fill(server, count):
     server.client.add_stream('B')
     payloads = [random.randbytes(500) * 2 for _ in range(5000)]  # more than a window of S2
     for _ in range(count // len(payloads)):
-        server.client.socket.sendall(b''.join(b'PUB B 1000\r\n%s\r\n' % each for each in payloads))
+        server.client.send(b''.join(b'PUB B 1000\r\n%s\r\n' % each for each in payloads))
         server.client.publish('B', then=id)
         server.client.settle(1)
     server.client.settle()
