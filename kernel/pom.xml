@@ -49,6 +49,23 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- distribution/verify builds its plugins with SourceJar too. -->
+            <id>tests</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>**/SourceJar*.class</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The baselines hold the embedding API alone. -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>

@@ -1,5 +1,7 @@
 package io.natrium.verify.plugins;
 
+import io.natrium.kernel.plugin.lifecycle.SourceJar;
+
 /** Small plugins of all kinds, as third parties write them. */
 final class ExamplePlugins {
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.ServerStartException;
+import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.monitoring.MonitoringPlugin;
 import io.natrium.spi.intercept.PublishLimiter;
 import io.natrium.spi.intercept.TraceObserver;

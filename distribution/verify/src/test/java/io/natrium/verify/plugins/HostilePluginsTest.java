@@ -10,6 +10,7 @@ import io.natrium.kernel.plugin.PluginHandle;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.kernel.plugin.PluginResult.Outcome;
 import io.natrium.kernel.plugin.PluginState;
+import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.verify.client.LogLines;

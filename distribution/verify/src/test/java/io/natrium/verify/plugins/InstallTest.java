@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.lifecycle.HostControl;
+import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.kernel.plugin.pf4j.JarSigners;
 import io.natrium.launcher.plugins.MonitoredServer;
 import io.natrium.launcher.plugins.PluginChanges;

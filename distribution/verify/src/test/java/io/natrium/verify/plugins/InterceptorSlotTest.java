@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult.Outcome;
 import io.natrium.kernel.plugin.PluginState;
+import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.tcp.TcpPlugin;
 import java.nio.file.Path;
 import java.time.Duration;

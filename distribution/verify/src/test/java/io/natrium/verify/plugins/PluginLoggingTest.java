@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult.Outcome;
+import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.launcher.logging.UtilLogging;
 import io.natrium.verify.client.LogLines;
 import java.lang.ref.WeakReference;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
+import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.spi.session.InternalClient;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.Version;
-import io.natrium.verify.plugins.SourceJar;
+import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.InetAddress;

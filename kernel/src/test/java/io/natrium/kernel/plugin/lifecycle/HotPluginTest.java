@@ -53,7 +53,7 @@ class HotPluginTest {
     assertTrue(loader.refersTo(null), "the classes are still held");
   }
 
-  private PluginResult load(PluginJar jar, String name) throws IOException {
+  private PluginResult load(SourceJar jar, String name) throws IOException {
     return kit.host.load(jar.write(directory, name)).join();
   }
 
@@ -64,11 +64,11 @@ class HotPluginTest {
   @Test
   void shouldLoadAndUnloadInARunningServer() throws IOException {
     kit.jars(directory).start();
-    assertEquals(PluginResult.done("alpha", List.of()), load(PluginJar.of("alpha", ""), "a.jar"));
+    assertEquals(PluginResult.done("alpha", List.of()), load(SourceJar.of("alpha", ""), "a.jar"));
     assertEquals(PluginState.ACTIVE, kit.state("alpha"));
     assertEquals(PluginResult.done("alpha", List.of()), unload("alpha"));
     assertTrue(kit.host.plugin("alpha").isEmpty());
-    assertEquals(PluginResult.done("alpha", List.of()), load(PluginJar.of("alpha", ""), "a.jar"));
+    assertEquals(PluginResult.done("alpha", List.of()), load(SourceJar.of("alpha", ""), "a.jar"));
   }
 
   @Test
@@ -89,7 +89,7 @@ class HotPluginTest {
         new ThreadLocal<Object>().set(new Entry());
         context.whenAvailable(MessageSink.class, now -> kept.add(now));
         """;
-    PluginJar.of("busy")
+    SourceJar.of("busy")
         .entry("declaration.uses(MessageSink.class, false);", busy, "")
         .write(directory, "busy.jar");
     kit.jars(directory).start();
@@ -101,7 +101,7 @@ class HotPluginTest {
 
   @Test
   void shouldLetTheClassesOfAFailedPluginBeCollectedAfterUnload() throws IOException {
-    PluginJar.of("bad", "throw new Exception(\"no\") { };").write(directory, "bad.jar");
+    SourceJar.of("bad", "throw new Exception(\"no\") { };").write(directory, "bad.jar");
     kit.jars(directory).start();
     assertEquals("no", kit.plugin("bad").reason());
     WeakReference<ClassLoader> loader = loaderOf("bad");
@@ -122,10 +122,10 @@ class HotPluginTest {
           if (now.isPresent()) now.get().onMessage(Message.of("a", null, null, new byte[0]));
         });
         """;
-    PluginJar.of("server")
+    SourceJar.of("server")
         .entry("declaration.provides(MessageSink.class);", serve, "")
         .write(directory, "server.jar");
-    PluginJar.of("caller")
+    SourceJar.of("caller")
         .entry("declaration.uses(MessageSink.class, true);", call, "")
         .write(directory, "caller.jar");
     kit.jars(directory).start();
@@ -138,10 +138,10 @@ class HotPluginTest {
 
   @Test
   void shouldReloadWhatTheJarHoldsNowWithTheSameOptions() throws IOException {
-    PluginJar.of("alpha", "").write(directory, "a.jar");
+    SourceJar.of("alpha", "").write(directory, "a.jar");
     kit.jars(directory).start();
     WeakReference<ClassLoader> old = loaderOf("alpha");
-    PluginJar.of("alpha", "").manifest("Plugin-Version", "1.1.0").write(directory, "a.jar");
+    SourceJar.of("alpha", "").manifest("Plugin-Version", "1.1.0").write(directory, "a.jar");
     assertEquals(
         PluginResult.done("alpha", List.of()), kit.host.reload("alpha", HostKit.GRACE).join());
     assertEquals("1.1.0", kit.plugin("alpha").version());
@@ -151,13 +151,13 @@ class HotPluginTest {
 
   @Test
   void shouldKeepTheOldBuildWhenTheNewOneIsRefused() throws IOException {
-    Path jar = PluginJar.of("alpha", "").write(directory, "a.jar");
+    Path jar = SourceJar.of("alpha", "").write(directory, "a.jar");
     kit.jars(directory).start();
     byte[] bytes = Files.readAllBytes(jar);
     Files.write(jar, Arrays.copyOf(bytes, bytes.length - 100));
     assertEquals(Outcome.REFUSED, kit.host.reload("alpha", HostKit.GRACE).join().outcome());
     assertEquals(PluginState.ACTIVE, kit.state("alpha"));
-    PluginJar.of("beta", "").write(directory, "a.jar");
+    SourceJar.of("beta", "").write(directory, "a.jar");
     assertEquals(
         "the jar now holds plugin beta; unload alpha first",
         kit.host.reload("alpha", HostKit.GRACE).join().reason());
@@ -166,9 +166,9 @@ class HotPluginTest {
 
   @Test
   void shouldPutTheFormerBuildBackWhenTheNewOneFails() throws IOException {
-    PluginJar.of("alpha", "").write(directory, "a.jar");
+    SourceJar.of("alpha", "").write(directory, "a.jar");
     kit.jars(directory).start();
-    PluginJar.of("alpha", "throw new Exception(\"broken build\");")
+    SourceJar.of("alpha", "throw new Exception(\"broken build\");")
         .manifest("Plugin-Version", "1.1.0")
         .write(directory, "a.jar");
     String why = "build 1.1.0 failed: broken build; the former build 1.0.0 is back";
@@ -179,7 +179,7 @@ class HotPluginTest {
     assertEquals("1.0.0", kit.plugin("alpha").version());
     assertEquals(why, kit.plugin("alpha").reason());
     WeakReference<ClassLoader> back = loaderOf("alpha");
-    PluginJar.of("alpha", "").manifest("Plugin-Version", "1.2.0").write(directory, "a.jar");
+    SourceJar.of("alpha", "").manifest("Plugin-Version", "1.2.0").write(directory, "a.jar");
     assertEquals(Outcome.DONE, kit.host.reload("alpha", HostKit.GRACE).join().outcome());
     assertEquals("1.2.0", kit.plugin("alpha").version());
     assertEquals("", kit.plugin("alpha").reason());
@@ -189,12 +189,12 @@ class HotPluginTest {
   @Test
   void shouldFailWhenTheFormerBuildDoesNotComeBackEither() throws IOException {
     Path mark = directory.resolve("started");
-    PluginJar.of(
+    SourceJar.of(
             "alpha", "java.nio.file.Files.createFile(java.nio.file.Path.of(\"" + mark + "\"));")
         .write(directory, "a.jar");
     kit.jars(directory).start();
     assertEquals(PluginState.ACTIVE, kit.state("alpha"), kit.plugin("alpha").reason());
-    PluginJar.of("alpha", "throw new Exception(\"broken\");")
+    SourceJar.of("alpha", "throw new Exception(\"broken\");")
         .manifest("Plugin-Version", "1.1.0")
         .write(directory, "a.jar");
     assertEquals(Outcome.FAILED, kit.host.reload("alpha", HostKit.GRACE).join().outcome());
@@ -202,16 +202,16 @@ class HotPluginTest {
     String reason = kit.plugin("alpha").reason();
     assertTrue(
         reason.startsWith("build 1.1.0 failed: broken; the former build 1.0.0 failed: "), reason);
-    PluginJar.of("alpha", "").write(directory, "a.jar");
+    SourceJar.of("alpha", "").write(directory, "a.jar");
     assertEquals(Outcome.DONE, kit.host.reload("alpha", HostKit.GRACE).join().outcome());
     assertEquals(PluginState.ACTIVE, kit.state("alpha"));
   }
 
   @Test
   void shouldNotPutABuildBackThatHadFailed() throws IOException {
-    PluginJar.of("alpha", "throw new Exception(\"first\");").write(directory, "a.jar");
+    SourceJar.of("alpha", "throw new Exception(\"first\");").write(directory, "a.jar");
     kit.jars(directory).start();
-    PluginJar.of("alpha", "throw new Exception(\"second\");").write(directory, "a.jar");
+    SourceJar.of("alpha", "throw new Exception(\"second\");").write(directory, "a.jar");
     assertEquals(
         PluginResult.failed("alpha", "second", List.of()),
         kit.host.reload("alpha", HostKit.GRACE).join());
@@ -220,9 +220,9 @@ class HotPluginTest {
 
   @Test
   void shouldPutTheFormerBuildBackWhenTheNewOneCannotReadItsOptions() throws IOException {
-    PluginJar.of("alpha", "").write(directory, "a.jar");
+    SourceJar.of("alpha", "").write(directory, "a.jar");
     kit.jars(directory).start();
-    PluginJar.of("alpha")
+    SourceJar.of("alpha")
         .entry("throw new IllegalStateException(\"no\");", "", "")
         .write(directory, "a.jar");
     PluginResult result = kit.host.reload("alpha", HostKit.GRACE).join();
@@ -234,9 +234,9 @@ class HotPluginTest {
   @Test
   void shouldBringBackWhatUsesTheFormerBuild() throws IOException {
     writeBaseAndUser();
-    PluginJar.of("maybe", "").manifest("Plugin-Dependencies", "base?").write(directory, "m.jar");
+    SourceJar.of("maybe", "").manifest("Plugin-Dependencies", "base?").write(directory, "m.jar");
     kit.jars(directory).start();
-    PluginJar.of("base", "throw new Exception(\"broken build\");").write(directory, "base.jar");
+    SourceJar.of("base", "throw new Exception(\"broken build\");").write(directory, "base.jar");
     PluginResult result = kit.host.reload("base", HostKit.GRACE).join();
     assertEquals(Outcome.FAILED, result.outcome());
     for (String id : List.of("base", "user", "maybe", "bystander")) {
@@ -255,7 +255,7 @@ class HotPluginTest {
 
   @Test
   void shouldKeepTheSlotOfAnInterceptorOverAReload() throws IOException {
-    PluginJar.of("alpha", CLOSED).write(directory, "a.jar");
+    SourceJar.of("alpha", CLOSED).write(directory, "a.jar");
     kit.jars(directory).start();
     assertEquals(Outcome.DONE, kit.host.reload("alpha", HostKit.GRACE).join().outcome());
     assertEquals(
@@ -265,7 +265,7 @@ class HotPluginTest {
 
   @Test
   void shouldShutTheSlotOfAnInterceptorWhosePluginFails() throws IOException {
-    PluginJar.of("alpha", CLOSED).write(directory, "a.jar");
+    SourceJar.of("alpha", CLOSED).write(directory, "a.jar");
     kit.jars(directory).start();
     kit.host.fail("alpha", "it holds a loop").join();
     assertEquals(List.of("taken by alpha", "left by alpha", "shut to alpha"), kit.kernel.slots);
@@ -275,7 +275,7 @@ class HotPluginTest {
 
   @Test
   void shouldFreeTheSlotOfAnInterceptorThatIsUnloaded() throws IOException {
-    PluginJar.of("alpha", CLOSED).write(directory, "a.jar");
+    SourceJar.of("alpha", CLOSED).write(directory, "a.jar");
     kit.jars(directory).start();
     unload("alpha");
     assertEquals(List.of("taken by alpha", "closed by alpha"), kit.kernel.slots);
@@ -283,23 +283,23 @@ class HotPluginTest {
 
   @Test
   void shouldShutTheSlotOfAnInterceptorThatLacksAnotherPlugin() throws IOException {
-    PluginJar.of("base", "").write(directory, "base.jar");
-    PluginJar.of("alpha", CLOSED).manifest("Plugin-Dependencies", "base").write(directory, "a.jar");
+    SourceJar.of("base", "").write(directory, "base.jar");
+    SourceJar.of("alpha", CLOSED).manifest("Plugin-Dependencies", "base").write(directory, "a.jar");
     kit.jars(directory).start();
     unload("base");
     assertEquals(List.of("taken by alpha", "left by alpha", "shut to alpha"), kit.kernel.slots);
   }
 
   private void writeBaseAndUser() throws IOException {
-    PluginJar base =
-        PluginJar.of("base", "")
+    SourceJar base =
+        SourceJar.of("base", "")
             .source("base.Door", "package base; public class Door { public int wide = 1; }");
     base.write(directory, "base.jar");
-    PluginJar.of("user", "kept.add(new base.Door());")
+    SourceJar.of("user", "kept.add(new base.Door());")
         .against(base)
         .manifest("Plugin-Dependencies", "base")
         .write(directory, "a-user.jar");
-    PluginJar.of("bystander", "").write(directory, "bystander.jar");
+    SourceJar.of("bystander", "").write(directory, "bystander.jar");
   }
 
   @Test
@@ -336,7 +336,7 @@ class HotPluginTest {
   @Test
   void shouldReopenWithoutItWhatUsesAPluginOptionally() throws IOException {
     writeBaseAndUser();
-    PluginJar.of("maybe", "").manifest("Plugin-Dependencies", "base?").write(directory, "m.jar");
+    SourceJar.of("maybe", "").manifest("Plugin-Dependencies", "base?").write(directory, "m.jar");
     kit.jars(directory).start();
     WeakReference<ClassLoader> base = loaderOf("base");
     assertEquals(List.of("user", "maybe").size(), unload("base").affected().size());
@@ -347,11 +347,11 @@ class HotPluginTest {
   @Test
   void shouldStartAPluginThatWaitedForAnother() throws IOException {
     kit.jars(directory).start();
-    PluginJar user = PluginJar.of("user", "").manifest("Plugin-Dependencies", "base");
+    SourceJar user = SourceJar.of("user", "").manifest("Plugin-Dependencies", "base");
     PluginResult early = load(user, "user.jar");
     assertEquals(
         PluginResult.failed("user", "requires plugin base, which is not there", List.of()), early);
-    assertEquals(Outcome.DONE, load(PluginJar.of("base", ""), "base.jar").outcome());
+    assertEquals(Outcome.DONE, load(SourceJar.of("base", ""), "base.jar").outcome());
     assertEquals(PluginState.ACTIVE, kit.state("user"), kit.plugin("user").reason());
   }
 
@@ -359,7 +359,7 @@ class HotPluginTest {
   void shouldFailAPluginWhoseConfigurationIsWrong() throws IOException {
     kit.jars(directory).start();
     kit.sections.problems.add("conf:3:1: port out of range");
-    PluginResult result = load(PluginJar.of("alpha", ""), "a.jar");
+    PluginResult result = load(SourceJar.of("alpha", ""), "a.jar");
     assertEquals(
         PluginResult.failed(
             "alpha", "its configuration is wrong: conf:3:1: port out of range", List.of()),
@@ -380,12 +380,12 @@ class HotPluginTest {
 
   @Test
   void shouldLoadReloadAndUnloadOthersWhileOneHangsInItsStart() throws Exception {
-    PluginJar.of("alpha", "").write(directory, "a.jar");
+    SourceJar.of("alpha", "").write(directory, "a.jar");
     kit.jars(directory).start();
-    Path stuck = PluginJar.of("stuck", "new CountDownLatch(1).await();").write(directory, "s.jar");
+    Path stuck = SourceJar.of("stuck", "new CountDownLatch(1).await();").write(directory, "s.jar");
     CompletableFuture<PluginResult> hanging = kit.host.load(stuck);
     awaitState("stuck", PluginState.STARTING);
-    Path beta = PluginJar.of("beta", "").write(directory, "b.jar");
+    Path beta = SourceJar.of("beta", "").write(directory, "b.jar");
     assertEquals(Outcome.DONE, soon(kit.host.load(beta)).outcome());
     assertEquals(Outcome.DONE, soon(kit.host.reload("alpha", HostKit.GRACE)).outcome());
     assertEquals(Outcome.DONE, soon(kit.host.unload("beta", HostKit.GRACE)).outcome());
@@ -402,7 +402,7 @@ class HotPluginTest {
     Path mark = directory.resolve("go");
     String untilMarked =
         "while (!java.nio.file.Files.exists(java.nio.file.Path.of(\"" + mark + "\"))) {}";
-    Path jar = PluginJar.of("late").entry(untilMarked, "", "").write(directory, "late.jar");
+    Path jar = SourceJar.of("late").entry(untilMarked, "", "").write(directory, "late.jar");
     CompletableFuture<PluginResult> loading = kit.host.load(jar);
     awaitState("late", PluginState.RESOLVED);
     CompletableFuture<PluginState> reload =
@@ -430,15 +430,15 @@ class HotPluginTest {
   void shouldBringUpWhatCameWhileThePluginStartedThatItNeeds() throws Exception {
     kit.jars(directory).start();
     Path mark = directory.resolve("go");
-    PluginJar base =
-        PluginJar.of(
+    SourceJar base =
+        SourceJar.of(
             "base",
             "while (!java.nio.file.Files.exists(java.nio.file.Path.of(\""
                 + mark
                 + "\"))) Thread.sleep(1);");
     CompletableFuture<PluginResult> starting = kit.host.load(base.write(directory, "b.jar"));
     awaitState("base", PluginState.STARTING);
-    PluginJar user = PluginJar.of("user", "").manifest("Plugin-Dependencies", "base");
+    SourceJar user = SourceJar.of("user", "").manifest("Plugin-Dependencies", "base");
     assertEquals(Outcome.FAILED, soon(kit.host.load(user.write(directory, "u.jar"))).outcome());
     Files.createFile(mark);
     assertEquals(Outcome.DONE, soon(starting).outcome());
@@ -451,7 +451,7 @@ class HotPluginTest {
         "Thread own = new Thread(() -> { try { Thread.sleep(60_000); }"
             + " catch (InterruptedException e) { } }, \"forgotten\"); own.setDaemon(true); own.start();"
             + " while (own.getState() != Thread.State.TIMED_WAITING) Thread.yield();";
-    PluginJar.of("careless", own).write(directory, "c.jar");
+    SourceJar.of("careless", own).write(directory, "c.jar");
     kit.jars(directory).start();
     ClassLoader loader = loaderOf("careless").get();
     List<String> left = LeftThreads.of(loader, Duration.ofMillis(1));
@@ -461,7 +461,7 @@ class HotPluginTest {
 
   @Test
   void shouldUnloadAPluginThatHangs() throws IOException {
-    PluginJar.of("stuck")
+    SourceJar.of("stuck")
         .entry(
             "declaration.startWithin(Duration.ofMillis(200));",
             "new CountDownLatch(1).await();",

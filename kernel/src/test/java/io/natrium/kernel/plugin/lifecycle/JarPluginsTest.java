@@ -35,7 +35,7 @@ class JarPluginsTest {
     kit.close();
   }
 
-  private String refusalOf(PluginJar jar) throws IOException {
+  private String refusalOf(SourceJar jar) throws IOException {
     return refusalOf(jar.bytes());
   }
 
@@ -52,8 +52,8 @@ class JarPluginsTest {
 
   @Test
   void shouldStartThePluginsOfADirectory() throws IOException {
-    PluginJar.of("alpha", "").write(directory, "alpha.jar");
-    PluginJar.of("beta", "").manifest("Plugin-Version", "2.5.0").write(directory, "beta.jar");
+    SourceJar.of("alpha", "").write(directory, "alpha.jar");
+    SourceJar.of("beta", "").manifest("Plugin-Version", "2.5.0").write(directory, "beta.jar");
     Files.writeString(directory.resolve("readme.txt"), "no plugin");
     kit.jars(directory).start();
     assertEquals(PluginState.ACTIVE, kit.state("alpha"));
@@ -72,7 +72,7 @@ class JarPluginsTest {
 
   @Test
   void shouldPreferTheClassPathToAJarOfTheSameId() throws IOException {
-    PluginJar.of("alpha", "").write(directory, "alpha.jar");
+    SourceJar.of("alpha", "").write(directory, "alpha.jar");
     kit.add("alpha", new ScriptedPlugin("alpha")).jars(directory).start();
     assertEquals("class path", kit.plugin("alpha").source());
     assertEquals(
@@ -84,8 +84,8 @@ class JarPluginsTest {
 
   @Test
   void shouldRefuseTheSecondJarOfAnId() throws IOException {
-    PluginJar.of("alpha", "").write(directory, "a.jar");
-    PluginJar.of("alpha", "").write(directory, "b.jar");
+    SourceJar.of("alpha", "").write(directory, "a.jar");
+    SourceJar.of("alpha", "").write(directory, "b.jar");
     kit.jars(directory).start();
     assertEquals(directory.resolve("a.jar").toString(), kit.plugin("alpha").source());
     assertEquals(directory.resolve("b.jar").toString(), kit.host.refused().get(0).source());
@@ -93,9 +93,9 @@ class JarPluginsTest {
 
   @Test
   void shouldKeepTheRunningPluginWhenASecondJarOfItsIdIsRefused() throws IOException {
-    PluginJar.of("alpha", "").write(directory, "a.jar");
+    SourceJar.of("alpha", "").write(directory, "a.jar");
     kit.jars(directory).start();
-    Path other = PluginJar.of("alpha", "").write(directory, "b.jar");
+    Path other = SourceJar.of("alpha", "").write(directory, "b.jar");
     assertEquals(PluginResult.Outcome.REFUSED, kit.host.load(other).join().outcome());
     assertEquals(PluginState.ACTIVE, kit.state("alpha"));
     assertEquals(
@@ -106,26 +106,26 @@ class JarPluginsTest {
   void shouldTakeARangeOfTheSpiThatFits() throws IOException {
     assertEquals(
         "taken",
-        refusalOf(PluginJar.of("alpha", "").manifest("Plugin-Requires", ">=1.0.0 & <2.0.0")));
+        refusalOf(SourceJar.of("alpha", "").manifest("Plugin-Requires", ">=1.0.0 & <2.0.0")));
   }
 
   @Test
   void shouldRefuseAPluginForALaterSpi() throws IOException {
     assertEquals(
         "it needs SPI >=2.0.0, this server has 1.0.0; use a build of the plugin for this server",
-        refusalOf(PluginJar.of("alpha", "").manifest("Plugin-Requires", ">=2.0.0")));
+        refusalOf(SourceJar.of("alpha", "").manifest("Plugin-Requires", ">=2.0.0")));
   }
 
   @Test
   void shouldRefuseARangeThatIsNone() throws IOException {
     assertEquals(
         "Plugin-Requires 'soon' is no range of versions",
-        refusalOf(PluginJar.of("alpha", "").manifest("Plugin-Requires", "soon")));
+        refusalOf(SourceJar.of("alpha", "").manifest("Plugin-Requires", "soon")));
   }
 
   @Test
   void shouldRefuseAPluginForALaterJava() throws IOException {
-    String refusal = refusalOf(PluginJar.of("alpha", "").manifest("Natrium-Java", "99"));
+    String refusal = refusalOf(SourceJar.of("alpha", "").manifest("Natrium-Java", "99"));
     assertTrue(refusal.startsWith("it needs Java 99 or later, this is Java "), refusal);
   }
 
@@ -133,19 +133,19 @@ class JarPluginsTest {
   void shouldRefuseAManifestThatLacksSomething() throws IOException {
     for (String name : List.of("Plugin-Id", "Plugin-Version", "Plugin-Class")) {
       assertEquals(
-          "its manifest has no " + name, refusalOf(PluginJar.of("alpha", "").manifest(name, null)));
+          "its manifest has no " + name, refusalOf(SourceJar.of("alpha", "").manifest(name, null)));
     }
     assertEquals(
         "Natrium-Start 'later' is neither always nor configured",
-        refusalOf(PluginJar.of("alpha", "").manifest("Natrium-Start", "later")));
+        refusalOf(SourceJar.of("alpha", "").manifest("Natrium-Start", "later")));
     assertEquals(
         "Plugin-Id '../up' is not made of 1 to 64 letters, digits, dashes and underscores",
-        refusalOf(PluginJar.of("alpha", "").manifest("Plugin-Id", "../up")));
+        refusalOf(SourceJar.of("alpha", "").manifest("Plugin-Id", "../up")));
   }
 
   @Test
   void shouldRefuseATruncatedJarWhereverItIsCut() throws IOException {
-    byte[] whole = PluginJar.of("alpha", "").bytes();
+    byte[] whole = SourceJar.of("alpha", "").bytes();
     for (int length :
         new int[] {0, 1, 100, whole.length / 2, whole.length - 30, whole.length - 1}) {
       String refusal = refusalOf(Arrays.copyOf(whole, length));
@@ -156,7 +156,7 @@ class JarPluginsTest {
   @Test
   void shouldRefuseAJarWithDamagedContent() throws IOException {
     byte[] damaged =
-        PluginJar.of("alpha", "").file("data", "precious".getBytes(StandardCharsets.UTF_8)).bytes();
+        SourceJar.of("alpha", "").file("data", "precious".getBytes(StandardCharsets.UTF_8)).bytes();
     String text = new String(damaged, StandardCharsets.ISO_8859_1);
     damaged[text.indexOf("precious")] = 'P';
     assertEquals(
@@ -166,15 +166,15 @@ class JarPluginsTest {
   @Test
   void shouldRefuseHarmfulNames() throws IOException {
     for (String name : List.of("../../evil.sh", "/etc/passwd", "a/../../b", "C:evil", "a\\b")) {
-      String refusal = refusalOf(PluginJar.of("alpha", "").file(name, new byte[1]));
+      String refusal = refusalOf(SourceJar.of("alpha", "").file(name, new byte[1]));
       assertTrue(refusal.contains("harmful name"), name + ": " + refusal);
     }
-    assertEquals("taken", refusalOf(PluginJar.of("alpha", "").file("notes..txt", new byte[1])));
+    assertEquals("taken", refusalOf(SourceJar.of("alpha", "").file("notes..txt", new byte[1])));
   }
 
   @Test
   void shouldStartTheOthersWhenOneJarIsDamaged() throws IOException {
-    PluginJar.of("alpha", "").write(directory, "alpha.jar");
+    SourceJar.of("alpha", "").write(directory, "alpha.jar");
     Files.write(directory.resolve("broken.jar"), new byte[100]);
     kit.jars(directory).start();
     assertEquals(PluginState.ACTIVE, kit.state("alpha"));
@@ -185,7 +185,7 @@ class JarPluginsTest {
   void shouldRefuseADirectoryThatEverybodyCanWrite() throws IOException {
     Assumptions.assumeTrue(
         FileSystems.getDefault().supportedFileAttributeViews().contains("posix"));
-    PluginJar.of("alpha", "").write(directory, "alpha.jar");
+    SourceJar.of("alpha", "").write(directory, "alpha.jar");
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
     kit.jars(directory).start();
     assertEquals(List.of(), kit.host.plugins());
@@ -197,10 +197,10 @@ class JarPluginsTest {
 
   @Test
   void shouldFailAnEntryThatIsNoPlugin() throws IOException {
-    PluginJar.of("alpha")
+    SourceJar.of("alpha")
         .source("test.alpha.Entry", "package test.alpha; public class Entry {}")
         .write(directory, "alpha.jar");
-    PluginJar.of("beta").write(directory, "beta.jar");
+    SourceJar.of("beta").write(directory, "beta.jar");
     kit.jars(directory).start();
     assertEquals(
         "cannot declare: Plugin-Class test.alpha.Entry does not implement"
@@ -230,7 +230,7 @@ class JarPluginsTest {
         }
         throw new IllegalStateException(seen.toString());
         """;
-    PluginJar.of("alpha", probe).write(directory, "alpha.jar");
+    SourceJar.of("alpha", probe).write(directory, "alpha.jar");
     kit.jars(directory).start();
     assertEquals(
         "io.natrium.spi.Registration org.slf4j.Logger java.sql.Connection javax.net.ssl.SSLEngine"
@@ -245,7 +245,7 @@ class JarPluginsTest {
         io.natrium.spi.plugin.ServerPlugin.class.getResourceAsStream("ServerPlugin.class")) {
       spi = in.readAllBytes();
     }
-    PluginJar.of("alpha", "")
+    SourceJar.of("alpha", "")
         .file("io/natrium/spi/plugin/ServerPlugin.class", spi)
         .write(directory, "alpha.jar");
     kit.jars(directory).start();
@@ -256,15 +256,15 @@ class JarPluginsTest {
   void shouldKeepEqualClassesOfTwoPluginsApart() throws IOException {
     String library = "package lib; public class Counter { public static int count; }";
     String use = "if (++lib.Counter.count != 1) throw new IllegalStateException(\"shared\");";
-    PluginJar.of("alpha", use).source("lib.Counter", library).write(directory, "alpha.jar");
-    PluginJar.of("beta", use).source("lib.Counter", library).write(directory, "beta.jar");
+    SourceJar.of("alpha", use).source("lib.Counter", library).write(directory, "alpha.jar");
+    SourceJar.of("beta", use).source("lib.Counter", library).write(directory, "beta.jar");
     kit.jars(directory).start();
     assertEquals(PluginState.ACTIVE, kit.state("alpha"), kit.plugin("alpha").reason());
     assertEquals(PluginState.ACTIVE, kit.state("beta"), kit.plugin("beta").reason());
   }
 
-  private static PluginJar base() {
-    return PluginJar.of("base", "")
+  private static SourceJar base() {
+    return SourceJar.of("base", "")
         .source("base.open.Door", "package base.open; public class Door {}")
         .source("base.inner.Safe", "package base.inner; public class Safe {}")
         .manifest("Natrium-Exports", "base.open, base.openly");
@@ -272,18 +272,18 @@ class JarPluginsTest {
 
   @Test
   void shouldShowExportedPackagesToDependentsOnly() throws IOException {
-    PluginJar base = base();
+    SourceJar base = base();
     base.write(directory, "base.jar");
     String look =
         "try { Class.forName(\"%s\", true, Entry.class.getClassLoader()); }"
             + " catch (ClassNotFoundException e) { throw new IllegalStateException(\"hidden\"); }";
-    PluginJar.of("user", look.formatted("base.open.Door"))
+    SourceJar.of("user", look.formatted("base.open.Door"))
         .manifest("Plugin-Dependencies", "base")
         .write(directory, "a-user.jar");
-    PluginJar.of("thief", look.formatted("base.inner.Safe"))
+    SourceJar.of("thief", look.formatted("base.inner.Safe"))
         .manifest("Plugin-Dependencies", "base")
         .write(directory, "b-thief.jar");
-    PluginJar.of("stranger", look.formatted("base.open.Door")).write(directory, "c-stranger.jar");
+    SourceJar.of("stranger", look.formatted("base.open.Door")).write(directory, "c-stranger.jar");
     kit.jars(directory).start();
     assertEquals(PluginState.ACTIVE, kit.state("user"), kit.plugin("user").reason());
     assertEquals("hidden", kit.plugin("thief").reason());
@@ -293,11 +293,11 @@ class JarPluginsTest {
   @Test
   void shouldFailWhatDependsOnAPluginThatIsNotThereOrTooOld() throws IOException {
     base().write(directory, "base.jar");
-    PluginJar.of("lost", "").manifest("Plugin-Dependencies", "ghost").write(directory, "lost.jar");
-    PluginJar.of("picky", "")
+    SourceJar.of("lost", "").manifest("Plugin-Dependencies", "ghost").write(directory, "lost.jar");
+    SourceJar.of("picky", "")
         .manifest("Plugin-Dependencies", "base@>=2.0.0")
         .write(directory, "picky.jar");
-    PluginJar.of("easy", "")
+    SourceJar.of("easy", "")
         .manifest("Plugin-Dependencies", "ghost?, base@>=1.0.0")
         .write(directory, "easy.jar");
     kit.jars(directory).discover();
@@ -310,9 +310,9 @@ class JarPluginsTest {
 
   @Test
   void shouldFailJarsThatDependOnEachOther() throws IOException {
-    PluginJar.of("hen", "").manifest("Plugin-Dependencies", "egg").write(directory, "hen.jar");
-    PluginJar.of("egg", "").manifest("Plugin-Dependencies", "hen").write(directory, "egg.jar");
-    PluginJar.of("fox", "").write(directory, "fox.jar");
+    SourceJar.of("hen", "").manifest("Plugin-Dependencies", "egg").write(directory, "hen.jar");
+    SourceJar.of("egg", "").manifest("Plugin-Dependencies", "hen").write(directory, "egg.jar");
+    SourceJar.of("fox", "").write(directory, "fox.jar");
     kit.jars(directory).start();
     assertEquals(PluginState.FAILED, kit.state("hen"));
     assertEquals(PluginState.FAILED, kit.state("egg"));
@@ -322,7 +322,7 @@ class JarPluginsTest {
   @Test
   void shouldLoadFromACopyThatIsGoneAfterwards() throws IOException {
     Path jar =
-        PluginJar.of(
+        SourceJar.of(
                 "alpha",
                 "throw new IllegalStateException("
                     + "Entry.class.getProtectionDomain().getCodeSource().getLocation().getPath());")
@@ -349,7 +349,7 @@ class JarPluginsTest {
 
   @Test
   void shouldUseAJarWhereItIsWhenItCannotBeCopied() throws IOException {
-    Path jar = PluginJar.of("alpha", "").write(directory, "alpha.jar");
+    Path jar = SourceJar.of("alpha", "").write(directory, "alpha.jar");
     withoutTemporaryFolder(
         () -> {
           kit.jars(directory).start();
@@ -364,8 +364,8 @@ class JarPluginsTest {
 
   @Test
   void shouldNotTakeANewBuildForTheFormerOneWhereThereIsNoCopy() throws IOException {
-    PluginJar.of("alpha", "").write(directory, "alpha.jar");
-    PluginJar broken = PluginJar.of("alpha", "throw new IllegalStateException(\"broken\");");
+    SourceJar.of("alpha", "").write(directory, "alpha.jar");
+    SourceJar broken = SourceJar.of("alpha", "throw new IllegalStateException(\"broken\");");
     broken.manifest("Plugin-Version", "2.0.0");
     byte[] build = broken.bytes();
     withoutTemporaryFolder(
@@ -390,7 +390,7 @@ class JarPluginsTest {
 
   @Test
   void shouldStartALazyJarOnlyWhenConfigured() throws IOException {
-    PluginJar.of("lazy", "").manifest("Natrium-Start", "configured").write(directory, "lazy.jar");
+    SourceJar.of("lazy", "").manifest("Natrium-Start", "configured").write(directory, "lazy.jar");
     kit.jars(directory).start();
     assertEquals(PluginState.CONFIGURED, kit.state("lazy"));
   }

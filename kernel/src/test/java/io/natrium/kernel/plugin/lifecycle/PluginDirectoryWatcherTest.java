@@ -48,12 +48,12 @@ class PluginDirectoryWatcherTest {
 
   @Test
   void shouldLoadReloadAndUnloadWhatChanges() throws Exception {
-    PluginJar.of("alpha", "").write(directory, "a.jar");
+    SourceJar.of("alpha", "").write(directory, "a.jar");
     watcher.poll();
     assertTrue(kit.host.plugin("alpha").isEmpty(), "not settled yet");
     watcher.poll();
     assertEquals(PluginState.ACTIVE, kit.state("alpha"));
-    PluginJar.of("alpha", "int longer = 1;")
+    SourceJar.of("alpha", "int longer = 1;")
         .manifest("Plugin-Version", "1.1.0")
         .write(directory, "a.jar");
     settle();
@@ -65,8 +65,8 @@ class PluginDirectoryWatcherTest {
 
   @Test
   void shouldLoadOthersWhileOneHangsInItsStart() throws Exception {
-    PluginJar.of("stuck", "new CountDownLatch(1).await();").write(directory, "a.jar");
-    PluginJar.of("beta", "").write(directory, "b.jar");
+    SourceJar.of("stuck", "new CountDownLatch(1).await();").write(directory, "a.jar");
+    SourceJar.of("beta", "").write(directory, "b.jar");
     settle();
     assertEquals(PluginState.STARTING, kit.state("stuck"));
     assertEquals(PluginState.ACTIVE, kit.state("beta"));
@@ -74,7 +74,7 @@ class PluginDirectoryWatcherTest {
 
   @Test
   void shouldLeaveAJarAloneWhileItGrows() throws Exception {
-    byte[] whole = PluginJar.of("alpha", "").bytes();
+    byte[] whole = SourceJar.of("alpha", "").bytes();
     Path jar = directory.resolve("a.jar");
     for (int part = 1; part <= 4; part++) {
       Files.write(jar, Arrays.copyOf(whole, whole.length * part / 4));
@@ -91,23 +91,23 @@ class PluginDirectoryWatcherTest {
     Files.write(jar, new byte[50]);
     settle();
     assertTrue(kit.host.plugins().isEmpty());
-    PluginJar.of("alpha", "").write(directory, "a.jar");
+    SourceJar.of("alpha", "").write(directory, "a.jar");
     settle();
     assertEquals(PluginState.ACTIVE, kit.state("alpha"));
   }
 
   @Test
   void shouldBringBackADependentWithItsBase() throws Exception {
-    PluginJar.of("user", "").manifest("Plugin-Dependencies", "base").write(directory, "a.jar");
+    SourceJar.of("user", "").manifest("Plugin-Dependencies", "base").write(directory, "a.jar");
     settle();
     assertEquals(PluginState.FAILED, kit.state("user"));
-    PluginJar.of("base", "").write(directory, "b.jar");
+    SourceJar.of("base", "").write(directory, "b.jar");
     settle();
     assertEquals(PluginState.ACTIVE, kit.state("user"));
     Files.delete(directory.resolve("b.jar"));
     settle();
     assertEquals(PluginState.DISCOVERED, kit.state("user"));
-    PluginJar.of("base", "").write(directory, "b.jar");
+    SourceJar.of("base", "").write(directory, "b.jar");
     settle();
     assertEquals(PluginState.ACTIVE, kit.state("user"));
   }

@@ -62,10 +62,10 @@ class PreparedPluginTest {
     kit.close();
   }
 
-  private static PluginJar jar(byte... more) throws IOException {
+  private static SourceJar jar(byte... more) throws IOException {
     String file = Entry.class.getName().replace('.', '/') + ".class";
     try (InputStream in = Entry.class.getClassLoader().getResourceAsStream(file)) {
-      return PluginJar.of("alpha")
+      return SourceJar.of("alpha")
           .manifest("Plugin-Class", Entry.class.getName())
           .file(file, in.readAllBytes())
           .file("more", more);

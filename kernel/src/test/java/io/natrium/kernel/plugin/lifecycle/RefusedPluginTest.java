@@ -33,8 +33,8 @@ class RefusedPluginTest {
 
   @TempDir Path directory;
 
-  private static PluginJar auth() {
-    return PluginJar.of("auth-basic").manifest("Plugin-Class", "test.Auth");
+  private static SourceJar auth() {
+    return SourceJar.of("auth-basic").manifest("Plugin-Class", "test.Auth");
   }
 
   private NatsServer.Builder server(String configuration) {
@@ -109,14 +109,14 @@ class RefusedPluginTest {
 
   @Test
   void shouldSayThatWhatItBuildsOnIsRefused() throws IOException {
-    PluginJar.of("base").manifest("Natrium-Java", "99").write(directory, "base.jar");
+    SourceJar.of("base").manifest("Natrium-Java", "99").write(directory, "base.jar");
     auth().manifest("Plugin-Dependencies", "base").write(directory, "a.jar");
     assertRefusal("it needs Java 99 or later");
   }
 
   @Test
   void shouldSayWhyNothingCarriesTheListener() throws IOException {
-    PluginJar.of("tcp").manifest("Natrium-Java", "99").write(directory, "tcp.jar");
+    SourceJar.of("tcp").manifest("Natrium-Java", "99").write(directory, "tcp.jar");
     NatsServer.Builder listening = NatsServer.builder().pluginsDirectory(directory);
     try (NatsServer server = listening.build()) {
       String message = assertThrows(ServerStartException.class, server::start).getMessage();
@@ -136,14 +136,14 @@ class RefusedPluginTest {
             .withoutListener()
             .build()
             .start()) {
-      Path jar = PluginJar.of("late").manifest("Natrium-Java", "99").write(directory, "late.jar");
+      Path jar = SourceJar.of("late").manifest("Natrium-Java", "99").write(directory, "late.jar");
       PluginResult refused = server.loadPlugin(jar).join();
       assertEquals("late", refused.id());
       Files.writeString(config, "plugins { late { } }");
       String message = assertThrows(ReloadException.class, server::reload).getMessage();
       assertTrue(message.contains("it needs Java 99 or later"), message);
       assertEquals(1, server.pluginHost().refused().size());
-      PluginJar.of("late", "").write(directory, "late.jar");
+      SourceJar.of("late", "").write(directory, "late.jar");
       assertEquals(PluginResult.Outcome.DONE, server.loadPlugin(jar).join().outcome());
       assertEquals(0, server.pluginHost().refused().size());
     }
@@ -168,7 +168,7 @@ class RefusedPluginTest {
 
   @Test
   void shouldNotStartWithARefusedJarUnlessItIsOptional() throws IOException {
-    PluginJar.of("guard").manifest("Plugin-Requires", ">=9.0.0").write(directory, "a.jar");
+    SourceJar.of("guard").manifest("Plugin-Requires", ">=9.0.0").write(directory, "a.jar");
 
     assertEndsStartAndTest("", "it needs SPI >=9.0.0");
     assertEndsStartAndTest("optional_plugins: [other]", "it needs SPI >=9.0.0");
@@ -182,8 +182,8 @@ class RefusedPluginTest {
     Files.write(directory.resolve("cut.jar"), new byte[] {'P', 'K'});
     assertEndsStartAndTest("", "damaged");
 
-    PluginJar.of("twice", "").write(directory, "one.jar");
-    PluginJar.of("twice", "").write(directory, "two.jar");
+    SourceJar.of("twice", "").write(directory, "one.jar");
+    SourceJar.of("twice", "").write(directory, "two.jar");
     assertEndsStartAndTest("optional_plugins: [\"cut.jar\"]", "its id is taken");
     assertStarts("optional_plugins: [\"cut.jar\", \"two.jar\"]", 2);
   }
