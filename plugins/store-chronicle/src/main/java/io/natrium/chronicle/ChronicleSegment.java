@@ -47,7 +47,7 @@ final class ChronicleSegment {
   private static final int OWN = 1 << 20;
 
   private static final int PAGE = 4 << 10;
-  private static final int SLICE = 256 << 10;
+  private static final int SLICE = BatchWrites.SLICE;
 
   /** Pieces of zeros that one append writes ahead at most. */
   private static final long PIECES = 256;
@@ -68,6 +68,7 @@ final class ChronicleSegment {
   private final Path directory;
   private final Path file;
   private final FileChannel channel;
+  private final BatchWrites writes;
   private final SingleChronicleQueue queue;
   private final ExcerptAppender appender;
   private final long largest;
@@ -142,6 +143,7 @@ final class ChronicleSegment {
       addDocument(4); // the file is made with its first document
       Files.createLink(file, only(directory));
       channel = FileChannel.open(file, StandardOpenOption.WRITE);
+      writes = new BatchWrites(channel::write);
       end = documentEnd;
     } catch (IOException | RuntimeException | InternalError e) {
       if (opened != null) {
@@ -205,11 +207,7 @@ final class ChronicleSegment {
       makeRoom(length);
     }
     long offset = end;
-    for (int done = 0; done < length; ) {
-      ByteBuffer slice = batch.slice(batch.position() + done, Math.min(SLICE, length - done));
-      done += channel.write(slice, offset + done);
-    }
-    batch.position(batch.limit());
+    writes.write(batch, offset);
     end += length;
     return offset;
   }

@@ -13,15 +13,14 @@ import java.nio.file.StandardOpenOption;
  */
 final class PlainSegment {
 
-  /** What one call writes at most: the JDK copies it to memory that it keeps for the thread. */
-  private static final int SLICE = 256 << 10;
-
   private final FileChannel channel;
+  private final BatchWrites writes;
   private long end;
 
   /** Creates the file. Whoever takes the {@link #channel} closes it. */
   PlainSegment(Path file) throws IOException {
     channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    writes = new BatchWrites(channel::write);
   }
 
   FileChannel channel() {
@@ -37,11 +36,7 @@ final class PlainSegment {
   long append(ByteBuffer batch) throws IOException {
     long offset = end;
     int length = batch.remaining();
-    for (int done = 0; done < length; ) {
-      ByteBuffer slice = batch.slice(batch.position() + done, Math.min(SLICE, length - done));
-      done += channel.write(slice, offset + done);
-    }
-    batch.position(batch.limit());
+    writes.write(batch, offset);
     end += length;
     return offset;
   }
