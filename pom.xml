@@ -77,7 +77,6 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <tests.excluded>long</tests.excluded>
-    <compiler.warnings.fail>true</compiler.warnings.fail>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- The plugins of this build use @Preview types, so they run with one minor version of the SPI. -->
     <plugin.requires>&gt;=1.0.0 &amp; &lt;1.1.0</plugin.requires>
@@ -109,6 +108,9 @@
 
     <!-- Quality gates; the profiles below choose newer versions for newer JDKs. -->
     <google-java-format.version>1.28.0</google-java-format.version>
+    <error-prone.version>2.42.0</error-prone.version>
+    <!-- Named lints, not "all": what "all" means changes with the JDK. -->
+    <javac.lints>-Xlint:cast,deprecation,divzero,empty,fallthrough,finally,overrides,rawtypes,removal,static,unchecked,varargs,-options,-processing,-classfile</javac.lints>
     <!-- Error Prone checks beyond its own errors, one line each: Error Prone takes its options in one line. -->
     <error-prone.threads>-Xep:DoubleCheckedLocking:ERROR -Xep:LockNotBeforeTry:ERROR -Xep:LockOnBoxedPrimitive:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:StaticGuardedByInstance:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:ThreadLocalUsage:ERROR -Xep:UnsynchronizedOverridesSynchronized:ERROR -Xep:WaitNotInLoop:ERROR</error-prone.threads>
     <error-prone.values>-Xep:ArrayEquals:ERROR -Xep:ArrayHashCode:ERROR -Xep:BadInstanceof:ERROR -Xep:BigDecimalEquals:ERROR -Xep:BoxedPrimitiveEquality:ERROR -Xep:DateFormatConstant:ERROR -Xep:EqualsGetClass:ERROR -Xep:EqualsIncompatibleType:ERROR -Xep:GetClassOnEnum:ERROR -Xep:IdentityBinaryExpression:ERROR -Xep:IntLongMath:ERROR -Xep:LongDoubleConversion:ERROR -Xep:NarrowCalculation:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NonOverridingEquals:ERROR -Xep:UndefinedEquals:ERROR</error-prone.values>
@@ -414,13 +416,8 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
           <configuration>
-            <showWarnings>true</showWarnings>
-            <failOnWarning>${compiler.warnings.fail}</failOnWarning>
-            <!-- Named lints, not "all": what "all" means changes with the JDK. -->
             <compilerArgs>
               <arg>-parameters</arg>
-              <arg>-Xlint:cast,deprecation,divzero,empty,fallthrough,finally,overrides,rawtypes,removal,static,unchecked,varargs</arg>
-              <arg>-Xlint:-options,-processing,-classfile</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -576,6 +573,76 @@
                   <failWhenParentIsSnapshot>false</failWhenParentIsSnapshot>
                 </requireReleaseDeps>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!--
+        Error Prone and javac's lints change with the JDK, so they get a compilation of their own that "mvn package"
+        does not reach. It uses the goal testCompile, because compile would make its output the module's artifact.
+        Error Prone needs the compiler's internals, which .mvn/jvm.config opens. Its warnings are off: a warning is
+        either worth an error or nobody reads it.
+      -->
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>check-main</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>testCompile</goal>
+            </goals>
+            <configuration>
+              <compileSourceRoots>${project.build.sourceDirectory}</compileSourceRoots>
+              <outputDirectory>${project.build.directory}/checked-${java.specification.version}/main</outputDirectory>
+              <failOnWarning>true</failOnWarning>
+              <proc>none</proc>
+              <annotationProcessorPaths combine.self="override">
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+              <compilerArgs combine.self="override">
+                <arg>${javac.lints}</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne ${error-prone.checks} ${error-prone.nullness}</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+          <execution>
+            <id>check-tests</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>testCompile</goal>
+            </goals>
+            <configuration>
+              <compileSourceRoots>${project.build.testSourceDirectory}</compileSourceRoots>
+              <outputDirectory>${project.build.directory}/checked-${java.specification.version}/tests</outputDirectory>
+              <failOnWarning>true</failOnWarning>
+              <proc>none</proc>
+              <annotationProcessorPaths combine.self="override">
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+              </annotationProcessorPaths>
+              <compilerArgs combine.self="override">
+                <arg>${javac.lints}</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne ${error-prone.checks}</arg>
+              </compilerArgs>
             </configuration>
           </execution>
         </executions>
@@ -798,48 +865,6 @@
         <google-java-format.version>1.30.0</google-java-format.version>
       </properties>
     </profile>
-    <!--
-      Error Prone needs the compiler's internals, which .mvn/jvm.config opens, and a version that fits the JDK.
-      Between the two ranges (18 to 20) it does not run. Its warnings are off: a warning is either worth an error
-      or nobody reads it.
-    -->
-    <profile>
-      <id>error-prone-17</id>
-      <activation>
-        <jdk>17</jdk>
-      </activation>
-      <properties>
-        <error-prone.version>2.42.0</error-prone.version>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${error-prone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-              <compilerArgs combine.children="append">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              </compilerArgs>
-              <compilerArgument>-Xplugin:ErrorProne ${error-prone.checks} ${error-prone.nullness}</compilerArgument>
-              <testCompilerArgument>-Xplugin:ErrorProne ${error-prone.checks} -Xep:NullAway:OFF</testCompilerArgument>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <profile>
       <id>error-prone-21</id>
       <activation>
@@ -848,34 +873,20 @@
       <properties>
         <error-prone.version>2.52.0</error-prone.version>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${error-prone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-              <compilerArgs combine.children="append">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              </compilerArgs>
-              <compilerArgument>-Xplugin:ErrorProne ${error-prone.checks} ${error-prone.nullness}</compilerArgument>
-              <testCompilerArgument>-Xplugin:ErrorProne ${error-prone.checks} -Xep:NullAway:OFF</testCompilerArgument>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
+    </profile>
+    <profile>
+      <!-- A user's "mvn install" passes the phase "verify" too. Error Prone's executions obey this property themselves. -->
+      <id>no-checks</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <checkstyle.skip>true</checkstyle.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
     </profile>
   </profiles>
 </project>

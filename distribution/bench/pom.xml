@@ -12,8 +12,6 @@
   <name>Natrium benchmark</name>
   <description>Load generator, comparison with the reference server, and micro-benchmarks; not shipped</description>
   <properties>
-    <!-- JMH generates classes that are not ours to tidy. -->
-    <error-prone.checks>-XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* ${error-prone.threads} ${error-prone.values} ${error-prone.flow} ${error-prone.tidiness}</error-prone.checks>
     <tests.groups/>
     <tests.excluded>soak</tests.excluded>
     <natrium.soak.seconds>3600</natrium.soak.seconds>
@@ -50,7 +48,7 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <annotationProcessorPaths combine.children="append">
+          <annotationProcessorPaths>
             <path>
               <groupId>org.openjdk.jmh</groupId>
               <artifactId>jmh-generator-annprocess</artifactId>

@@ -49,7 +49,6 @@
               <compileSourceRoots>
                 <compileSourceRoot>${project.basedir}/src/signals/java</compileSourceRoot>
               </compileSourceRoots>
-              <failOnWarning>false</failOnWarning>
               <showWarnings>false</showWarnings>
             </configuration>
           </execution>

@@ -123,7 +123,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- Describes the properties to editors. -->
-          <annotationProcessorPaths combine.children="append">
+          <annotationProcessorPaths>
             <path>
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-configuration-processor</artifactId>
