@@ -80,7 +80,7 @@ class Device(mqtt.Client):
             time.sleep(0.1)
 
     def _messages_reconnect_reset_out(self):
-        """Paho itself doubles messages here: distribution/verify/peers/paho-python-doubles-qos2-after-failed-reconnect.sh."""
+        """Paho itself doubles QoS 2 messages after a failed reconnect."""
         for message in self._out_messages.values():
             if message.state == mqtt.mqtt_ms_resend_pubrel:
                 message.state = mqtt.mqtt_ms_wait_for_pubcomp

@@ -243,7 +243,7 @@ def ways(lab, kinds):
         remotes = [remote(hub.leaf, tls + more) for more in ('compression: off', 'compression: s2_best', 'hub: true', *proxies)]
         remotes += [remote(websocket, tls + more, scheme='wss' if tls else 'ws')
                     for more in ('', 'ws_compression: true', 'ws_no_masking: true, compression: off', proxies[1])
-                    if 'N' in kinds or 'ws_compression' not in more]  # distribution/verify/peers/leaf-link-over-compressed-websocket-drops.sh
+                    if 'N' in kinds or 'ws_compression' not in more]  # two nats-servers drop a leaf link over a compressed WebSocket
         remotes += [remote(hub.leaf, f'tls {{ {files}, handshake_first: true }}')] * bool(tls)
         stranger = files.split(', ca_file')[0] + ', timeout: 10, insecure: true'
         remotes += [remote(hub.leaf, f'tls {{ {stranger} }}').replace('localhost', '127.0.0.1')] * bool(tls)

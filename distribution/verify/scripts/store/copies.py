@@ -88,7 +88,7 @@ def main():
             for name in ORIGINS.keys() - {'LOG'}:
                 servers[side].client.api(f'STREAM.DELETE.{name}_{side}')
                 add_origin(servers[side].client, side, name)
-        publish(servers, sent, 7)  # not 10 again: see distribution/verify/peers/source-drops-jobs-of-recreated-queue.sh
+        publish(servers, sent, 7)  # not 10 again: a source on nats-server would drop the jobs of the recreated queue
         compare(servers, sent, 'with new origins')
 
 
