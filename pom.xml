@@ -32,7 +32,9 @@
   <modules>
     <module>spi</module>
     <module>kernel</module>
-    <module>plugins/system</module>
+    <module>kernel/config</module>
+    <module>kernel/s2</module>
+    <module>kernel/system</module>
     <module>plugins/tcp</module>
     <module>plugins/websocket</module>
     <module>plugins/monitoring</module>
@@ -42,12 +44,10 @@
     <module>plugins/jetstream</module>
     <module>plugins/mqtt</module>
     <module>plugins/store-chronicle</module>
-    <module>plugins/shared/config</module>
     <module>plugins/shared/jwt-codec</module>
     <module>plugins/shared/link</module>
     <module>plugins/shared/log</module>
     <module>plugins/shared/raft</module>
-    <module>plugins/shared/s2</module>
     <module>plugins/shared/transport</module>
     <module>plugins/auth-basic</module>
     <module>plugins/auth-callout</module>
@@ -56,21 +56,21 @@
     <module>plugins/opentelemetry</module>
     <module>plugins/quotas</module>
     <module>plugins/store-s3</module>
-    <module>distribution/launcher</module>
-    <module>distribution/maven-plugin</module>
-    <module>distribution/archetype</module>
+    <module>distribution/server/launcher</module>
+    <module>distribution/authoring/maven-plugin</module>
+    <module>distribution/authoring/archetype</module>
     <module>distribution/full</module>
     <module>distribution/edge</module>
-    <module>distribution/bom</module>
-    <module>distribution/embedded</module>
-    <module>distribution/embedded-jetstream</module>
-    <module>distribution/testcontainers</module>
-    <module>distribution/spring-boot</module>
-    <module>distribution/junit</module>
-    <module>distribution/testkit</module>
-    <module>distribution/examples</module>
+    <module>distribution/libraries/bom</module>
+    <module>distribution/libraries/embedded</module>
+    <module>distribution/libraries/embedded-jetstream</module>
+    <module>distribution/libraries/testcontainers</module>
+    <module>distribution/libraries/spring-boot</module>
+    <module>distribution/libraries/junit</module>
+    <module>distribution/tests/testkit</module>
+    <module>distribution/authoring/examples</module>
     <module>distribution/bench</module>
-    <module>distribution/verify</module>
+    <module>distribution/tests/integration</module>
   </modules>
 
   <properties>
@@ -122,8 +122,8 @@
     <nullaway.version>0.14.4</nullaway.version>
     <jspecify.version>1.0.0</jspecify.version>
     <checkstyle.version>12.3.1</checkstyle.version>
-    <checkstyle.config>${maven.multiModuleProjectDirectory}/distribution/verify/config/checkstyle.xml</checkstyle.config>
-    <checkstyle.exempt>${maven.multiModuleProjectDirectory}/distribution/verify/lint/exempt-java.properties</checkstyle.exempt>
+    <checkstyle.config>${maven.multiModuleProjectDirectory}/distribution/build/lint/checkstyle.xml</checkstyle.config>
+    <checkstyle.exempt>${maven.multiModuleProjectDirectory}/distribution/build/lint/exempt-java.properties</checkstyle.exempt>
   </properties>
 
   <dependencyManagement>

@@ -53,7 +53,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- distribution/verify builds its plugins with SourceJar too. -->
+            <!-- distribution/tests/integration builds its plugins with SourceJar too. -->
             <id>tests</id>
             <goals>
               <goal>test-jar</goal>

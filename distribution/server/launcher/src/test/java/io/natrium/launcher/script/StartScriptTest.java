@@ -1,0 +1,555 @@
+package io.natrium.launcher.script;
+
+import static java.util.stream.Collectors.toSet;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The start script with JDKs that only print how they were called. */
+class StartScriptTest {
+  private static final Path SCRIPT = Path.of("../../full/src/main/dist/bin/nats-server");
+
+  private record Result(int status, List<String> lines, String error) {
+    boolean has(String line) {
+      return lines.contains(line);
+    }
+
+    String startingWith(String prefix) {
+      return lines.stream().filter(line -> line.startsWith(prefix)).findFirst().orElse(null);
+    }
+  }
+
+  @TempDir private Path temp;
+  private Path root;
+  private Path home;
+  private final Map<String, String> environment = new HashMap<>();
+
+  @BeforeEach
+  void install() throws IOException {
+    assumeTrue(Files.isExecutable(Path.of("/bin/sh")), "needs a POSIX shell");
+    root = temp.toRealPath();
+    home = root.resolve("natrium home");
+    Files.createDirectories(home.resolve("bin"));
+    Files.createDirectories(home.resolve("lib"));
+    Files.createFile(home.resolve("lib/b.jar"));
+    Files.createFile(home.resolve("lib/a.jar"));
+    Path script = home.resolve("bin/nats-server");
+    Files.copy(SCRIPT, script, StandardCopyOption.REPLACE_EXISTING);
+    assertTrue(script.toFile().setExecutable(true));
+    environment.put("PATH", "/usr/bin:/bin");
+    environment.put("NATRIUM_JAVA_DIRS", "");
+    environment.put("NATRIUM_CGROUP_ROOT", root.resolve("no-cgroups").toString());
+  }
+
+  @Test
+  void takesTheNewestJdk() throws Exception {
+    jdk("jdk-17", "17.0.9");
+    Path newest = jdk("jdk-25b", "25.0.10");
+    jdk("jdk-25a", "25.0.2");
+    jdk("jdk-8", "1.8.0_402");
+    environment.put("JAVA_HOME", root.resolve("jdk-17").toString());
+    environment.put("NATRIUM_JAVA_DIRS", root + "/jdk-*");
+    assertEquals(newest + "/bin/java", run().lines().get(0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LANG,''", "LANG,C", "LC_ALL,POSIX", "LANG,xx_XX.UTF-8", "LC_CTYPE,UTF-8"})
+  void givesJavaAUtf8Locale(String variable, String value) throws Exception {
+    Path jdk = jdk("jdk-17", "17.0.9");
+    Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\nlocale charmap\necho \"set:$LC_ALL\"\n");
+    environment.put("NATRIUM_JAVA", jdk.toString());
+    environment.put(variable, value);
+    assertEquals("UTF-8", run().lines().get(0));
+    environment.put("NATRIUM_LOCALE", "keep");
+    assertTrue(run().has("set:" + environment.getOrDefault("LC_ALL", "")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void readsOptionsWithAByteOrderMark(String charset) throws Exception {
+    useJdk("25.0.3");
+    Path options = Files.createDirectories(home.resolve("conf")).resolve("jvm.options");
+    Files.writeString(options, "\uFEFF# heap\r\n-Xmx99m\r\n-Da=b", Charset.forName(charset));
+    Result result = run();
+    assertTrue(result.has("-Xmx99m") && result.has("-Da=b"), result.toString());
+    assertFalse(result.has("@" + options) || result.has("heap"), result.toString());
+  }
+
+  @Test
+  void takesTheJdkItIsTold() throws Exception {
+    Path told = jdk("jdk-17", "17.0.9");
+    jdk("jdk-25", "25");
+    environment.put("NATRIUM_JAVA_DIRS", root + "/jdk-*");
+    environment.put("NATRIUM_JAVA", told.toString());
+    assertEquals(told + "/bin/java", run().lines().get(0));
+    environment.put("NATRIUM_JAVA", told + "/bin/java");
+    assertEquals(told + "/bin/java", run().lines().get(0));
+  }
+
+  @Test
+  void saysThatAJdkIsTooOldOrMissing() throws Exception {
+    environment.put("NATRIUM_JAVA", jdk("old", "11.0.2").toString());
+    Result old = run();
+    assertEquals(1, old.status());
+    assertTrue(old.error().contains("is Java 11.0.2: 17 or newer is needed"), old.error());
+
+    environment.put("NATRIUM_JAVA", root.resolve("nothing").toString());
+    Result missing = run();
+    assertEquals(1, missing.status());
+    assertTrue(missing.error().contains("is no JDK"), missing.error());
+  }
+
+  @Test
+  void findsItsFolderThroughLinks() throws Exception {
+    useJdk("25.0.3");
+    Path link = Files.createDirectories(root.resolve("other")).resolve("nats-server");
+    Files.createSymbolicLink(link, home.resolve("bin/nats-server"));
+    Path second = root.resolve("my-server");
+    Files.createSymbolicLink(second, Path.of("other/nats-server"));
+    Result result = run(List.of(second.toString()), root);
+    assertTrue(result.has("-Dnatrium.home=" + home), result.toString());
+    assertTrue(result.has("-Dnatrium.program=my-server"), result.toString());
+
+    assertTrue(run(List.of("./nats-server"), home.resolve("bin")).has("-Dnatrium.home=" + home));
+    assertTrue(run(List.of("bin/nats-server"), home).has("-Dnatrium.home=" + home));
+    assertTrue(
+        run(List.of("../bin/nats-server"), home.resolve("lib")).has("-Dnatrium.home=" + home));
+  }
+
+  @Test
+  void passesClassPathArgumentsAndOptions() throws Exception {
+    useJdk("25.0.3");
+    Files.createDirectories(home.resolve("conf"));
+    Files.writeString(home.resolve("conf/jvm.options"), "-Xmx99m\n");
+    Files.createDirectories(home.resolve("plugins"));
+    Files.writeString(home.resolve("plugins/x.jvmargs"), "--add-opens=a/b=ALL-UNNAMED\n");
+    environment.put("NATRIUM_JAVA_OPTS", "-Da=b -Dc=d");
+    environment.put("TMPDIR", "/some where");
+    Result result = run("-p", "1", "a  b", "", "$x");
+    List<String> lines = result.lines();
+    assertTrue(result.has(home + "/lib/a.jar:" + home + "/lib/b.jar"), lines.toString());
+    assertTrue(result.has("@" + home + "/conf/jvm.options"), lines.toString());
+    assertTrue(result.has("@" + home + "/plugins/x.jvmargs"), lines.toString());
+    assertTrue(result.has("-Da=b") && result.has("-Dc=d"), lines.toString());
+    assertTrue(result.has("-Djava.io.tmpdir=/some where"), lines.toString());
+    assertTrue(result.has("signal 60"), lines.toString());
+    assertFalse(result.has("-Xrs"));
+    int main = lines.indexOf("io.natrium.launcher.Main");
+    assertEquals(List.of("-p", "1", "a  b", "", "$x"), lines.subList(main + 1, main + 6));
+  }
+
+  @Test
+  void sendsASignalWithoutAJvm() throws Exception {
+    useJdk("25");
+    Process server = new ProcessBuilder("sleep", "60").start();
+    try {
+      Path file = Files.writeString(root.resolve("nats.pid"), Long.toString(server.pid()));
+      assertEquals(new Result(0, List.of(), ""), run("-sl=term=" + file));
+      assertTrue(server.waitFor(30, TimeUnit.SECONDS));
+      assertEquals(128 + 15, server.exitValue());
+    } finally {
+      server.destroyForcibly();
+    }
+  }
+
+  @Test
+  void leavesOtherSignalRequestsToAJvmWithoutTheServersOptions() throws Exception {
+    useJdk("25");
+    Files.createDirectories(home.resolve("conf"));
+    Files.writeString(home.resolve("conf/jvm.options"), "-XX:+AlwaysPreTouch\n");
+    environment.put("NATRIUM_JAVA_OPTS", "-Xms512m");
+    for (String request : List.of("ldm", "ldm=no.pid", "ldm=12*", "unknown=12")) {
+      Result result = run("--signal", request);
+      assertTrue(result.has(request) && result.has("-Xmx16m"), result.toString());
+      assertFalse(result.has("-Xms512m"), result.toString());
+      assertEquals(null, result.startingWith("@"));
+    }
+  }
+
+  @Test
+  void keepsMachineCodeOutOfTheClassCache() throws Exception {
+    useJdk("25");
+    assertTrue(run().has("-XX:-AOTAdapterCaching"));
+  }
+
+  @Test
+  void addsOptionsOfNewerJdksForThoseOnly() throws Exception {
+    useJdk("17.0.1");
+    assertFalse(run().has("--enable-native-access=ALL-UNNAMED"));
+    useJdk("25");
+    assertTrue(run().has("--enable-native-access=ALL-UNNAMED"));
+  }
+
+  @Test
+  void letsTheHeapShrinkOnEveryJdk() throws Exception {
+    useJdk("17.0.1");
+    Result old = run();
+    assertTrue(old.has("-XX:MinHeapDeltaBytes=32m"), old.toString());
+    assertTrue(old.has("-XX:-ShrinkHeapInSteps"), old.toString());
+    assertTrue(old.has("-Dnatrium.heap.keeper=true"), old.toString());
+
+    useJdk("25.0.3");
+    Result usual = run();
+    assertTrue(usual.has("-XX:-ShrinkHeapInSteps"), usual.toString());
+    assertTrue(usual.has("-Dnatrium.heap.keeper=true"), usual.toString());
+    assertTrue(usual.has("-XX:MinHeapFreeRatio=10"), usual.toString());
+    assertTrue(usual.has("-XX:NewSize=16m"), usual.toString());
+    assertTrue(usual.has("-XX:TrimNativeHeapInterval=10000"), usual.toString());
+
+    environment.put("NATRIUM_JAVA_OPTS", "-Xmx20m");
+    Result small = run();
+    assertTrue(small.has("-Dnatrium.heap.keeper=true"), small.toString());
+    assertFalse(small.has("-XX:NewSize=16m"), small.toString());
+
+    environment.put("NATRIUM_JAVA_OPTS", "-XX:-UseSerialGC -XX:+UseG1GC");
+    Result other = run();
+    assertFalse(other.has("-Dnatrium.heap.keeper=true"), "other collectors know by themselves");
+    assertFalse(other.has("-XX:-ShrinkHeapInSteps"), other.toString());
+  }
+
+  @Test
+  void dividesTheMemoryOfTheContainer() throws Exception {
+    useJdk("25.0.3");
+    Path cgroups = Files.createDirectories(root.resolve("cgroups"));
+    environment.put("NATRIUM_CGROUP_ROOT", cgroups.toString());
+    Files.writeString(cgroups.resolve("memory.max"), "max\n");
+    assertEquals(null, run().startingWith("-Xmx"));
+
+    Files.writeString(cgroups.resolve("memory.max"), "536870912\n");
+    assertTrue(run().has("-Xmx256m"));
+    assertTrue(run().has("-XX:MaxDirectMemorySize=128m"));
+
+    Files.createDirectories(home.resolve("conf"));
+    Files.writeString(home.resolve("conf/jvm.options"), "# -XX:MaxDirectMemorySize=1m\n-Xmx99m\n");
+    assertEquals(null, run().startingWith("-Xmx"));
+    assertTrue(run().has("-XX:MaxDirectMemorySize=128m"));
+  }
+
+  @Test
+  void keepsHalfOfTheBuffersForWhatWaitsToBeSent() throws Exception {
+    useJdk("25.0.3");
+    assertFalse(run().lines().stream().anyMatch(line -> line.contains("OUTBOUND")));
+    environment.put("NATRIUM_JAVA_OPTS", "-XX:MaxDirectMemorySize=64m -Da=b");
+    assertTrue(run().has("variable NATRIUM_OUTBOUND_MIB=32"));
+    environment.put("NATRIUM_JAVA_OPTS", "-XX:MaxDirectMemorySize=1G");
+    assertTrue(run().has("variable NATRIUM_OUTBOUND_MIB=512"));
+    environment.put("NATRIUM_JAVA_OPTS", "-XX:MaxDirectMemorySize=nonsense");
+    assertFalse(run().lines().stream().anyMatch(line -> line.contains("OUTBOUND")));
+    environment.put("NATRIUM_JAVA_OPTS", "-XX:MaxDirectMemorySize=64m");
+    environment.put("NATRIUM_OUTBOUND_MIB", "7");
+    assertTrue(run().has("variable NATRIUM_OUTBOUND_MIB=7"), "who says it himself is right");
+  }
+
+  @Test
+  void readsTheLimitOfOlderContainers() throws Exception {
+    useJdk("17.0.1");
+    Path memory = Files.createDirectories(root.resolve("cgroups/memory"));
+    environment.put("NATRIUM_CGROUP_ROOT", root.resolve("cgroups").toString());
+    Files.writeString(memory.resolve("memory.limit_in_bytes"), "9223372036854771712\n");
+    assertEquals(null, run().startingWith("-Xmx"));
+    Files.writeString(memory.resolve("memory.limit_in_bytes"), "1073741824\n");
+    assertTrue(run().has("-Xmx512m"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cpu.max, 25000 100000, true",
+    "cpu.max, 100000 100000, false",
+    "cpu.max, max 100000, false",
+    "memory.max, 268435456, true",
+    "memory.max, 1073741824, false"
+  })
+  void tellsTheServerOfAContainerWithoutRoomForASecondJvm(String file, String limit, boolean small)
+      throws Exception {
+    useJdk("25.0.3");
+    Path cgroups = Files.createDirectories(root.resolve("cgroups"));
+    environment.put("NATRIUM_CGROUP_ROOT", cgroups.toString());
+    Files.writeString(cgroups.resolve(file), limit + "\n");
+    assertEquals(small, run().has("-Dnatrium.container.small=true"));
+  }
+
+  @Test
+  void usesTheClassCacheOnlyIfItIsThere() throws Exception {
+    useJdk("25.0.3");
+    Result first = run();
+    assertEquals(null, first.startingWith("-XX:AOTCache"));
+    Path cache = cache(first);
+    assertEquals(home.resolve("cache"), cache.getParent());
+    assertTrue(cache.getFileName().toString().matches("25\\.0\\.3\\+1-\\d+\\.aot"), "" + cache);
+
+    Files.createDirectories(cache.getParent());
+    Files.createFile(cache);
+    assertTrue(run().has("-XX:AOTCache=" + cache));
+
+    environment.put("NATRIUM_CACHE", "off");
+    Result off = run();
+    assertEquals(null, off.startingWith("-XX:AOTCache"));
+    assertEquals(null, off.startingWith("-Dnatrium.cache"));
+
+    environment.remove("NATRIUM_CACHE");
+    environment.put("NATRIUM_CACHE_DIR", root + "/elsewhere");
+    useJdk("17.0.1");
+    Files.createDirectories(root.resolve("elsewhere"));
+    Path shared = Files.createFile(cache(run()));
+    assertEquals(root.resolve("elsewhere"), shared.getParent());
+    assertTrue(run().has("-XX:SharedArchiveFile=" + shared));
+  }
+
+  @Test
+  void putsThePluginsOfTheClassCacheOnTheClassPath() throws Exception {
+    useJdk("25.0.3");
+    Path cache = cache(run());
+    Path copies = Files.createDirectories(Path.of(cache + ".plugins-ab12"));
+    Path jar = Files.createFile(copies.resolve("tcp.jar"));
+    String libraries = home + "/lib/a.jar:" + home + "/lib/b.jar";
+    assertTrue(run().has(libraries), "there is no cache yet");
+
+    Files.createFile(cache);
+    Files.writeString(Path.of(cache + ".key"), "3 ab12 7 0\n");
+    Result result = run();
+    assertTrue(result.has(libraries + ':' + jar), result.toString());
+    assertTrue(result.has("-Dnatrium.plugins.prepared=" + copies), result.toString());
+
+    Files.writeString(Path.of(cache + ".key"), "3 cd34 7 0\n");
+    assertTrue(run().has(libraries), "they were made with another cache");
+  }
+
+  /** Of one size and date, as the files of reproducible builds are. */
+  @Test
+  void usesNoClassCacheOfAnotherBuild() throws Exception {
+    useJdk("25.0.3");
+    Path jar = home.resolve("lib/a.jar");
+    Path cache = Files.createDirectories(home.resolve("cache")).resolve("25.0.3+1.aot");
+    Files.createFile(cache); // as builds before this one named it
+    List<Path> caches = new ArrayList<>();
+    for (String content : List.of("first", "other", "third")) {
+      replace(jar, content);
+      Result start = run();
+      assertEquals(null, start.startingWith("-XX:AOTCache"), content + ' ' + start);
+      caches.add(Files.createFile(cache(start)));
+      assertTrue(run().has("-XX:AOTCache=" + caches.get(caches.size() - 1)));
+    }
+    replace(jar, "first");
+    assertTrue(run().has("-XX:AOTCache=" + caches.get(0)), "its own is right again");
+  }
+
+  @Test
+  void makesNoClassCacheWhileTheBuildChanges() throws Exception {
+    useJdk("25.0.3");
+    Path jar = home.resolve("lib/a.jar");
+    replace(jar, "first");
+    Path cache = cache(run());
+    Files.createDirectories(cache.getParent());
+    environment.put("NATRIUM_TRAIN", cache.toString());
+    environment.put("NATRIUM_TRAIN_KEY", "key");
+
+    replace(jar, "other");
+    assertEquals(List.of(), run().lines(), "it was changed before the child began");
+
+    replace(jar, "first");
+    environment.put("FAKE_JAVA", "printf third >'" + jar + "'");
+    assertEquals(1, run().status(), "it was changed on the way");
+    assertFalse(Files.exists(cache));
+
+    replace(jar, "first");
+    environment.remove("FAKE_JAVA");
+    Files.createFile(cache.resolveSibling("25.0.2+1.aot"));
+    Files.createFile(cache.resolveSibling("25.0.2+1.aot.key"));
+    Path foreign = Files.createFile(cache.resolveSibling("25-of-somebody.aot"));
+    Files.createFile(cache.resolveSibling("25.0.2+1-77.aot.123.config"));
+    Files.createDirectory(cache.resolveSibling("25.0.2+1-77.aot.lock"));
+    Files.createFile(cache.resolveSibling(cache.getFileName() + ".456"));
+    Path another = Files.createFile(Path.of(cache.toString().replace("25.0.3+1-", "17.0.9+1-")));
+    assertEquals(0, run().status());
+    try (Stream<Path> left = Files.list(cache.getParent())) {
+      assertEquals(Set.of(cache, Path.of(cache + ".key"), foreign, another), left.collect(toSet()));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'-p 4222', '', true",
+    "'-js', '', false",
+    "'--jetstream=true -p 1', '', false",
+    "'--tlscert a.pem', '', false",
+    "'-c my.conf', 'port: 4222 # jetstream later', true",
+    "'--config=my.conf', 'JetStream: enabled', false",
+    "'-c my.conf', 'cluster { tls { } }', false",
+    "'-c my.conf', 'include other.conf', false",
+    "'-c /dev/stdin', '', false",
+    "'-c', '', false"
+  })
+  void usesTheSmallerCacheWithoutJetStreamAndTls(String arguments, String text, boolean isCore)
+      throws Exception {
+    useJdk("25.0.3");
+    Path cache = cache(run());
+    Files.createDirectories(cache.getParent());
+    Files.createFile(cache);
+    Files.createFile(core(cache));
+    Files.writeString(root.resolve("my.conf"), "\ufeff" + text + "\r\n");
+    assertTrue(run(arguments.split(" ")).has("-XX:AOTCache=" + (isCore ? core(cache) : cache)));
+  }
+
+  @Test
+  void makesTheSmallerCacheBehindTheOtherAndKeepsNoFormerOne() throws Exception {
+    useJdk("25.0.3");
+    Files.createFile(Files.createDirectories(home.resolve("plugins")).resolve("a-jetstream-1.jar"));
+    Path cache = cache(run());
+    Path former = Files.createDirectories(cache.getParent()).resolve("25.0.2+1-77.core.aot");
+    Files.createFile(former);
+    environment.put("NATRIUM_TRAIN", cache.toString());
+    environment.put("NATRIUM_TRAIN_KEY", "key");
+
+    assertTrue(run().has("-Dnatrium.train.core=true"));
+    assertTrue(Files.exists(cache) && Files.exists(core(cache)));
+    assertFalse(Files.exists(former));
+
+    environment.put("FAKE_JAVA", "[ \"$1\" = -Dnatrium.train.core=true ] && exit 1");
+    assertEquals(0, run().status());
+    try (Stream<Path> left = Files.list(cache.getParent())) {
+      assertEquals(Set.of(cache, Path.of(cache + ".key")), left.collect(toSet()));
+    }
+  }
+
+  private static Path core(Path cache) {
+    return Path.of(cache.toString().replace(".aot", ".core.aot"));
+  }
+
+  private static void replace(Path jar, String content) throws IOException {
+    Files.writeString(jar, content);
+    Files.setLastModifiedTime(jar, FileTime.fromMillis(1_700_000_000_000L));
+  }
+
+  private static Path cache(Result result) {
+    return Path.of(result.startingWith("-Dnatrium.cache=").substring("-Dnatrium.cache=".length()));
+  }
+
+  @Test
+  void takesCredentialsOffTheCommandLine() throws Exception {
+    useJdk("25.0.3");
+    Result result =
+        run(
+            "--user",
+            "ann",
+            "--pass=it's \"x\"",
+            "-p",
+            "1",
+            "--routes",
+            "nats://u:p@h:1",
+            "-auth",
+            "");
+    String line = String.join(" ", result.lines());
+    int main = result.lines().indexOf("io.natrium.launcher.Main");
+    assertEquals(
+        List.of(
+            "--user",
+            "[REDACTED:1]",
+            "--pass=[REDACTED:2]",
+            "-p",
+            "1",
+            "--routes",
+            "[REDACTED:6]",
+            "-auth",
+            "[REDACTED:8]"),
+        result.lines().subList(main + 1, main + 10),
+        line);
+    assertTrue(result.has("variable NATRIUM_ARG_1=ann"), line);
+    assertTrue(result.has("variable NATRIUM_ARG_2=it's \"x\""), line);
+    assertTrue(result.has("variable NATRIUM_ARG_6=nats://u:p@h:1"), line);
+  }
+
+  private void useJdk(String version) throws IOException {
+    environment.put("NATRIUM_JAVA", jdk("used-" + version, version).toString());
+  }
+
+  @Test
+  void takesBackThatSignalsAreIgnored() throws Exception {
+    assumeTrue(
+        Files.exists(Path.of("/proc/self/status"))
+            && run(List.of("/usr/bin/env", "--default-signal=HUP", "true"), root).status() == 0,
+        "needs env of coreutils 8.31");
+    useJdk("25.0.3");
+    String script = home.resolve("bin/nats-server").toString();
+    for (String signals : List.of("HUP", "INT", "TERM", "HUP INT", "INT TERM QUIT", "PIPE TERM")) {
+      Result result =
+          run(List.of("/bin/sh", "-c", "trap '' " + signals + "; exec \"$0\" -p 4", script), root);
+      assertTrue(result.has("-p"), result.toString());
+      assertTrue(result.has("ignored of HUP, INT, TERM: none"), signals + ' ' + result);
+    }
+  }
+
+  /** A folder that looks like a JDK; its java prints its name, its arguments, its environment. */
+  private Path jdk(String name, String version) throws IOException {
+    Path folder = root.resolve(name);
+    Files.createDirectories(folder.resolve("bin"));
+    Files.writeString(
+        folder.resolve("release"),
+        "IMPLEMENTOR=\"Nobody\"\nJAVA_RUNTIME_VERSION=\""
+            + version
+            + "+1\"\nJAVA_VERSION=\""
+            + version
+            + "\"\n");
+    Path java = folder.resolve("bin/java");
+    Files.writeString(
+        java,
+        "#!/bin/sh\necho \"$0\"\nfor a; do printf '%s\\n' \"$a\"; done\n"
+            + "echo \"signal $_JAVA_SR_SIGNUM\"\n"
+            + "ignored=$(sed -n 's/^SigIgn:[^0-9a-f]*/0x/p' /proc/self/status 2>/dev/null)\n"
+            + "[ $((${ignored:-0} & 0x4003)) -eq 0 ] && echo 'ignored of HUP, INT, TERM: none'\n"
+            + "env | grep -E 'NATRIUM_(ARG|OUTBOUND)_' | sed 's/^/variable /'\n"
+            + "for a; do case $a in -XX:AOTCacheOutput=*) echo made >\"${a#*=}\" ;; esac; done\n"
+            + "eval \"$FAKE_JAVA\"\nexit 0\n");
+    assertTrue(java.toFile().setExecutable(true));
+    return folder;
+  }
+
+  private Result run(String... arguments) throws Exception {
+    List<String> command = new ArrayList<>();
+    command.add(home.resolve("bin/nats-server").toString());
+    command.addAll(List.of(arguments));
+    return run(command, root);
+  }
+
+  private Result run(List<String> command, Path directory) throws Exception {
+    List<String> whole = new ArrayList<>(command);
+    if (!whole.get(0).startsWith("/")) {
+      // the shell resolves a relative name against its own folder
+      whole.addAll(0, List.of("/bin/sh"));
+    }
+    Path output = root.resolve("output");
+    Path error = root.resolve("error");
+    ProcessBuilder builder = new ProcessBuilder(whole);
+    builder.environment().clear();
+    builder.environment().putAll(environment);
+    builder.directory(directory.toFile());
+    builder.redirectOutput(output.toFile());
+    builder.redirectError(error.toFile());
+    Process process = builder.start();
+    assertTrue(process.waitFor(30, TimeUnit.SECONDS), "the script did not end");
+    return new Result(
+        process.exitValue(),
+        Files.readAllLines(output, StandardCharsets.UTF_8),
+        Files.readString(error, StandardCharsets.UTF_8));
+  }
+}

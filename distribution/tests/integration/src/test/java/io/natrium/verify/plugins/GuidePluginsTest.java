@@ -1,0 +1,316 @@
+package io.natrium.verify.plugins;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.jetstream.JetStreamPlugin;
+import io.natrium.kernel.NatsServer;
+import io.natrium.kernel.ServerStartException;
+import io.natrium.kernel.plugin.lifecycle.SourceJar;
+import io.natrium.monitoring.MonitoringPlugin;
+import io.natrium.spi.intercept.PublishLimiter;
+import io.natrium.spi.intercept.TraceObserver;
+import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.monitor.Metric;
+import io.natrium.spi.monitor.MonitorEndpoint;
+import io.natrium.spi.monitor.MonitorRequest;
+import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerPlugin;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
+import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.Await;
+import io.natrium.verify.client.RawClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The plugins of the guide work as jars, also beside others of their kind. */
+@Timeout(120)
+class GuidePluginsTest {
+
+  private static final Pattern IMPORTS = Pattern.compile("(?s)```text\n(.*?)```");
+  private static final Pattern PLUGIN =
+      Pattern.compile("(?s)```java\n(public final class (\\w+).*?)```");
+  private static final Path TRANSPORT =
+      Path.of("../../../plugins/shared/transport/src/main/java/io/natrium/shared/transport");
+
+  @TempDir private Path plugins;
+  @TempDir private Path home;
+  private final NatsServer.Builder builder = NatsServer.builder().plugin("tcp", new TcpPlugin());
+  private NatsServer server;
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  /** Each jar has all classes, so that they are compiled once. */
+  private static SourceJar jar(String name) throws IOException {
+    String guide =
+        Files.readString(Path.of("../../docs/guides/plugin-examples.md")).replaceAll("700\\d", "0");
+    String head = "package guide;" + IMPORTS.matcher(guide).results().toList().get(0).group(1);
+    SourceJar jar = SourceJar.of(name.toLowerCase(Locale.ROOT));
+    PLUGIN
+        .matcher(guide)
+        .results()
+        .forEach(one -> jar.source("guide." + one.group(2), head + one.group(1)));
+    for (String type : List.of("SelectorLoop", "SocketStream", "SocketTransport")) {
+      jar.source(
+          "io.natrium.shared.transport." + type,
+          Files.readString(TRANSPORT.resolve(type + ".java")));
+    }
+    return jar.manifest("Plugin-Class", "guide." + name);
+  }
+
+  private Path configure(String text) throws IOException {
+    return Files.writeString(
+        home.resolve("nats.conf"), "host: 127.0.0.1, port: -1, store_dir: '" + home + "'\n" + text);
+  }
+
+  private void start(String config, String... names) throws IOException {
+    for (String name : names) {
+      jar(name).manifest("Plugin-Dependencies", "tcp").write(plugins, name + ".jar");
+    }
+    server = builder.configFile(configure(config)).pluginsDirectory(plugins).build();
+    server.start();
+  }
+
+  private static RawClient open(List<String> urls) throws IOException {
+    return RawClient.open(InetAddress.getLoopbackAddress(), URI.create(urls.get(0)).getPort(), 0);
+  }
+
+  private RawClient subscriber(String subject) throws IOException {
+    RawClient client = open(server.ports().nats());
+    client.handshake("{\"verbose\":false,\"headers\":true,\"user\":\"guest\"}");
+    client.subscribe(subject, "1");
+    client.flush();
+    return client;
+  }
+
+  private String ask(String subject, String body) {
+    try (InternalClient client = server.client()) {
+      var answer = client.request(subject, body.getBytes(UTF_8), Duration.ofSeconds(30));
+      return new String(answer.toCompletableFuture().join().payload(), UTF_8);
+    }
+  }
+
+  private static void assertHas(String part, String text) {
+    assertTrue(text.contains(part), text);
+  }
+
+  private static String withHeader(String start, String header) {
+    String block = "NATS/1.0\r\n" + header + "\r\n\r\n";
+    return start + ' ' + block.length() + ' ' + block.length() + "\r\n" + block + "\r\n";
+  }
+
+  @Test
+  void servesRelaysAndIntercepts() throws IOException {
+    start("plugins { greeter { text: Hi } }", "Greeter", "Relay", "Stamper", "Shout");
+    assertEquals("Hi", ask("greet", ""));
+    try (RawClient client = subscriber("*.out")) {
+      client.publish("relay.in", "one");
+      assertEquals("one", client.message().text());
+      client.publish("orders.out", "");
+      assertHas("Seen: yes", client.message().text());
+    }
+  }
+
+  @Test
+  void waitsForAnAccountWhileTheServerStarts() throws IOException {
+    start("", "Lobby", "Guests", "WhoAmI");
+    try (RawClient client = subscriber("answer")) {
+      client.send("PUB whoami answer 0\r\n\r\n");
+      assertEquals("LOBBY", client.message().text());
+    }
+    var loader = Loaders.of("lobby");
+    server.unloadPlugin("lobby", Duration.ZERO).join();
+    Loaders.assertCollected(loader);
+  }
+
+  /** Refuses the subject {@code no}, samples nothing, and has an invalid metric. */
+  private static final class Neighbour
+      implements ServerPlugin, PublishLimiter, TraceObserver, MonitorEndpoint {
+
+    private final AtomicInteger traces = new AtomicInteger();
+
+    @Override
+    public void start(PluginContext context) {
+      context.interceptors().limit(this);
+      context.interceptors().observe(this);
+      context.monitoring().register(this);
+    }
+
+    @Override
+    public boolean limits(Client client) {
+      return true;
+    }
+
+    @Override
+    public Verdict admit(Client client, Message message) {
+      return message.subject().equals("no")
+          ? Verdict.refuse("never")
+          : Verdict.after(Duration.ofMillis(1));
+    }
+
+    @Override
+    public boolean samples(String account, String traceparent) {
+      return false;
+    }
+
+    @Override
+    public void onTrace(byte[] document) {
+      traces.incrementAndGet();
+    }
+
+    @Override
+    public String name() {
+      return "NEIGHBOURZ";
+    }
+
+    @Override
+    public void answer(MonitorRequest request, JsonOut out) {}
+
+    @Override
+    public List<Metric> metrics() {
+      return List.of(new Metric("no name", Map.of(), 1));
+    }
+  }
+
+  @Test
+  void asksEachLimiterUntilItLeaves() throws IOException {
+    builder.plugin("neighbour", new Neighbour());
+    start("", "Brake");
+    try (RawClient client = subscriber("*")) {
+      client.publish("no", "");
+      assertHas("never", client.frame().line());
+      client.publish("yes", "x".repeat(2001));
+      assertHas("too large", client.frame().line());
+      server.unloadPlugin("brake", Duration.ZERO).join();
+      client.publish("yes", "x".repeat(2001));
+      assertEquals("yes", client.message().subject());
+      client.publish("no", "");
+      assertHas("never", client.frame().line());
+    }
+  }
+
+  @Test
+  void givesASampledTraceOnlyToItsObserver() throws IOException {
+    Neighbour neighbour = new Neighbour();
+    builder.plugin("neighbour", neighbour);
+    start("", "Tracer");
+    try (RawClient client = subscriber("traces")) {
+      client.send(
+          withHeader(
+              "HPUB sampled", "traceparent: 00-" + "a".repeat(32) + '-' + "b".repeat(16) + "-01"));
+      assertHas("sampled", client.message().text());
+      client.send(withHeader("HPUB asked", "Nats-Trace-Dest: elsewhere"));
+      assertHas("asked", client.message().text());
+      client.flush(); // the loop has told each observer by now
+      assertEquals(1, neighbour.traces.get());
+    }
+  }
+
+  @Test
+  void showsLabelledMetricsBesideAPluginWhoseMetricsFail() throws IOException {
+    builder.plugin("neighbour", new Neighbour()).plugin("monitoring", new MonitoringPlugin());
+    start("http: \"127.0.0.1:-1\"", "Rooms");
+    URI page = URI.create(server.ports().of("monitoring").get(0) + "/metrics");
+    try (InputStream text = page.toURL().openStream()) {
+      assertHas(
+          "\nnatrium_room_guests{room=\"hall\",server_id=\"N",
+          new String(text.readAllBytes(), UTF_8));
+    }
+  }
+
+  @Test
+  void joinsAProtocolAndATransport() throws IOException {
+    start("", "Lines", "Local");
+    try (RawClient lines = open(server.ports().of("lines"));
+        RawClient local = open(server.ports().of("local"))) {
+      lines.send("in a b\n");
+      assertEquals("ADMITTED", lines.frame().line());
+      lines.send("sub news\npub news first\n");
+      assertEquals("first", lines.frame().line());
+      local.handshake("{\"verbose\":false}");
+      local.publish("news", "second");
+      assertEquals("second", lines.frame().line());
+      server.unloadPlugin("lines", Duration.ZERO).join();
+      assertEquals(List.of(), lines.untilEnd());
+    }
+  }
+
+  @Test
+  void refusesATransportThatTheManifestDoesNotName() throws IOException {
+    start("", "Local");
+    Path lines = jar("Lines").write(plugins, "lines.jar");
+    assertHas("add tcp to Plugin-Dependencies", server.loadPlugin(lines).join().reason());
+  }
+
+  @Test
+  void carriesInterestAndMessagesOverALink() throws IOException {
+    start("", "Bridge");
+    try (RawClient client = subscriber("here group");
+        RawClient link = open(server.ports().of("bridge"))) {
+      String line = link.frame().line();
+      while (!line.equals("WANT here group 1")) {
+        line = link.frame().line();
+      }
+      link.send("WANT there workers 1\r\n" + withHeader("HMSG here + back group", "A: b"));
+      assertEquals("HMSG here 1 back 18 18", client.message().line());
+      client.send(withHeader("HPUB there back", "A: b"));
+      assertEquals("HMSG there + back workers 18 18", link.message().line());
+    }
+  }
+
+  @Test
+  void writesWithTheJournalThatTheOptionsName() throws Exception {
+    builder.plugin("jetstream", new JetStreamPlugin());
+    start("jetstream { journal: plain }", "Plain");
+    ask("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"allow_direct\":true}");
+    ask("S", "first");
+    assertTrue(writes(".plain"));
+
+    configure("jetstream { journal: file }");
+    server.reload();
+    Await.until("plain files", () -> writes(".seg"));
+    configure("jetstream { journal: plain }");
+    server.reload();
+    Await.until("the journal of the plugin", () -> writes(".plain"));
+    server.unloadPlugin("plain", Duration.ZERO).join();
+    Await.until("plain files again", () -> writes(".seg"));
+    assertEquals("first", ask("$JS.API.DIRECT.GET.S", "{\"seq\":1}"));
+  }
+
+  /** Whether the next message goes into a segment with this extension. */
+  private boolean writes(String extension) {
+    assertHas("\"seq\"", ask("S", "more"));
+    String[] segments = home.resolve("jetstream/natrium/journal").toFile().list();
+    return Collections.max(List.of(segments)).endsWith(extension);
+  }
+
+  @Test
+  void namesTheJournalsThatItHasInPlaceOfAMissingOne() {
+    builder.plugin("jetstream", new JetStreamPlugin());
+    var refused =
+        assertThrows(
+            ServerStartException.class, () -> start("jetstream { journal: tape }", "Plain"));
+    assertHas("one of [file, plain]", refused.getMessage());
+  }
+}
