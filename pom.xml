@@ -6,7 +6,7 @@
 
   <groupId>io.natrium</groupId>
   <artifactId>natrium</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Natrium</name>
   <description>A NATS server for the JVM, built as a plugin-based microkernel</description>
