@@ -1,0 +1,70 @@
+#!/bin/bash
+# Compares a build of Natrium with nats-server. See README.md.
+set -euo pipefail
+reference_version=2.15.4
+
+usage() {
+  echo "usage: $0 HOME/bin/nats-server ci|all|new|one [FLAG...]" >&2
+  exit 2
+}
+if [ $# -lt 2 ] || [ ! -f "$1" ] || [ ! -x "$1" ]; then usage; fi
+home=$(dirname "$(dirname "$(realpath "$1")")")
+mode=$2
+shift 2
+flags=("$@")
+case $mode in ci | all | new | one) ;; *) usage ;; esac
+
+reference=${NATS_REFERENCE:-$(command -v nats-server || true)}
+# The one on the PATH may be another version, or Natrium itself.
+if [ -z "${NATS_REFERENCE:-}" ] && ! go version -m "$reference" 2>/dev/null | grep -w "v$reference_version" >/dev/null; then
+  tools=${XDG_CACHE_HOME:-$HOME/.cache}/natrium-reference/$reference_version
+  reference=$tools/nats-server
+  [ -x "$reference" ] || GOBIN=$tools GOTOOLCHAIN=go1.27.3 go install "github.com/nats-io/nats-server/v2@v$reference_version"
+fi
+
+work=$(mktemp -d "${TMPDIR:-/tmp}/natrium-differential.XXXXXX")
+trap 'rm -rf "$work/home" "$work/differential"' EXIT
+go -C "$(dirname "$0")" build -buildvcs=false -o "$work/differential" .
+cp -a "$home" "$work/home"
+if ! compgen -G "$work/home/plugins/*store-s3*.jar" >/dev/null; then
+  NATRIUM_CACHE=off "$work/home/bin/natrium" plugin install store-s3 >/dev/null
+fi
+
+tester=("$work/differential")
+namespace=(unshare --mount)
+[ "$(id -u)" = 0 ] || namespace+=(--map-root-user)
+if "${namespace[@]}" mount -t tmpfs tmpfs "$work"; then
+  tester=("${namespace[@]}" "${tester[@]}" -mount)
+else
+  echo "differential: cannot mount a tmpfs in a namespace of its own, so full-disk is left out" >&2
+fi
+
+failed=0
+campaign() {
+  echo "differential: $* ${flags[*]}"
+  "${tester[@]}" -reference "$reference" -candidate "$work/home/bin/nats-server" -work "$work" "$@" "${flags[@]}" || failed=1
+}
+
+# Takes the first seed and the time for each setup.
+three_setups() {
+  campaign -seed "$1" -duration "$2"
+  campaign -seed $(($1 + 1000)) -duration "$2" -servers 3
+  campaign -seed $(($1 + 2000)) -duration "$2" -archive
+}
+
+case $mode in
+  ci)
+    campaign -seed 1 -ops 410 -burst 3000
+    campaign -seed 1001 -ops 150 -burst 3000 -servers 3
+    campaign -seed 2001 -ops 250 -burst 3000 -archive
+    ;;
+  all) three_setups 1 20m ;;
+  new) three_setups "$(date +%s)" 5m ;;
+  one) campaign ;;
+esac
+
+if [ $failed = 1 ]; then
+  echo "differential: failed; the traces and logs are in $work" >&2
+  exit 1
+fi
+rm -rf "$work"
