@@ -125,7 +125,7 @@ public final class MatchResult {
     index.matchCounts().matched(collector.count());
     byte[] subject = Arrays.copyOfRange(bytes, offset, offset + length);
     collector.keepThoseThatTake(subject, from, denied);
-    List<SubscriptionEntry> entries = plainEntries(collector);
+    List<SubscriptionEntry> entries = plainEntries(collector, subject);
     boolean eachOnce = isEachOnce(entries);
     if (eachOnce && entries.size() > 1) {
       entries.sort(WIRES_BY_SID);
@@ -158,8 +158,8 @@ public final class MatchResult {
     return 128 + keyLength + receivers * (72L + keyLength);
   }
 
-  /** Another server gets a message once, however many of its subjects match. */
-  private static List<SubscriptionEntry> plainEntries(MatchCollector found) {
+  /** Another server or a stream gets a message once, however many of its subjects match. */
+  private static List<SubscriptionEntry> plainEntries(MatchCollector found, byte[] subject) {
     List<SubscriptionEntry> entries = new ArrayList<>(found.count());
     Set<OutboundBuffer> links = null;
     for (int i = 0; i < found.count(); i++) {
@@ -167,6 +167,11 @@ public final class MatchResult {
       boolean mayRepeat = entry.link() != null && found.count() > 1;
       if (mayRepeat && links == null) {
         links = Collections.newSetFromMap(new IdentityHashMap<>(found.count()));
+      }
+      if (entry.feedsStream()
+          && !entries.isEmpty()
+          && entries.stream().anyMatch(other -> entry.feedsSameStream(other, subject))) {
+        continue;
       }
       if (entry.queueBytes() == null && (!mayRepeat || links.add(entry.outbound()))) {
         entries.add(entry);

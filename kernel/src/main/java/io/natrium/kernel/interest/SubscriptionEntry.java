@@ -7,6 +7,7 @@ import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Subscription;
+import java.util.Arrays;
 
 /**
  * One subscription: a subject with an optional queue group, and a connection or a sink that gets
@@ -33,6 +34,7 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
   private volatile ReplyTracker replies;
   private volatile MatchResult alone;
   private boolean offered;
+  private String stream = "";
   private int since; // a tick of RecentInterest; the index publishes it
 
   /**
@@ -110,6 +112,7 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
             this, owner, outbound, there, queue, sid, sink, back, null, link, weight);
     shadow.filter = filter;
     shadow.replies = replies;
+    shadow.stream = stream;
     return shadow;
   }
 
@@ -236,6 +239,22 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
     return offered || (importTarget != null && !importTarget.isAnnounced());
   }
 
+  /** Names the stream that stores its messages. Called before it enters an index. */
+  public void stream(String name) {
+    stream = name;
+  }
+
+  boolean feedsStream() {
+    return !stream.isEmpty();
+  }
+
+  /** True if both would pass a message to the same stream under the same subject. */
+  boolean feedsSameStream(SubscriptionEntry other, byte[] literal) {
+    return outbound == other.outbound
+        && stream.equals(other.stream)
+        && Arrays.equals(mapped(literal), other.mapped(literal));
+  }
+
   void home(SubscriptionIndex index) {
     since = RecentInterest.now();
     home = index;
@@ -273,6 +292,11 @@ public final class SubscriptionEntry extends DeliveryGate implements Subscriptio
   /** Lets go of the owner, and lets the messages pass that have matched already. Thread: any. */
   public void disown() {
     owner = SubscriptionOwner.NONE;
+  }
+
+  /** Likewise for a receiver of frames, whose buffer those messages may still overflow. */
+  public void disown(SubscriptionOwner standIn) {
+    owner = standIn;
   }
 
   /** Ends the subscription: nothing is delivered from here on. Thread: any. */

@@ -35,6 +35,7 @@ public final class SubscriptionIndex {
   private static final VarHandle INTS = MethodHandles.arrayElementVarHandle(int[].class);
   private static final int LITERAL_EPOCHS = 1024;
   private static final int WILDCARD_EPOCHS = 64;
+  private static final int MAX_MATCH_ATTEMPTS = 4;
 
   private final SubscriptionTable literals = new SubscriptionTable();
   private final Node root = new Node();
@@ -44,6 +45,7 @@ public final class SubscriptionIndex {
   private final MatchCounts matchCounts = new MatchCounts();
   private volatile long inserts;
   private volatile long removes;
+  private volatile long insertsAtLastRemoval;
   private volatile boolean wildcards;
   private volatile List<SubjectRule> rules = List.of();
   private InterestObserver observer = (entry, members) -> {};
@@ -139,6 +141,7 @@ public final class SubscriptionIndex {
   }
 
   private synchronized boolean delete(SubscriptionEntry entry) {
+    insertsAtLastRemoval = inserts;
     byte[] subject = entry.subjectBytes();
     boolean removed =
         Subjects.hasWildcard(subject, 0, subject.length)
@@ -258,11 +261,22 @@ public final class SubscriptionIndex {
     return removed;
   }
 
-  /** Collects the subscriptions that match a literal subject; an empty token matches nothing. */
+  /**
+   * Collects the subscriptions that match a literal subject into an empty collector; an empty token
+   * matches nothing. If one subscription begins and then another one ends during a search, it could
+   * miss both, so it is repeated.
+   */
   void match(byte[] bytes, int offset, int length, int hash, MatchCollector into) {
-    literals.collect(bytes, offset, length, hash, into);
-    if (wildcards && hasTokensOnly(bytes, offset, length)) {
-      walk(root, bytes, offset, offset + length, into.probe(), into);
+    for (int attempt = 1; ; attempt++) {
+      long before = inserts;
+      literals.collect(bytes, offset, length, hash, into);
+      if (wildcards && hasTokensOnly(bytes, offset, length)) {
+        walk(root, bytes, offset, offset + length, into.probe(), into);
+      }
+      if (insertsAtLastRemoval <= before || attempt == MAX_MATCH_ATTEMPTS) {
+        return;
+      }
+      into.clear();
     }
   }
 

@@ -6,6 +6,7 @@ import io.natrium.kernel.interest.LinkReceiver;
 import io.natrium.kernel.interest.MatchCache;
 import io.natrium.kernel.interest.MatchResult;
 import io.natrium.kernel.interest.SubscriptionEntry;
+import io.natrium.kernel.interest.SubscriptionOwner;
 import io.natrium.kernel.interest.SubscriptionTable;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.permission.LimitedReads;
@@ -21,6 +22,7 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.subject.Subjects;
 import io.natrium.spi.wire.Wire;
+import java.lang.ref.WeakReference;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -135,8 +137,23 @@ final class LinkedAccount implements LinkAccount, Publisher {
     if (account != null) {
       replace(former, entry);
     }
-    if (former != null && entry == null) {
-      former.end();
+    if (former != null && entry == null && queue != null) {
+      former.end(); // another member takes what has matched
+    } else if (former != null) {
+      // A match keeps one interest of a link, and the peer may want its messages through another.
+      former.disown(new FormerOwner(new WeakReference<>(link)));
+    }
+  }
+
+  /** Owns withdrawn interest. An idle connection may keep that, and must not keep the link. */
+  private record FormerOwner(WeakReference<SubscriptionOwner> link) implements SubscriptionOwner {
+
+    @Override
+    public void onOverflow(OutboundBuffer outbound) {
+      SubscriptionOwner owner = link.get();
+      if (owner != null) {
+        owner.onOverflow(outbound);
+      }
     }
   }
 

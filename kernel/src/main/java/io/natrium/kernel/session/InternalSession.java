@@ -29,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * A client inside the server. Thread: any. Publishes take one lock, which is held while outbound
@@ -140,6 +141,7 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
             queue == null ? null : queue.getBytes(UTF_8),
             null,
             sink);
+    entry.stream(sink.stream());
     subscriptions.add(entry);
     account.index().add(entry);
     if (peer != null) {
@@ -166,11 +168,20 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
 
   @Override
   public void unsubscribe(Subscription subscription) {
+    remove(subscription, SubscriptionEntry::end);
+  }
+
+  @Override
+  public void drain(Subscription subscription) {
+    remove(subscription, SubscriptionEntry::disown);
+  }
+
+  private void remove(Subscription subscription, Consumer<SubscriptionEntry> end) {
     if (subscription instanceof SubscriptionEntry entry && subscriptions.remove(entry)) {
-      entry.end();
+      end.accept(entry);
       account.index().remove(entry);
       synchronized (shadows) {
-        shadows.leave(entry);
+        shadows.leave(entry, end);
       }
     }
   }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** The subscriptions of one client in the accounts of imported streams. Owned by its loop. */
 public final class Shadows {
@@ -53,10 +54,15 @@ public final class Shadows {
 
   /** Ends the shadows of a subscription. */
   public void leave(SubscriptionEntry entry) {
+    leave(entry, SubscriptionEntry::end);
+  }
+
+  /** Removes the shadows of a subscription, each after it was ended or disowned. */
+  void leave(SubscriptionEntry entry, Consumer<SubscriptionEntry> end) {
     List<SubscriptionEntry> shadows = byEntry.remove(entry);
     if (shadows != null) {
       for (SubscriptionEntry shadow : shadows) {
-        shadow.end();
+        end.accept(shadow);
         shadow.leave();
         heap.remove(shadow);
       }

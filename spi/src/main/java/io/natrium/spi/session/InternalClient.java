@@ -59,6 +59,15 @@ public interface InternalClient extends AutoCloseable {
   void unsubscribe(Subscription subscription);
 
   /**
+   * Ends a subscription, but still passes the messages that have matched it already; they may
+   * arrive after the call has returned. So each request either reaches the sink or gets "no
+   * responders".
+   */
+  default void drain(Subscription subscription) {
+    unsubscribe(subscription);
+  }
+
+  /**
    * Publishes a request and waits for one answer.
    *
    * @param request its reply subject is replaced

@@ -35,7 +35,10 @@ public interface MessageSink {
     return false;
   }
 
-  /** Name of the stream that keeps the messages, as traces of them show it; empty for none. */
+  /**
+   * Name of the stream that keeps the messages, as traces of them show it; empty for none. A stream
+   * gets a message once, even if it matches several of its inline subscriptions of one client.
+   */
   default String stream() {
     return "";
   }

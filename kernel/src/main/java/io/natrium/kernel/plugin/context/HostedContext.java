@@ -178,7 +178,17 @@ public record HostedContext(
       return ledger.enter(
           Kind.SUBSCRIPTION,
           offer.subject(),
-          () -> target.offer(offer, name -> guarded.apply(name).map(sessions::guard)));
+          () -> {
+            LingeringCode offered = new LingeringCode();
+            Registration made =
+                target.offer(
+                    offer, name -> guarded.apply(name).map(sink -> sessions.guard(sink, offered)));
+            return (Registration)
+                () -> {
+                  made.close();
+                  offered.revoke();
+                };
+          });
     }
 
     /** A plugin that fails to answer for an account must not keep others from learning of it. */

@@ -49,8 +49,10 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
   }
 
   /** A sink of the plugin that is metered, watched and lets go of it in the end. */
-  MessageSink guard(MessageSink sink) {
-    return new Sink(scope, sink);
+  MessageSink guard(MessageSink sink, LingeringCode revoker) {
+    Sink guarded = new Sink(scope, sink);
+    revoker.add(guarded);
+    return guarded;
   }
 
   /** A client whose sinks hold nothing of the plugin once their subscriptions are gone. */
@@ -60,6 +62,7 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
     private final StartScope scope;
     private final Map<Subscription, Sink> sinks =
         Collections.synchronizedMap(new IdentityHashMap<>());
+    private final LingeringCode drained = new LingeringCode();
     private volatile Registration entry;
 
     Client(InternalClient target, StartScope scope) {
@@ -115,6 +118,15 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
     }
 
     @Override
+    public void drain(Subscription subscription) {
+      target.drain(subscription);
+      Sink sink = sinks.remove(subscription);
+      if (sink != null) {
+        drained.add(sink);
+      }
+    }
+
+    @Override
     public CompletionStage<Message> request(Message request, Duration timeout) {
       return target.request(request, timeout);
     }
@@ -143,6 +155,7 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
 
     private void end() {
       target.close();
+      drained.revoke();
       synchronized (sinks) {
         sinks.values().forEach(Sink::revoke);
         sinks.clear();
