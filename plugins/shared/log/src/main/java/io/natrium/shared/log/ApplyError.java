@@ -2,12 +2,8 @@ package io.natrium.shared.log;
 
 import java.io.Serial;
 
-/**
- * A stored record could not be put into effect, so the state in memory no longer matches the log.
- * It is an error and not an exception, so that it passes every handler up to the shard, which
- * stops.
- */
-public final class ApplyError extends Error {
+/** A stored record could not be put into effect. */
+public final class ApplyError extends StoreError {
 
   @Serial private static final long serialVersionUID = 1L;
 
@@ -17,6 +13,6 @@ public final class ApplyError extends Error {
    * @param what names the record
    */
   public ApplyError(String what, RuntimeException cause) {
-    super("cannot apply " + what + ": " + cause, cause);
+    super("apply " + what, cause);
   }
 }

@@ -54,6 +54,8 @@ final class Fsyncs implements DeferredFsync {
       result = Optional.of(e);
     } catch (RuntimeException | LinkageError e) {
       result = Optional.of(new IOException(e)); // such as from the journal of a plugin
+    } catch (Error e) {
+      result = Optional.of(new IOException(timers.owner().stop("fsync", e)));
     }
   }
 

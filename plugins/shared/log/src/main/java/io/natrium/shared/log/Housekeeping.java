@@ -1,13 +1,13 @@
 package io.natrium.shared.log;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
@@ -42,7 +42,7 @@ final class Housekeeping {
   private final Chunks chunks;
   private final Sealer sealer;
   private final RecordLog.Applier applier;
-  private final Executor owner;
+  private final FailStop owner;
   private final ScheduledExecutorService workers;
   private final ArrayDeque<Segment> unused = new ArrayDeque<>();
   private final ArrayDeque<ChunkFile> unusedFiles = new ArrayDeque<>();
@@ -92,7 +92,7 @@ final class Housekeeping {
       Chunks chunks,
       Sealer sealer,
       RecordLog.Applier applier,
-      Executor owner,
+      FailStop owner,
       ScheduledExecutorService workers) {
     this.files = files;
     this.segments = segments;
@@ -295,7 +295,7 @@ final class Housekeeping {
     Sealing sealing = sealer.isBusy() || !mayRetry() ? null : sealer.begin(secret);
     if (sealing != null) {
       run(
-          sealing::run,
+          () -> copy(sealing),
           () -> {
             sealer.sealed();
             move();
@@ -303,6 +303,17 @@ final class Housekeeping {
           () -> Arrays.stream(sealer.failed()).forEach(this::wakeAfter));
     }
     return sealing != null;
+  }
+
+  /** On a worker. Only a failure of the disk is worth another try. */
+  private static void copy(Sealing sealing) throws IOException {
+    try {
+      sealing.run();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    } catch (RuntimeException | Error e) {
+      throw new StoreError("seal", e);
+    }
   }
 
   private void move() {
@@ -342,6 +353,8 @@ final class Housekeeping {
               failure = e;
             } catch (RuntimeException | LinkageError e) {
               failure = new IOException(e); // such as from the journal of a plugin
+            } catch (Error e) {
+              failure = new IOException(owner.stop("tidy the store", e));
             } finally {
               work.unlock();
             }

@@ -93,16 +93,15 @@ public final class JournalLog implements RecordLog {
   private final JournalWriter writer;
   private final BatchPool pool = new BatchPool();
   private final Fsyncs fsync;
+  private final Runnable commitOpen = this::commitOpen;
 
   private final RecordEncoder encoder;
-  private final RecordDecoder decoder;
 
   private Applier applier;
   private Maintenance maintenance;
   private Checkpoints checkpoints;
   private SegmentReads segmentReads;
-  private ChunkReads chunkReads;
-  private BlockCache cache;
+  private RecordReads reads;
   private StoredBatches stored;
 
   /** What was added since the last batch was written. */
@@ -167,7 +166,6 @@ public final class JournalLog implements RecordLog {
     fsync = new Fsyncs(files, timers, this::forced);
     chunks = new Chunks(files.keys());
     encoder = new RecordEncoder(files.keys());
-    decoder = new RecordDecoder(files.keys());
     writer = new JournalWriter(files, segments);
   }
 
@@ -185,10 +183,10 @@ public final class JournalLog implements RecordLog {
     files.directory().keepSecret(secret);
     files.directory().keep(settings.encryption());
     open = new BatchGroup(pool, RecordFormat.key(secret));
-    cache = new BlockCache(resources.cacheSize());
+    BlockCache cache = new BlockCache(resources.cacheSize());
     Loads loads = new Loads(timers, resources.readers(), resources.cacheSize());
     segmentReads = new SegmentReads(files, segments, cache, loads, secret);
-    chunkReads = new ChunkReads(files, chunks, cache, loads);
+    reads = new RecordReads(files, segmentReads, chunks, cache, loads);
     ChunkIndexes indexes =
         new ChunkIndexes(files, chunks, cache, loads, applier.keptHeaders(), checkpoints::ask);
     writer.begin(secret, recovery.highest(), recovery.last());
@@ -262,11 +260,15 @@ public final class JournalLog implements RecordLog {
 
   @Override
   public void add(Record record) {
-    if (checkpoints.state() != null) {
-      checkpoints.state().add(encoder.encode(record));
-    } else {
-      stored.added(open.add(record, encoder.encode(record)));
-      hasArchives |= record.type() == RecordType.ARCHIVE;
+    try {
+      if (checkpoints.state() != null) {
+        checkpoints.state().add(encoder.encode(record));
+      } else {
+        stored.added(open.add(record, encoder.encode(record)));
+        hasArchives |= record.type() == RecordType.ARCHIVE;
+      }
+    } catch (RuntimeException | Error e) {
+      throw timers.owner().stop("add a record", e);
     }
   }
 
@@ -282,6 +284,10 @@ public final class JournalLog implements RecordLog {
 
   @Override
   public void commit() {
+    timers.owner().run("commit", commitOpen);
+  }
+
+  private void commitOpen() {
     isWanted = open.count() > 0;
     proceedIfIdle();
   }
@@ -358,7 +364,7 @@ public final class JournalLog implements RecordLog {
   }
 
   private void writeCheckpoint() {
-    checkpoints.write(open);
+    timers.owner().run("write a checkpoint", () -> checkpoints.write(open));
     if (!isWanted || settings.syncMillis() != 0) {
       force();
     }
@@ -482,26 +488,22 @@ public final class JournalLog implements RecordLog {
 
   @Override
   public void read(long position, Record into) throws IOException {
-    if (Position.isInChunk(position)) {
-      chunkReads.read(position, into);
-    } else {
-      segmentReads.read(position, into);
-      decoder.decode(into, true);
-    }
+    reads.read(position, into);
   }
 
   @Override
   public boolean load(long position, Runnable whenLoaded) {
-    return Position.isInChunk(position)
-        ? chunkReads.load(position, whenLoaded)
-        : segmentReads.load(position, whenLoaded);
+    return reads.load(position, whenLoaded);
   }
 
   @Override
   public boolean isCached(long position) {
-    return Position.isInChunk(position)
-        ? chunkReads.isCached(position)
-        : segmentReads.isCached(position);
+    return reads.isCached(position);
+  }
+
+  @Override
+  public long oldestLoad() {
+    return reads.oldestLoad();
   }
 
   @Override
@@ -526,19 +528,7 @@ public final class JournalLog implements RecordLog {
 
   @Override
   public byte[] copyPayload(long position) throws IOException {
-    byte[] lent = cache.exchangeCopy(new byte[0]);
-    try {
-      Record record = new Record();
-      if (Position.isInChunk(position)) {
-        chunkReads.read(position, record);
-      } else {
-        segmentReads.read(position, record);
-        new RecordDecoder(files.keys()).decode(record, true);
-      }
-      return record.message().payload();
-    } finally {
-      cache.exchangeCopy(lent);
-    }
+    return reads.copyPayload(position);
   }
 
   @Override
@@ -573,7 +563,8 @@ public final class JournalLog implements RecordLog {
     try (files) {
       if (isRecovered) { // else a checkpoint would keep half of the state
         maintenance.close();
-        commit();
+        timers.owner().check();
+        commitOpen();
         while (isForcing || writer.durable() != writer.last() && writer.failure() == null) {
           if (!isForcing) {
             force();

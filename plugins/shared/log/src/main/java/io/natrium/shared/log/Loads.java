@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -29,7 +30,7 @@ final class Loads {
 
   private record Failure(IOException cause, long time) {}
 
-  private record Load(List<Key> keys, long bytes, Read read, List<Runnable> waiting) {}
+  private record Load(long number, List<Key> keys, long bytes, Read read, List<Runnable> waiting) {}
 
   private final Timers timers;
   private final Executor readers;
@@ -37,10 +38,11 @@ final class Loads {
   /** What is loaded at once must not evict itself before it is read. */
   private final long maxBytesInFlight;
 
-  private final Map<Key, Load> loads = new HashMap<>();
+  private final Map<Key, Load> loads = new LinkedHashMap<>();
   private final Map<Key, Failure> failures = new HashMap<>();
   private final ArrayDeque<Load> queued = new ArrayDeque<>();
   private long bytesInFlight;
+  private long begun;
 
   Loads(Timers timers, Executor readers, long cacheSize) {
     this.timers = timers;
@@ -61,14 +63,23 @@ final class Loads {
       return true;
     }
     if (!loads.containsKey(key)) {
-      add(new Load(List.of(key), bytes, read, new ArrayList<>(1)));
+      add(new Load(++begun, List.of(key), bytes, read, new ArrayList<>(1)));
     }
     loads.get(key).waiting().add(whenLoaded);
     return false;
   }
 
   void retryLater(Runnable task) {
-    timers.later(RETRY_MILLIS, task);
+    timers.later(RETRY_MILLIS, () -> timers.callBack(task));
+  }
+
+  /** See {@link RecordLog#oldestLoad}. */
+  long oldest() {
+    return loads.values().stream()
+        .filter(load -> !load.waiting().isEmpty())
+        .mapToLong(Load::number)
+        .findFirst()
+        .orElse(0);
   }
 
   boolean isLoading(Object source, int part) {
@@ -79,7 +90,7 @@ final class Loads {
   void readAhead(Object source, int from, int to, long bytes, Read read) {
     if (from < to && queued.isEmpty() && bytesInFlight + bytes <= maxBytesInFlight) {
       List<Key> keys = IntStream.range(from, to).mapToObj(part -> new Key(source, part)).toList();
-      add(new Load(keys, bytes, read, new ArrayList<>(1)));
+      add(new Load(++begun, keys, bytes, read, new ArrayList<>(1)));
     }
   }
 
@@ -124,8 +135,8 @@ final class Loads {
       result = load.read().run();
     } catch (IOException e) {
       result = () -> fail(load, e);
-    } catch (RuntimeException | LinkageError e) {
-      result = () -> fail(load, new IOException(e)); // such as from the journal of a plugin
+    } catch (RuntimeException | Error e) {
+      result = () -> fail(load, new IOException(e)); // a read changes nothing, so only it fails
     }
     Runnable install = result;
     timers.soon(() -> end(load, install));
@@ -143,6 +154,6 @@ final class Loads {
     bytesInFlight -= load.bytes();
     install.run();
     start();
-    load.waiting().forEach(timers::soon); // each apart, so that one that fails strands no other
+    load.waiting().forEach(timers::callBack); // each apart, so that one that fails strands no other
   }
 }

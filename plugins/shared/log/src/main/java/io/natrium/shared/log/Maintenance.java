@@ -177,7 +177,7 @@ final class Maintenance {
   /** See {@link RecordLog#whenDurable}; true if the task waits for an fsync. */
   boolean whenDurable(Runnable task) {
     if (writer.durable() >= writer.last()) {
-      timers.soon(task);
+      timers.callBack(task);
       return false;
     }
     awaitingSync.add(Map.entry(writer.last(), task));
@@ -196,7 +196,7 @@ final class Maintenance {
   /** Says that an fsync has ended. */
   void synced() {
     while (!awaitingSync.isEmpty() && awaitingSync.element().getKey() <= writer.durable()) {
-      timers.soon(awaitingSync.remove().getValue());
+      timers.callBack(awaitingSync.remove().getValue());
     }
     if (checkpoints.forced()) {
       reviewSoon();

@@ -165,6 +165,8 @@ public final class MemoryLog implements RecordLog {
       isWanted = false;
       emptySparse();
       free.recycle();
+    } catch (RuntimeException e) {
+      throw new StoreError("commit", e);
     } finally {
       isApplying = false;
     }

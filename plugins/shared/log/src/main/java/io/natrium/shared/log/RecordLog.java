@@ -251,4 +251,9 @@ public interface RecordLog extends AutoCloseable {
   /** Commits, waits until it is stored, and ends. Idempotent. */
   @Override
   void close() throws IOException;
+
+  /** The number of the oldest load that somebody waits for, 0 if there is none. */
+  default long oldestLoad() {
+    return 0;
+  }
 }

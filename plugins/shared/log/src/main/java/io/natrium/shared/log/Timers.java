@@ -8,30 +8,41 @@ import java.util.concurrent.TimeUnit;
 final class Timers {
 
   private final Executor owner;
+  private final FailStop failStop;
   private final ScheduledExecutorService workers;
   private volatile boolean isClosed;
 
   Timers(Executor owner, ScheduledExecutorService workers) {
     this.owner = owner;
+    failStop = new FailStop(owner);
     this.workers = workers;
   }
 
-  Executor owner() {
-    return owner;
+  /** Runs tasks of the log, also after it is closed. */
+  FailStop owner() {
+    return failStop;
   }
 
   ScheduledExecutorService workers() {
     return workers;
   }
 
-  /** Runs a task once the owner has ended what it is doing. */
+  /** Runs a task of the log once the owner has ended what it is doing. */
   void soon(Runnable task) {
-    owner.execute(
-        () -> {
-          if (!isClosed) {
-            task.run();
-          }
-        });
+    failStop.execute(unlessClosed(task));
+  }
+
+  /** Likewise for a callback of a user of the log, whose failure does not stop the log. */
+  void callBack(Runnable callback) {
+    owner.execute(unlessClosed(callback));
+  }
+
+  private Runnable unlessClosed(Runnable task) {
+    return () -> {
+      if (!isClosed) {
+        task.run();
+      }
+    };
   }
 
   void later(long millis, Runnable task) {

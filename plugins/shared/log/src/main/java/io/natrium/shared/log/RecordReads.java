@@ -1,0 +1,65 @@
+package io.natrium.shared.log;
+
+import java.io.IOException;
+
+/** Reads a record by its position, from a segment or from a chunk. Owner: the log's thread. */
+final class RecordReads {
+
+  private final StoreFiles files;
+  private final SegmentReads segmentReads;
+  private final ChunkReads chunkReads;
+  private final BlockCache cache;
+  private final Loads loads;
+  private final RecordDecoder decoder;
+
+  RecordReads(
+      StoreFiles files, SegmentReads segmentReads, Chunks chunks, BlockCache cache, Loads loads) {
+    this.files = files;
+    this.segmentReads = segmentReads;
+    this.cache = cache;
+    this.loads = loads;
+    chunkReads = new ChunkReads(files, chunks, cache, loads);
+    decoder = new RecordDecoder(files.keys());
+  }
+
+  long oldestLoad() {
+    return loads.oldest();
+  }
+
+  void read(long position, Record into) throws IOException {
+    if (Position.isInChunk(position)) {
+      chunkReads.read(position, into);
+    } else {
+      segmentReads.read(position, into);
+      decoder.decode(into, true);
+    }
+  }
+
+  boolean load(long position, Runnable whenLoaded) {
+    return Position.isInChunk(position)
+        ? chunkReads.load(position, whenLoaded)
+        : segmentReads.load(position, whenLoaded);
+  }
+
+  boolean isCached(long position) {
+    return Position.isInChunk(position)
+        ? chunkReads.isCached(position)
+        : segmentReads.isCached(position);
+  }
+
+  byte[] copyPayload(long position) throws IOException {
+    byte[] lent = cache.exchangeCopy(new byte[0]);
+    try {
+      Record record = new Record();
+      if (Position.isInChunk(position)) {
+        chunkReads.read(position, record);
+      } else {
+        segmentReads.read(position, record);
+        new RecordDecoder(files.keys()).decode(record, true);
+      }
+      return record.message().payload();
+    } finally {
+      cache.exchangeCopy(lent);
+    }
+  }
+}
