@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
-import java.util.stream.LongStream;
 
 /**
  * Removes the messages of a stream that are too old, by the age that the stream allows or by a time
@@ -146,10 +145,11 @@ public final class Expiry {
       return NEVER; // again when those that are ending are gone, or the load has ended
     }
     ids.forgetBefore(window > 0 ? now - window : NEVER);
-    LongStream.Builder expired = LongStream.builder();
+    // A message may be due twice. Counted twice, it would let a marker remove live messages.
+    Set<Long> expired = new HashSet<>();
     leaving.clear();
     boolean isMore = expireByTime(now, expired) | expireByAge(now, expired);
-    ending = expired.build().sorted().toArray();
+    ending = expired.stream().mapToLong(Long::longValue).sorted().toArray();
     if (ending.length > 0) {
       removal.begin();
       for (long sequence : ending) {
@@ -170,13 +170,13 @@ public final class Expiry {
   }
 
   /** Those that say when. */
-  private boolean expireByTime(long now, LongStream.Builder expired) {
+  private boolean expireByTime(long now, Set<Long> expired) {
     int left = EXPIRED_AT_ONCE;
     while (dueByTtl() <= now && left > 0 && !loader.isWaiting()) {
       long sequence = expiries.poll();
       if (!isResident(sequence)) {
         expiries.add(sequence, now);
-      } else if (messages.find(sequence, entry)) {
+      } else if (!expired.contains(sequence) && messages.find(sequence, entry)) {
         if (leave(sequence, entry.subject, now)) {
           expired.add(sequence);
         } else {
@@ -188,12 +188,12 @@ public final class Expiry {
     return left == 0;
   }
 
-  private boolean expireByAge(long now, LongStream.Builder expired) {
+  private boolean expireByAge(long now, Set<Long> expired) {
     int left = EXPIRED_AT_ONCE;
     aged = Math.max(aged, messages.firstSequence());
     while (maxAge > 0 && left > 0 && findOlder(now - maxAge)) {
       long sequence = entry.sequence;
-      if (!config.allowMsgTtl() || !lasting.contains(sequence)) {
+      if (!config.allowMsgTtl() || !(lasting.contains(sequence) || expired.contains(sequence))) {
         if (!leave(sequence, entry.subject, now)) {
           retryAt = retryTime(now);
           break;
