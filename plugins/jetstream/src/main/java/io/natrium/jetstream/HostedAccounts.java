@@ -14,6 +14,7 @@ import io.natrium.jetstream.host.StreamHost;
 import io.natrium.jetstream.options.EntitledAccounts;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Sessions;
 import java.util.Optional;
@@ -35,7 +36,12 @@ record HostedAccounts(
   @Override
   public Optional<JetStreamAccount> served(String account) {
     return limits(account)
-        .map(limits -> new JetStreamAccount(streams(account), consumers(account), limits));
+        .map(
+            limits ->
+                new JetStreamAccount(
+                    streams(account).as(Access.CLIENT),
+                    consumers(account).as(Access.CLIENT),
+                    limits));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.account.ReadLimit;
@@ -92,8 +93,7 @@ final class ApiAccounts implements ToLongFunction<Storage> {
 
   /** Bytes that streams of a kind may take in one account. */
   static long reserved(JetStreamAccount account, Storage storage) {
-    return account.streams().names().stream()
-        .flatMap(name -> account.streams().config(name).stream())
+    return account.streams().as(Access.SERVER).configs().stream()
         .filter(config -> config.storage() == storage)
         .mapToLong(ArchivePolicy::reservedBytes)
         .filter(bytes -> bytes > 0)

@@ -17,6 +17,7 @@ import io.natrium.jetstream.config.StreamRules;
 import io.natrium.jetstream.consumer.ConsumerSnapshot;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.subject.Subjects;
 import java.time.Instant;
@@ -26,7 +27,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -41,6 +41,7 @@ final class BackupEndpoints {
   private final StreamInfoJson json;
   private final Function<ApiCall, StreamRules> rules;
   private final BackupWorkers workers;
+  private final RestoredStreams restores;
 
   /** Bytes of backups that may wait to be restored. */
   private final Semaphore room =
@@ -51,6 +52,7 @@ final class BackupEndpoints {
     this.json = json;
     this.rules = rules;
     this.workers = workers;
+    restores = new RestoredStreams(workers.threads());
   }
 
   List<Endpoint> all() {
@@ -163,28 +165,32 @@ final class BackupEndpoints {
 
   private CompletionStage<Consumer<JsonOut>> restore(ApiCall call) {
     StreamConfig wanted = wanted(call);
-    AccountStreams streams = call.served().streams();
-    ErrorCode.STREAM_NAME_EXISTS_RESTORE_FAILED.when(streams.config(call.stream()).isPresent());
+    RestoredStreams.requireFreeName(call);
     StreamConfig config =
         rules.apply(call).restore(wanted.toBuilder().sealed(false).build(), false);
     ConsumerRules consumers =
         new ConsumerRules(call.options().limits(), call.served().limits(), config);
     StreamRestore restore =
         new StreamRestore(
-            streams, call.served().consumers(), config, consumers::restore, bounds(call, config));
+            RestoredStreams.streams(call),
+            call.served().consumers().as(Access.SERVER),
+            config,
+            consumers::restore,
+            bounds(call, config));
     String subject = "$JS.SNAPSHOT.RESTORE." + call.stream() + '.' + id();
     RestoreSession session = new RestoreSession(call.account().client(), subject, room, restore);
     StreamConfig restored = config.toBuilder().sealed(wanted.sealed()).build();
     Instant start = Instant.now();
     tell(call, "restore_create", out -> {});
+    CompletableFuture<StreamInfo> created = restores.create(call, config);
     workers
         .threads()
         .execute(
             () ->
                 session.run(
-                    () -> begin(call, config),
-                    () -> undo(call),
-                    () -> end(call, restored),
+                    created::join,
+                    () -> restores.discard(call),
+                    () -> restores.open(call, restored, rules.apply(call)),
                     (info, problem) -> {
                       tell(
                           call,
@@ -192,7 +198,7 @@ final class BackupEndpoints {
                           out -> since(start, out).name("bytes").value(session.received()));
                       return answer(call, info, problem);
                     }));
-    return CompletableFuture.completedStage(out -> out.name("deliver_subject").value(subject));
+    return created.thenApply(info -> out -> out.name("deliver_subject").value(subject));
   }
 
   private StreamRestore.Bounds bounds(ApiCall call, StreamConfig config) {
@@ -211,44 +217,6 @@ final class BackupEndpoints {
   /** The lower of two limits, of which only positive ones count. */
   private static long least(long one, long other) {
     return Math.min(one > 0 ? one : Long.MAX_VALUE, other > 0 ? other : Long.MAX_VALUE);
-  }
-
-  /** Deletes the stream, unless another one has its name by now. */
-  private static void undo(ApiCall call) {
-    AccountStreams streams = call.served().streams();
-    if (streams.config(call.stream()).filter(StreamConfig::isRestoring).isPresent()) {
-      streams
-          .delete(call.stream())
-          .toCompletableFuture()
-          .orTimeout(10, TimeUnit.SECONDS)
-          .exceptionally(gone -> null)
-          .join();
-    }
-  }
-
-  /** Creates the stream so that nobody publishes to it yet, and what it has stays as it is. */
-  private static void begin(ApiCall call, StreamConfig config) {
-
-    AccountStreams streams = call.served().streams();
-    call.inTurn(
-            () -> {
-              // Others may have come since the request, and their stream must not be touched.
-              ErrorCode.STREAM_NAME_EXISTS_RESTORE_FAILED.when(
-                  streams.config(call.stream()).isPresent());
-              return streams.create(config.closed());
-            })
-        .toCompletableFuture()
-        .join();
-  }
-
-  private StreamInfo end(ApiCall call, StreamConfig config) {
-    return call.inTurn(
-            () -> {
-              rules.apply(call).requireFree(config); // others may have come meanwhile
-              return call.served().streams().update(config);
-            })
-        .toCompletableFuture()
-        .join();
   }
 
   /** The answer to the last chunk. */

@@ -1,7 +1,6 @@
 package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.jetstream.stream.AccountStreams.Get;
 import io.natrium.shared.log.Record;
@@ -30,9 +29,7 @@ final class MessageEndpoints {
     record Request(long sequence, boolean keepData) {}
     Request request =
         call.read(fields -> new Request(fields.unsigned("seq"), fields.flag("no_erase")));
-    StreamConfig config = StreamEndpoints.config(call);
-    ErrorCode.STREAM_SEALED.when(config.sealed());
-    ErrorCode.MESSAGE_DELETE_FAILED.when(config.denyDelete(), "message delete not permitted");
+    StreamEndpoints.config(call).requireMessageDeletable();
     return call.served()
         .streams()
         .deleteMessage(call.stream(), request.sequence(), !request.keepData())

@@ -15,6 +15,7 @@ import io.natrium.jetstream.index.SubjectPage;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
@@ -85,7 +86,10 @@ final class StreamEndpoints {
   /** What the account of a request may have. */
   StreamRules rules(ApiCall call) {
     return new StreamRules(
-        call.options().limits(), call.served().limits(), call.served().streams(), reserved);
+        call.options().limits(),
+        call.served().limits(),
+        call.served().streams().as(Access.SERVER),
+        reserved);
   }
 
   private CompletionStage<Consumer<JsonOut>> create(ApiCall call) {
@@ -111,6 +115,7 @@ final class StreamEndpoints {
     AccountStreams streams = call.served().streams();
     return call.inTurn(
             () -> {
+              ErrorCode.STREAM_NOT_FOUND.when(isBeingRestored(call));
               StreamConfig changed =
                   rules(call).update(call.stream(), wanted.config(), wanted.pedantic());
               ConsumerLimits limits = changed.consumerLimits();
@@ -124,6 +129,12 @@ final class StreamEndpoints {
               tell(call.advisories(), "UPDATED", "modify", call.stream());
               return out -> json.write(info, out);
             });
+  }
+
+  private static boolean isBeingRestored(ApiCall call) {
+    AccountStreams streams = call.served().streams();
+    return streams.config(call.stream()).isEmpty()
+        && streams.as(Access.SERVER).config(call.stream()).isPresent();
   }
 
   private static CompletionStage<Consumer<JsonOut>> delete(ApiCall call) {
@@ -158,9 +169,7 @@ final class StreamEndpoints {
                 new AccountStreams.Purge(
                     fields.text("filter"), fields.unsigned("seq"), fields.unsigned("keep")));
     ErrorCode.BAD_REQUEST.when(purge.before() > 0 && purge.keep() > 0);
-    StreamConfig config = config(call);
-    ErrorCode.STREAM_SEALED.when(config.sealed());
-    ErrorCode.STREAM_PURGE_FAILED.when(config.denyPurge(), "stream purge not permitted");
+    config(call).requirePurgeable();
     return call.served()
         .streams()
         .purge(call.stream(), purge)

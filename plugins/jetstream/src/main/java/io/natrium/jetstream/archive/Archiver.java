@@ -110,7 +110,7 @@ final class Archiver implements Upkeep {
     long last = stream.messages().lastSequence();
     later(last == seen ? IDLE_MILLIS : BUSY_MILLIS, this::tick);
     seen = last;
-    if (!lacksKey && !stream.isEnding()) {
+    if (!lacksKey && !stream.lifecycle().isEnding()) {
       sweeps.proceed();
       uploads.proceed();
     }
@@ -153,7 +153,7 @@ final class Archiver implements Upkeep {
    *     then written twice, or one flipped bit before the next checkpoint would take their messages
    */
   void commit(LongFunction<Record> record, boolean leadsToDeletion, Runnable then) {
-    if (isRejected || stream.isEnding() || !stream.decides()) {
+    if (isRejected || !stream.decides()) {
       onFailure.run();
       return;
     }

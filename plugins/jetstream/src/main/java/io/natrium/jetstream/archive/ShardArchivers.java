@@ -80,7 +80,9 @@ final class ShardArchivers implements StreamTable.Listener {
   @Override
   public void removed(Stream stream) {
     end(stream);
-    if (stream.isEnding() && stream.config().isRestoring() && stream.replica() == null) {
+    if (stream.lifecycle().isEnding()
+        && stream.config().isRestoring()
+        && stream.replica() == null) {
       server.dispose(shard, stream); // a start deletes half a restore without a request
     }
     next.removed(stream);

@@ -1,7 +1,7 @@
 package io.natrium.jetstream.backup;
 
 import java.nio.file.Path;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * What backups and restores work with. Thread: any.
@@ -9,4 +9,4 @@ import java.util.concurrent.ExecutorService;
  * @param threads run them, and may block
  * @param folder has the temporary files of restores
  */
-public record BackupWorkers(ExecutorService threads, Path folder) {}
+public record BackupWorkers(ScheduledExecutorService threads, Path folder) {}

@@ -116,11 +116,25 @@ final class ChunkInput extends InputStream {
   }
 
   /** Answers the chunk that was read last. */
-  void answer(byte[] body) {
+  private void answer(byte[] body) {
     if (chunk != null && chunk.replyLength() > 0) {
       client.publish(Message.of(chunk.reply(), null, null, body));
     }
     chunk = null;
+  }
+
+  /** Ends, and gives the result to the chunk that was read last and to all that wait. */
+  void finish(byte[] result) {
+    isOver = true;
+    try {
+      do {
+        answer(result);
+        chunk = chunks.poll();
+        room.release(chunk == null ? 0 : size(chunk));
+      } while (chunk != null);
+    } finally {
+      close();
+    }
   }
 
   @Override

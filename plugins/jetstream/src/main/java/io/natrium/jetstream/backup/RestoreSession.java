@@ -33,7 +33,7 @@ public final class RestoreSession {
   /**
    * Restores. Blocks.
    *
-   * @param begin creates the stream
+   * @param begin waits until the stream is created
    * @param undo deletes it again if it cannot be restored
    * @param end opens it to publishers
    * @param answer makes what the client is told: one of its parameters is null
@@ -49,11 +49,10 @@ public final class RestoreSession {
       result = answer.apply(store(undo, end), null);
     } catch (CompletionException e) {
       result = answer.apply(null, e.getCause());
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       result = answer.apply(null, e);
     }
-    chunks.answer(result);
-    chunks.close();
+    chunks.finish(result);
   }
 
   private StreamInfo store(Runnable undo, Supplier<StreamInfo> end) throws IOException {

@@ -108,7 +108,7 @@ public final class StreamBackup {
     } catch (IOException e) {
       chunks.fail("408 " + e.getMessage());
       return e.getMessage();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       String why =
           String.valueOf((e instanceof CompletionException ? e.getCause() : e).getMessage());
       chunks.fail("500 " + why);

@@ -9,6 +9,7 @@ import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.CopyingStream;
+import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import java.util.Base64;
@@ -28,7 +29,8 @@ import java.util.function.Function;
  * configurations of the whole cluster, and reads and writes the replicas of this server. Only a
  * restore creates, updates and deletes by this way. Thread: any.
  */
-record ClusterStreams(String account, Node node, Decisions decisions, StreamLeaders leaders)
+record ClusterStreams(
+    String account, Node node, Decisions decisions, StreamLeaders leaders, Access access)
     implements AccountStreams {
 
   private static final String PUBLISH = "publish";
@@ -54,17 +56,30 @@ record ClusterStreams(String account, Node node, Decisions decisions, StreamLead
   }
 
   private AccountStreams local() {
-    return node.local().streams(account);
+    return node.local().streams(account).as(access);
+  }
+
+  @Override
+  public AccountStreams as(Access other) {
+    return new ClusterStreams(account, node, decisions, leaders, other);
+  }
+
+  private boolean exists(Assignment stream) {
+    return access == Access.SERVER || !node.isBeingRestored(stream);
   }
 
   @Override
   public List<String> names() {
-    return node.state().streams(account).stream().map(stream -> stream.id().name()).toList();
+    return node.state().streams(account).stream()
+        .filter(this::exists)
+        .map(stream -> stream.id().name())
+        .toList();
   }
 
   @Override
   public Optional<StreamConfig> config(String name) {
     return node.state().stream(new StreamId(account, name))
+        .filter(this::exists)
         .map(Assignment::config)
         .or(() -> local().config(name));
   }
@@ -99,8 +114,10 @@ record ClusterStreams(String account, Node node, Decisions decisions, StreamLead
 
   @Override
   public CompletionStage<Void> delete(String name) {
+    Map<String, Object> arguments = new StreamId(account, name).fields();
+    arguments.put("peer", node.self());
     return decisions
-        .ask(Decision.DELETE, new StreamId(account, name).fields(), Deadline.ofRequest())
+        .ask(Decision.DELETE, arguments, Deadline.ofRequest())
         .thenAccept(changed -> {});
   }
 
@@ -111,7 +128,7 @@ record ClusterStreams(String account, Node node, Decisions decisions, StreamLead
     if (node.leads(id)) {
       return local().publish(name, message);
     }
-    if (node.state().stream(id).isEmpty()) {
+    if (node.state().stream(id).filter(this::exists).isEmpty()) {
       return false;
     }
     Base64.Encoder base64 = Base64.getEncoder();

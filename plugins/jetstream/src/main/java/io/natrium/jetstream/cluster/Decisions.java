@@ -16,6 +16,9 @@ import java.util.function.BooleanSupplier;
 /** Takes a {@link Decision} to the meta leader, and commits it there. Owner: the control thread. */
 final class Decisions {
 
+  /** Marks the deletion that a client asks for. Older releases mark none, and ignore it. */
+  static final String OF_CLIENT = "of_client";
+
   private static final String REVISION = "revision";
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -69,8 +72,12 @@ final class Decisions {
     String peer = arguments.text("peer");
     return switch (decision) {
       case CREATE -> streams.create(id, arguments).map(change::put).orElse(change);
-      case UPDATE -> change.put(streams.update(supported(id), arguments));
-      case DELETE -> change.delete(node.state().require(id).id());
+      case UPDATE ->
+          change.put(
+              streams.update(
+                  peer.isEmpty() ? supported(id) : node.state().require(id).requireSupported(),
+                  arguments));
+      case DELETE -> delete(id, arguments, change);
       case RESTORE -> change.put(streams.restore(id, arguments));
       case ADOPT -> change.put(streams.adopt(id, arguments));
       case RENEW -> unchanged(id, arguments).map(streams::renew).map(change::put).orElse(change);
@@ -94,8 +101,17 @@ final class Decisions {
     };
   }
 
+  /** A server that names itself deletes only what is left of its own restore. */
+  private MetaChange delete(StreamId id, JsonObject arguments, MetaChange change) {
+    Assignment stream =
+        arguments.flag(OF_CLIENT) ? node.requireVisible(id) : node.state().require(id);
+    return !arguments.has("peer") || stream.isRestoredBy(arguments.text("peer"))
+        ? change.delete(id)
+        : change;
+  }
+
   private Assignment supported(StreamId id) {
-    return node.state().require(id).requireSupported();
+    return node.requireVisible(id).requireSupported();
   }
 
   private Optional<Assignment> unchanged(StreamId id, JsonObject arguments) {

@@ -21,6 +21,7 @@ import io.natrium.jetstream.peer.PeerCalls;
 import io.natrium.jetstream.peer.Peers;
 import io.natrium.jetstream.replica.Replicas;
 import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.spi.Registration;
@@ -251,7 +252,9 @@ public final class JetStreamCluster {
    */
   public CompletionStage<?> delete(StreamId id) {
     List<String> peers = node.state().stream(id).map(Assignment::peers).orElse(List.of());
-    return ask(Decision.DELETE, id.fields(), Deadline.ofRequest())
+    Map<String, Object> request = id.fields();
+    request.put(Decisions.OF_CLIENT, true);
+    return ask(Decision.DELETE, request, Deadline.ofRequest())
         .thenComposeAsync(
             changed -> {
               Map<String, Object> arguments = id.fields();
@@ -306,7 +309,7 @@ public final class JetStreamCluster {
 
   /** The streams of an account with the configurations of the whole cluster. */
   public AccountStreams streams(String account) {
-    return new ClusterStreams(account, node, decisions, leaders);
+    return new ClusterStreams(account, node, decisions, leaders, Access.CLIENT);
   }
 
   /** The consumers that an account has on this server. */

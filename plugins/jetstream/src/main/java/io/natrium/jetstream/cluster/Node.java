@@ -1,5 +1,6 @@
 package io.natrium.jetstream.cluster;
 
+import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.meta.Assignment;
@@ -77,6 +78,23 @@ record Node(
   /** Whether the replica here has yet to get its state, from its group or from the meta group. */
   boolean isBlank(Assignment stream) {
     return !stream.config().isRestoring() && isClosed(stream.id());
+  }
+
+  /**
+   * Whether a stream is hidden from clients. If the server that restored it is offline, it shows as
+   * an offline stream, so that its name can be freed.
+   */
+  boolean isBeingRestored(Assignment stream) {
+    return stream.isSupported()
+        && stream.config().isRestoring()
+        && stream.peers().stream().anyMatch(peers::isOnline);
+  }
+
+  /** The assignment of a stream that clients find. */
+  Assignment requireVisible(StreamId id) {
+    Assignment stream = state().require(id);
+    ErrorCode.STREAM_NOT_FOUND.when(isBeingRestored(stream));
+    return stream;
   }
 
   /** The {@code server_name} of a peer. */

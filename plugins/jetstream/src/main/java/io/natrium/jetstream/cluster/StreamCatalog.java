@@ -19,7 +19,7 @@ public final class StreamCatalog {
 
   /** Also those without a replica here. */
   public List<Assignment> all() {
-    return node.state().streams();
+    return node.state().streams().stream().filter(stream -> !node.isBeingRestored(stream)).toList();
   }
 
   /**

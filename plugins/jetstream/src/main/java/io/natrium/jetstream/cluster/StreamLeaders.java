@@ -99,7 +99,7 @@ public final class StreamLeaders {
   public CompletionStage<JsonObject> call(
       StreamId id, String service, Map<String, Object> arguments, Need need, Deadline deadline) {
     CompletionStage<Void> known =
-        node.state().stream(id).isPresent()
+        node.state().stream(id).filter(stream -> !node.isBeingRestored(stream)).isPresent()
             ? CompletableFuture.completedStage(null)
             : node.meta().sync(deadline);
     return known
@@ -109,7 +109,7 @@ public final class StreamLeaders {
                     .repeat(
                         () ->
                             attempt(
-                                node.state().require(id).requireSupported(),
+                                node.requireVisible(id).requireSupported(),
                                 service,
                                 new HashMap<>(arguments),
                                 need,

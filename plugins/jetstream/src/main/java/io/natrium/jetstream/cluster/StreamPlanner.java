@@ -132,7 +132,9 @@ final class StreamPlanner {
     StreamConfig old = stream.config();
     ErrorCode.STREAM_OFFLINE.when(stream.peers().stream().noneMatch(node.peers()::isOnline));
     StreamConfig config = config(arguments);
-    if (old.isRestoring() && arguments.has("peer")) {
+    if (arguments.has("peer")) {
+      ErrorCode.STREAM_NAME_EXISTS_RESTORE_FAILED.when(
+          !stream.isRestoredBy(arguments.text("peer")));
       rules(id).requireFree(config); // the server that restores has checked the rest
     } else {
       config = rules(id).update(id.name(), config, arguments.flag("pedantic"));

@@ -94,7 +94,7 @@ public final class Buckets {
           () -> {
             try {
               result.complete(task.call());
-            } catch (Exception | LinkageError | OutOfMemoryError e) {
+            } catch (Exception | Error e) {
               result.completeExceptionally(e);
             }
           });

@@ -120,6 +120,18 @@ public record StreamConfig(
     return retention == Retention.INTEREST && !isRestoring();
   }
 
+  /** Rejects a purge that the configuration forbids. */
+  public void requirePurgeable() {
+    ErrorCode.STREAM_SEALED.when(sealed);
+    ErrorCode.STREAM_PURGE_FAILED.when(denyPurge, "stream purge not permitted");
+  }
+
+  /** Rejects the deletion of a message likewise. */
+  public void requireMessageDeletable() {
+    ErrorCode.STREAM_SEALED.when(sealed);
+    ErrorCode.MESSAGE_DELETE_FAILED.when(denyDelete, "message delete not permitted");
+  }
+
   /** Begins a configuration with the defaults of the API. */
   public static Builder builder() {
     return new Builder();

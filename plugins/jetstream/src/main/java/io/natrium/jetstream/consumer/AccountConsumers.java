@@ -2,6 +2,7 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.DurableConsumer;
+import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -115,4 +116,7 @@ public interface AccountConsumers {
    * @param sequence the message to go on with, 0 for the first that is not acknowledged
    */
   CompletionStage<Reset> reset(String stream, String name, long sequence);
+
+  /** The consumers of the streams that somebody else finds. */
+  AccountConsumers as(Access access);
 }

@@ -3,6 +3,7 @@ package io.natrium.jetstream.consumer;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 
 /** What a client says about a message that it got. */
@@ -30,7 +31,10 @@ enum Acknowledgement {
     int at = message.payloadOffset();
     int length = message.payloadLength();
     if (length == 0) {
-      return ACK;
+      // A stream that turns a dead letter away answers on this subject, with a status alone.
+      return message.headerLength() > 0 && HeaderBlock.of(message).startsWith("NATS/1.0 503")
+          ? UNKNOWN
+          : ACK;
     }
     if (length < VERB) {
       return length == 3 && bytes[at] == '+' && bytes[at + 1] == 'O' && bytes[at + 2] == 'K'

@@ -214,6 +214,19 @@ final class ConsumerLog {
     expected = last;
   }
 
+  /** Adds a record of a consumer that is new or has another configuration. */
+  void writeDefinition(ScheduledConsumer each, long now) {
+    writeAll(each, now);
+    each.definedBy = each.isStored() ? written : 0;
+  }
+
+  /** Adds it again unless it is stored, so that a repeated request is not confirmed too early. */
+  void repeatDefinition(ScheduledConsumer each, long now) {
+    if (each.definedBy > applied) {
+      writeDefinition(each, now);
+    }
+  }
+
   /** Adds a record with all of a consumer. */
   void writeAll(ScheduledConsumer each, long now) {
     if (each.isStored()) {
@@ -277,12 +290,14 @@ final class ConsumerLog {
 
   /** Nothing of what was written and not applied is stored. */
   void onRejected(Iterable<ScheduledConsumer> all, IOException cause) {
+    long stored = applied;
     applied = expected;
     while (!deletions.isEmpty()) {
       lostDeletions.add(deletions.poll().consumer());
     }
     for (ScheduledConsumer each : all) {
       each.incomplete = true;
+      each.definedBy = each.definedBy > stored ? Long.MAX_VALUE : each.definedBy;
       if (!each.changed && each.isStored()) {
         each.changed = true;
         changed.add(each);

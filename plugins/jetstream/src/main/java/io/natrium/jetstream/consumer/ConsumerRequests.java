@@ -10,16 +10,19 @@ import io.natrium.jetstream.ingest.ByteKey;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The consumers of an account as the API uses them. What changes them is answered once it is
@@ -39,8 +42,18 @@ public final class ConsumerRequests implements AccountConsumers {
    * @param hosted finds the consumers of a stream
    */
   public ConsumerRequests(AccountStreams streams, ConsumerDirectory hosted) {
+    this(streams, hosted.streams());
+  }
+
+  private ConsumerRequests(
+      AccountStreams streams, Map<StoredMessages, ConsumerDirectory.Place> places) {
     this.streams = streams;
-    places = hosted.streams();
+    this.places = places;
+  }
+
+  @Override
+  public AccountConsumers as(Access access) {
+    return new ConsumerRequests(streams.as(access), places);
   }
 
   private <T> CompletionStage<T> read(String stream, BiFunction<StreamConsumers, Long, T> body) {
@@ -72,7 +85,9 @@ public final class ConsumerRequests implements AccountConsumers {
         (messages, whenLoaded) -> {
           ConsumerDirectory.Place place = place(messages);
           isCounted[0] =
-              round >= MAX_COUNTING_ROUNDS || !place.isRunning() || count.test(place.consumers());
+              round >= MAX_COUNTING_ROUNDS
+                  || !place.isRunning()
+                  || reading(() -> count.test(place.consumers()));
           return isCounted[0] || messages.loadIndex(whenLoaded);
         };
     return streams
@@ -80,12 +95,23 @@ public final class ConsumerRequests implements AccountConsumers {
             stream,
             countSome,
             messages ->
-                isCounted[0] ? Optional.of(body.apply(place(messages))) : Optional.<T>empty())
+                isCounted[0]
+                    ? Optional.of(reading(() -> body.apply(place(messages))))
+                    : Optional.<T>empty())
         .thenCompose(
             result ->
                 result.isPresent()
                     ? CompletableFuture.completedStage(result.get())
                     : counted(stream, count, body, round + 1));
+  }
+
+  /** An error in a read fails its request alone, and does not stop the shard. */
+  private static <T> T reading(Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (Error e) {
+      throw new CompletionException(e);
+    }
   }
 
   private CompletionStage<ConsumerInfo> countedInfo(String stream, String name, boolean isNew) {
@@ -161,8 +187,7 @@ public final class ConsumerRequests implements AccountConsumers {
     return streams.peek(
         stream,
         messages -> {
-          ConsumerDirectory.Place place = places.get(messages);
-          return body.apply(place.stopped(streams.offline(stream)));
+          return body.apply(place(messages).stopped(streams.offline(stream)));
         });
   }
 
@@ -237,6 +262,7 @@ public final class ConsumerRequests implements AccountConsumers {
     return change(
         stream,
         (on, now) -> {
+          ErrorCode.STREAM_NAME_EXISTS_RESTORE_FAILED.when(!on.config().isRestoring());
           on.adopt(snapshots, now);
           return null;
         });

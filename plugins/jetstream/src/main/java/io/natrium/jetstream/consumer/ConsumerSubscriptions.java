@@ -1,8 +1,10 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
 import io.natrium.spi.session.Subscription;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +50,26 @@ final class ConsumerSubscriptions {
 
   private void subscribe(String subject, Receiver receiver) {
     InternalClient client = outlet.outbox().client();
-    subscriptions.add(client.subscribe(subject, null, shard.sink(receiver)));
+    subscriptions.add(client.subscribe(subject, null, shard.sink(new Answered(receiver, traffic))));
+  }
+
+  /** Answers what the consumers never get to see. */
+  private record Answered(Receiver next, ConsumerTraffic traffic) implements Receiver {
+
+    @Override
+    public void receive(Message message, long now) {
+      next.receive(message, now);
+    }
+
+    @Override
+    public void refuse(Message message) {
+      traffic.nobody(message);
+    }
+
+    @Override
+    public void fail(Message message, ApiError error) {
+      traffic.nobody(message);
+    }
   }
 
   /** Sets whether it may subscribe; only the leader of a replicated stream does. */
@@ -73,7 +94,7 @@ final class ConsumerSubscriptions {
   /** Ends {@link #park}, and has the clients pull again. */
   void redirect() {
     if (parking != null) {
-      outlet.outbox().client().unsubscribe(parking);
+      outlet.outbox().client().drain(parking);
       parking = null;
     }
     traffic.redirect();
@@ -81,7 +102,7 @@ final class ConsumerSubscriptions {
 
   void close() {
     for (Subscription each : subscriptions) {
-      outlet.outbox().client().unsubscribe(each);
+      outlet.outbox().client().drain(each);
     }
     subscriptions.clear();
   }

@@ -132,7 +132,7 @@ final class ConsumerTraffic {
   }
 
   /** Answers as a server does where nobody is subscribed. */
-  private void nobody(Message message) {
+  void nobody(Message message) {
     if (message.replyLength() > 0) {
       Status.send(outlet, reply(message), "503\r\nNats-Subject: " + message.subject());
     }

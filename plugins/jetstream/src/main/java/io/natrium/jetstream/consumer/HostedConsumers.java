@@ -342,6 +342,12 @@ public final class HostedConsumers implements ShardConsumers {
   }
 
   @Override
+  public void dismiss() {
+    streams.values().forEach(each -> each.consumers().close(Status.SERVER_SHUTDOWN));
+    log.abandon(new IOException("the store has stopped"));
+  }
+
+  @Override
   public long due() {
     long due = Math.min(schedule.due(), log.due());
     if (!dueLogs.isEmpty()) {

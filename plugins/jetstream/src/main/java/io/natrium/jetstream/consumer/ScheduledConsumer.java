@@ -37,6 +37,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   private long counted;
 
   private HeapBudget budget;
+  private ConsumerLifecycle lifecycle;
 
   /** Whether it is in the list of its group of those who wait for messages. */
   private boolean hungry;
@@ -53,8 +54,12 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /** Whether its last records are lost, so that all of it is to be written. */
   boolean incomplete;
 
-  ScheduledConsumer(StreamConsumers home, Consumer consumer) {
+  /** The number of the record with its configuration; the max if that record was rejected. */
+  long definedBy;
+
+  ScheduledConsumer(StreamConsumers home, Consumer consumer, ConsumerLifecycle lifecycle) {
     this.home = home;
+    this.lifecycle = lifecycle;
     this.consumer = consumer;
     order = new OrderSwitch(home, this);
     Runnable wake = () -> home.schedule().wake(this);
@@ -96,6 +101,34 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     if (weight > 0) {
       counted = budget.follow(counted, consumer.memory());
     }
+  }
+
+  ConsumerLifecycle lifecycle() {
+    return lifecycle;
+  }
+
+  /** Follows its stream into a state, unless it has ended. */
+  void become(ConsumerLifecycle next) {
+    if (!lifecycle.hasEnded()) {
+      lifecycle = lifecycle.to(next);
+      home.schedule().wake(this);
+    }
+  }
+
+  /** Ends it, and its waiting pulls with a status; false if it had ended before. */
+  boolean end(String status) {
+    if (lifecycle.hasEnded()) {
+      return false;
+    }
+    lifecycle =
+        lifecycle.to(
+            status.equals(Status.CONSUMER_DELETED)
+                ? ConsumerLifecycle.DELETED
+                : ConsumerLifecycle.OFFLINE);
+    home.schedule().remove(this);
+    release(budget);
+    consumer.close(status);
+    return true;
   }
 
   OrderSwitch order() {
@@ -163,7 +196,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   @Override
   void run(long now) {
-    if (home.isHeld()) {
+    if (lifecycle != ConsumerLifecycle.OPEN) {
       return;
     }
     if (consumer.subscribers() != null) {

@@ -6,6 +6,7 @@ import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.Timestamp;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * Where a new consumer begins.
@@ -50,6 +51,19 @@ record Start(long first, long resume) {
       long bytes = (long) Long.BYTES * messages.lastPerSubject(first, filter).length;
       ErrorCode.INSUFFICIENT_RESOURCES.when(!heap.admitsWatcher(bytes));
     }
+  }
+
+  /** Why a consumer cannot be reset to a sequence, empty if it can. */
+  static String resetProblem(ConsumerConfig config, StoredMessages messages, long sequence) {
+    return switch (config.deliverPolicy()) {
+      case ALL -> "";
+      case BY_START_SEQUENCE -> sequence < config.optStartSeq() ? "below start seq" : "";
+      case BY_START_TIME -> {
+        Start start = Start.of(config, messages, messages.filter(List.of()), false);
+        yield sequence < start.first() ? "below start time" : "";
+      }
+      default -> "not allowed";
+    };
   }
 
   private static long last(

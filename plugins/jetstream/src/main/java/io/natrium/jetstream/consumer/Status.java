@@ -24,6 +24,9 @@ final class Status {
   static final String PIN_MISMATCH = "423 Nats-Pin-Id mismatch";
   static final String FLOW_CONTROL = "100 FlowControl Request";
 
+  /** Clients take any other answer to an acknowledgement for its confirmation. */
+  static final String NOT_CONFIRMED = "503";
+
   private static final byte[] NO_REPLY = {};
 
   private Status() {}

@@ -52,7 +52,9 @@ final class StreamConsumers implements StreamListener {
   private long latest;
   private int shown;
   private boolean isReplicated;
-  private boolean isHeld;
+
+  /** The state of the consumers that run, and of the next one. */
+  private ConsumerLifecycle lifecycle;
 
   /** Told when a durable consumer comes, changes or goes; null without a cluster. */
   Runnable onDurableChange;
@@ -87,6 +89,7 @@ final class StreamConsumers implements StreamListener {
     this.index = index;
     this.retention = retention;
     messages = context.messages();
+    lifecycle = running();
   }
 
   /** Configuration of the stream. */
@@ -143,15 +146,19 @@ final class StreamConsumers implements StreamListener {
     return count;
   }
 
-  /** A consumer, null if there is none of that name. */
+  /** A consumer, null unless clients can reach one of that name. */
   ScheduledConsumer find(ByteKey name) {
-    return byName.get(name);
+    ScheduledConsumer known = byName.get(name);
+    return known != null && known.lifecycle().takesTraffic() ? known : null;
   }
 
   /** Takes a changed configuration of the stream. */
   void configure(StreamConfig changed) {
     config = changed;
     retention.configure(changed.retention());
+    if (lifecycle == ConsumerLifecycle.RESTORING) {
+      become(running());
+    }
     if (!consumers.isEmpty()) {
       firstComes.run(); // the account may have been missing
     }
@@ -180,6 +187,8 @@ final class StreamConsumers implements StreamListener {
           problem -> {
             if (problem == null) {
               Status.confirm(context.outlet(), reply);
+            } else {
+              Status.send(context.outlet(), reply, Status.NOT_CONFIRMED);
             }
           });
     } else {
@@ -234,7 +243,7 @@ final class StreamConsumers implements StreamListener {
     start.requireHeap(messages, group.filter(), context.heap());
     ConsumerState state = new ConsumerState(complete.ackPolicy(), start);
     ScheduledConsumer created = add(name, complete, isOrdered, now, state, now);
-    log.writeAll(created, now);
+    log.writeDefinition(created, now);
     if (created.consumer().pausedUntil() > now) {
       context.events().paused(created.consumer(), true);
     }
@@ -286,7 +295,7 @@ final class StreamConsumers implements StreamListener {
       long now) {
     FilterGroup group = index.group(filters(complete));
     Consumer consumer = new Consumer(context, name, complete, created, state, group, now);
-    ScheduledConsumer scheduled = new ScheduledConsumer(this, consumer);
+    ScheduledConsumer scheduled = new ScheduledConsumer(this, consumer, lifecycle);
     scheduled.configured(isOrdered, context.heap());
     consumers.put(name, scheduled);
     byte[] key = name.getBytes(UTF_8);
@@ -330,6 +339,7 @@ final class StreamConsumers implements StreamListener {
   void change(ScheduledConsumer known, ConsumerConfig changed, Action action, long now) {
     ConsumerConfig old = known.config();
     if (changed.equals(old)) {
+      log.repeatDefinition(known, now);
       return;
     }
     if (action == Action.CREATE) {
@@ -368,7 +378,7 @@ final class StreamConsumers implements StreamListener {
       known.join(index, group);
       retention.sweepInterest(former);
     }
-    log.writeAll(known, now);
+    log.writeDefinition(known, now);
     schedule.wake(known);
   }
 
@@ -404,23 +414,30 @@ final class StreamConsumers implements StreamListener {
 
   /** Gives no consumer a turn until {@link #release}. */
   void hold() {
-    isHeld = true;
+    become(ConsumerLifecycle.HANDING_OVER);
     retention.cancel();
   }
 
-  boolean isHeld() {
-    return isHeld;
+  private ConsumerLifecycle running() {
+    return config.isRestoring() ? ConsumerLifecycle.RESTORING : ConsumerLifecycle.OPEN;
+  }
+
+  private void become(ConsumerLifecycle next) {
+    if (next != lifecycle) {
+      lifecycle = next;
+      consumers.values().forEach(each -> each.become(next));
+    }
   }
 
   /** Stops all consumers without deleting them, because another replica runs them. */
   void release() {
-    isHeld = false;
+    lifecycle = running();
     retention.cancel();
     List.copyOf(consumers.values()).forEach(each -> remove(each, Status.LEADERSHIP_CHANGE));
   }
 
   private void remove(ScheduledConsumer each, String status) {
-    end(each, status);
+    each.end(status);
     consumers.remove(each.name());
     byte[] key = each.name().getBytes(UTF_8);
     byName.remove(new ByteKey(key, 0, key.length));
@@ -429,22 +446,18 @@ final class StreamConsumers implements StreamListener {
     each.consumer().upcoming().forget();
   }
 
-  private void end(ScheduledConsumer each, String status) {
-    schedule.remove(each);
-    each.release(context.heap());
-    each.consumer().close(status);
-  }
-
   /** Ends all, because the stream or the server does. */
   void close(String status) {
     retention.cancel();
     for (ScheduledConsumer each : consumers.values()) {
-      end(each, status);
-      if (status.equals(Status.CONSUMER_DELETED)) {
+      if (each.end(status) && status.equals(Status.CONSUMER_DELETED)) {
         context.events().abandoned(each.consumer());
       }
     }
     log.discardHeld(status);
+    if (status.equals(Status.CONSUMER_DELETED)) {
+      release(); // a cached match may keep this object for long
+    }
   }
 
   /** A consumer at this moment. */
@@ -520,7 +533,7 @@ final class StreamConsumers implements StreamListener {
     if (sequence == 0) {
       first = consumer.state().floorSequence() + 1;
     } else {
-      String problem = resetProblem(known.config(), sequence);
+      String problem = Start.resetProblem(known.config(), messages, sequence);
       if (!problem.isEmpty()) {
         throw ErrorCode.CONSUMER_INVALID_RESET.exception(problem);
       }
@@ -548,18 +561,6 @@ final class StreamConsumers implements StreamListener {
       restore(new ConsumerRecord(complete.name(), complete, now, new ConsumerState(each)), now);
       log.writeAll(existing(complete.name()), now);
     }
-  }
-
-  private String resetProblem(ConsumerConfig config, long sequence) {
-    return switch (config.deliverPolicy()) {
-      case ALL -> "";
-      case BY_START_SEQUENCE -> sequence < config.optStartSeq() ? "below start seq" : "";
-      case BY_START_TIME -> {
-        Start start = Start.of(config, messages, messages.filter(List.of()), false);
-        yield sequence < start.first() ? "below start time" : "";
-      }
-      default -> "not allowed";
-    };
   }
 
   @Override

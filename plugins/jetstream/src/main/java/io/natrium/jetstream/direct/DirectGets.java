@@ -2,6 +2,7 @@ package io.natrium.jetstream.direct;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.Reads;
 import io.natrium.jetstream.config.Versions;
@@ -24,12 +25,16 @@ import io.natrium.spi.subject.Subjects;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers requests for messages of a stream that go to the stream itself and not to the API. Owner:
  * the shard.
  */
 public final class DirectGets implements Receiver, WaitingGets.Answerer {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DirectGets.class);
 
   /** Where the subject of a message begins in a request, as a token. */
   private static final int SUBJECT_TOKEN = 5;
@@ -46,6 +51,9 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   private static final long SEARCH_STEPS = 1 << 20;
 
   private static final String NOT_FOUND = "404 Message Not Found";
+
+  /** What a get would be told that came a moment later, when the stream has unsubscribed. */
+  private static final String NO_RESPONDERS = "503";
 
   /** Not 404 and not 503, which clients take for "no such message" and "no such stream". */
   private static final String UNREADABLE = "500 Message Cannot Be Read At The Moment";
@@ -74,7 +82,12 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   @Override
   public Rest answer(Message request, Lane lane) {
-    return answer(request, lane, false);
+    try {
+      return answer(request, lane, false);
+    } catch (RuntimeException | Error e) {
+      failed(DirectAnswer.reply(request), e);
+      return null;
+    }
   }
 
   /**
@@ -84,8 +97,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
    */
   private Rest answer(Message request, Lane lane, boolean isLoaded) {
     if (!mayAnswer()) {
-      stream.replica().turnAway(request);
-      return null;
+      return status(request, NO_RESPONDERS);
     }
     long sequence = plainSequence(request);
     try {
@@ -115,9 +127,8 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   /** Answers with what is wrong, which leaves no rest. */
   private Rest status(Message request, String problem) {
-    if (mayAnswer()) { // "not found" may come from damage to this replica
-      reply(answer.status(DirectAnswer.reply(request), problem));
-    }
+    // "Not found" may come from damage to this replica, or from the deletion of the stream.
+    reply(answer.status(DirectAnswer.reply(request), mayAnswer() ? problem : NO_RESPONDERS));
     return null;
   }
 
@@ -128,8 +139,13 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   @Override
   public boolean answerFromCache(Message request) {
-    long sequence = mayAnswer() ? plainSequence(request) : 0;
-    return sequence != 0 && messages.isCached(sequence) && sendPlain(sequence, request);
+    try {
+      long sequence = mayAnswer() ? plainSequence(request) : 0;
+      return sequence != 0 && messages.isCached(sequence) && sendPlain(sequence, request);
+    } catch (RuntimeException | Error e) {
+      failed(DirectAnswer.reply(request), e);
+      return true;
+    }
   }
 
   @Override
@@ -138,8 +154,21 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   }
 
   @Override
-  public void reject(Message request) {
+  public void refuse(Message request) {
     status(request, "429 Too Many Requests");
+  }
+
+  @Override
+  public void fail(Message request, ApiError error) {
+    if (request.replyLength() > 0) {
+      status(request, UNREADABLE);
+    }
+  }
+
+  @Override
+  public void failed(byte[] reply, Throwable cause) {
+    LOG.error("A direct get from '{} > {}' failed", stream.account(), stream.name(), cause);
+    abort(reply);
   }
 
   /**
@@ -174,7 +203,8 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   }
 
   private boolean mayAnswer() {
-    return stream.isLatest() || stream.replica().takesGets() && stream.replica().sharesGets();
+    return stream.lifecycle().servesClients()
+        && (stream.isLatest() || stream.replica().takesGets() && stream.replica().sharesGets());
   }
 
   private Rest parse(Message message, Lane lane, boolean isLoaded) {
@@ -280,8 +310,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   private Rest searchOn(
       long from, StoredMessages.Filter filter, Message message, DirectRequest request, Lane lane) {
     if (!mayAnswer()) {
-      stream.replica().turnAway(message);
-      return null;
+      return status(message, NO_RESPONDERS);
     }
     try {
       return search(from, filter, message, request, lane);
@@ -329,11 +358,9 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     return null;
   }
 
-  /** Ends an answer of several messages early. After damage the next leader answers instead. */
+  /** Ends an answer of several messages early. */
   private Rest abort(byte[] reply) {
-    if (!messages.awaitsRepair()) {
-      reply(answer.status(reply, UNREADABLE));
-    }
+    reply(answer.status(reply, UNREADABLE));
     return null;
   }
 

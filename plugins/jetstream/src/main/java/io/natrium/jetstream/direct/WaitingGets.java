@@ -37,7 +37,10 @@ final class WaitingGets {
     void prefetch(Message request);
 
     /** Tells a requester that too much waits. */
-    void reject(Message request);
+    void refuse(Message request);
+
+    /** Tells a requester that the answer has failed. A read changes nothing, so others go on. */
+    void failed(byte[] reply, Throwable cause);
   }
 
   /** Bytes of heap for a lane and an unfinished answer, roughly. */
@@ -60,6 +63,9 @@ final class WaitingGets {
     private long reserved;
     private Rest rest;
 
+    /** The reply subject of the get that {@link #rest} belongs to. */
+    private byte[] reply;
+
     /** Has the lane go on in the next round. */
     void wakeSoon() {
       shard.execute(wake);
@@ -73,8 +79,11 @@ final class WaitingGets {
         for (int left = AT_ONCE; left > 0 && rest == null && !requests.isEmpty(); left--) {
           Message request = requests.remove();
           count(-Parking.size(request));
+          reply = DirectAnswer.reply(request);
           rest = answerer.answer(request, this);
         }
+      } catch (RuntimeException | Error e) {
+        answerer.failed(reply, e);
       } finally { // after an exception too, or the requester would never be answered again
         if (rest == null && requests.isEmpty()) {
           lanes.remove(key);
@@ -112,7 +121,7 @@ final class WaitingGets {
     long size = Parking.size(request) + (lane == null ? LANE_BYTES : 0);
     if (!shard.parking().hasRoom(bytes, size)) {
       if (lane != null || !answerer.answerFromCache(request)) {
-        answerer.reject(request);
+        answerer.refuse(request);
       }
     } else if (lane != null) {
       lane.requests.add(request.copy());
@@ -123,8 +132,8 @@ final class WaitingGets {
     } else {
       spare.rest = answerer.answer(request, spare);
       if (spare.rest != null) {
-        byte[] reply = DirectAnswer.reply(request);
-        spare.key = new ByteKey(reply, 0, requesterLength(request));
+        spare.reply = DirectAnswer.reply(request);
+        spare.key = new ByteKey(spare.reply, 0, requesterLength(request));
         spare.reserved = size;
         count(size);
         lanes.put(spare.key, spare);

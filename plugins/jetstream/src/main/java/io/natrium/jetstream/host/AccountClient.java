@@ -83,6 +83,13 @@ final class AccountClient implements InternalClient {
   }
 
   @Override
+  public synchronized void drain(Subscription subscription) {
+    if (subscription instanceof Interest interest && interests.remove(interest) && !isSuspended) {
+      client.drain(interest.present);
+    }
+  }
+
+  @Override
   public MessagePublisher publisher() {
     return new Publisher();
   }

@@ -69,8 +69,7 @@ final class HostedReplicas implements Replicas {
 
   private static <T> CompletionStage<T> on(
       Shard shard, Function<ShardReplicas, CompletionStage<T>> call) {
-    return CompletableFuture.supplyAsync(() -> call.apply(shard.replicas()), shard)
-        .thenCompose(Function.identity());
+    return StreamPlace.call(shard, shard, () -> call.apply(shard.replicas()));
   }
 
   @Override

@@ -6,7 +6,9 @@ import io.natrium.jetstream.config.MetadataKeys;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
+import io.natrium.jetstream.host.StreamPlace.Change;
 import io.natrium.jetstream.ingest.HeapBudget;
+import io.natrium.jetstream.ingest.PendingChanges.Kind;
 import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
@@ -19,9 +21,9 @@ import io.natrium.jetstream.stream.CopyingStream;
 import io.natrium.jetstream.stream.LimitPlan;
 import io.natrium.jetstream.stream.PurgePlan;
 import io.natrium.jetstream.stream.RemovalPlan;
-import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.SourceRewind;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.jetstream.stream.StreamState;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonOut;
@@ -40,7 +42,6 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,22 +59,19 @@ final class LocalStreams implements AccountStreams {
     Shard of(StreamConfig config);
   }
 
-  /** A stream as other threads know it; the sinks take publishes and direct gets. */
-  private record Place(
-      Shard shard, Stream stream, StreamConfig config, MessageSink publishes, MessageSink gets) {}
-
   /** Bytes of heap that an empty stream takes. */
   private static final int EMPTY_STREAM = 12 << 10;
 
   private final String account;
-  private final LoadingRequests loading = new LoadingRequests();
+  private final LoadingRequests loading;
+  private final Access access;
   private final StorageUsage bytes;
   private final Shards shards;
 
   /** Deletes a stream for good, on the thread of its shard. */
   private final BiFunction<Shard, Stream, CompletionStage<Long>> deletion;
 
-  private final Map<String, Place> places = new ConcurrentSkipListMap<>();
+  private final Map<String, StreamPlace> places;
 
   LocalStreams(
       String account,
@@ -84,6 +82,37 @@ final class LocalStreams implements AccountStreams {
     this.account = account;
     this.bytes = bytes;
     this.shards = shards;
+    access = Access.SERVER;
+    loading = new LoadingRequests();
+    places = new ConcurrentSkipListMap<>();
+  }
+
+  private LocalStreams(LocalStreams same, Access access) {
+    this.access = access;
+    deletion = same.deletion;
+    account = same.account;
+    bytes = same.bytes;
+    shards = same.shards;
+    loading = same.loading;
+    places = same.places;
+  }
+
+  @Override
+  public AccountStreams as(Access other) {
+    return other == access ? this : new LocalStreams(this, other);
+  }
+
+  /** The stream of a name, null if there is none or it is hidden. */
+  private StreamPlace place(String name) {
+    StreamPlace place = places.get(name);
+    return place != null && exists(place) ? place : null;
+  }
+
+  /** A restored stream is open a moment before its place has the new configuration. */
+  private boolean exists(StreamPlace place) {
+    return access == Access.SERVER
+        || (place.stream().lifecycle().existsFor(access)
+            && (!place.config().isRestoring() || !place.offline().isEmpty()));
   }
 
   StorageUsage bytes() {
@@ -92,8 +121,8 @@ final class LocalStreams implements AccountStreams {
 
   /** A stream is there, or has another configuration. On the thread of its shard. */
   void put(Shard shard, Stream stream, MessageSink publishes, MessageSink gets) {
-    Place former =
-        places.put(stream.name(), new Place(shard, stream, stream.config(), publishes, gets));
+    StreamPlace former =
+        places.put(stream.name(), new StreamPlace(shard, stream, stream.config(), publishes, gets));
     bytes.heap().add(growth(former, stream.config()));
     if (former == null || !former.config().metadata().equals(stream.config().metadata())) {
       for (String warning : MetadataKeys.warnings(stream.config())) {
@@ -103,7 +132,7 @@ final class LocalStreams implements AccountStreams {
   }
 
   /** Bytes of heap that a configuration takes more than that of a place, which may be null. */
-  private static long growth(Place former, StreamConfig config) {
+  private static long growth(StreamPlace former, StreamConfig config) {
     return weight(config) - (former == null ? 0 : weight(former.config()));
   }
 
@@ -115,7 +144,7 @@ final class LocalStreams implements AccountStreams {
 
   /** A stream is gone. On the thread of its shard. */
   void remove(Stream stream) {
-    Place place = places.get(stream.name());
+    StreamPlace place = places.get(stream.name());
     if (place != null && place.stream() == stream && places.remove(stream.name(), place)) {
       bytes.heap().add(-weight(place.config()));
     }
@@ -123,31 +152,28 @@ final class LocalStreams implements AccountStreams {
 
   /** A stream; other threads may read only what never changes, and its replica. */
   Optional<Stream> find(String name) {
-    return Optional.ofNullable(places.get(name)).map(Place::stream);
+    return Optional.ofNullable(place(name)).map(StreamPlace::stream);
   }
 
   @Override
   public List<String> names() {
-    return List.copyOf(places.keySet());
+    return configs().stream().map(StreamConfig::name).toList();
   }
 
   @Override
   public List<StreamConfig> configs() {
-    return places.values().stream().map(Place::config).toList();
+    return places.values().stream().filter(this::exists).map(StreamPlace::config).toList();
   }
 
   @Override
   public Optional<StreamConfig> config(String name) {
-    return Optional.ofNullable(places.get(name)).map(Place::config);
+    return Optional.ofNullable(place(name)).map(StreamPlace::config);
   }
 
   @Override
   public String offline(String name) {
-    Place place = places.get(name);
-    if (place == null) {
-      return "";
-    }
-    return place.shard().failure().isEmpty() ? place.stream().offline() : place.shard().failure();
+    StreamPlace place = place(name);
+    return place == null ? "" : place.offline();
   }
 
   @Override
@@ -160,7 +186,7 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public CompletionStage<StreamInfo> create(StreamConfig config) {
-    Place known = places.get(config.name());
+    StreamPlace known = places.get(config.name());
     if (known != null) {
       return known.config().equals(config)
           ? info(config.name())
@@ -169,7 +195,7 @@ final class LocalStreams implements AccountStreams {
     bytes.heap().require(weight(config));
     Shard shard = shards.of(config);
     ErrorCode.STREAM_OFFLINE_REASON.when(!shard.failure().isEmpty(), shard.failure());
-    CompletableFuture<Long> created = new CompletableFuture<>();
+    CompletableFuture<Long> created = shard.newResult();
     // Before the task, so that the thread of the shard reads the state.
     CompletionStage<StreamInfo> info =
         created.thenApply(number -> shard.info(shard.table().get(number), true));
@@ -182,7 +208,7 @@ final class LocalStreams implements AccountStreams {
   }
 
   /** Does something with a running stream on the thread of its shard. */
-  private <T> CompletionStage<T> with(String name, Function<Place, CompletionStage<T>> body) {
+  private <T> CompletionStage<T> with(String name, Function<StreamPlace, CompletionStage<T>> body) {
     String offline = offline(name);
     return offline.isEmpty()
         ? evenOffline(name, body)
@@ -191,70 +217,30 @@ final class LocalStreams implements AccountStreams {
 
   /** Does so again after each load; the body returns null while it waits for one. */
   private <T> CompletionStage<T> withLoads(
-      String name, BiFunction<Place, Runnable, CompletionStage<T>> body) {
-    return with(
-        name,
-        place ->
-            loading.attempt(
-                place.stream(),
-                whenLoaded -> body.apply(place, whenLoaded),
-                loaded -> loaded.thenCompose(done -> withLoads(name, body))));
+      String name, BiFunction<StreamPlace, Runnable, CompletionStage<T>> body) {
+    return with(name, place -> attempt(place, body));
+  }
+
+  private <T> CompletionStage<T> attempt(
+      StreamPlace place, BiFunction<StreamPlace, Runnable, CompletionStage<T>> body) {
+    return loading.attempt(
+        place.stream(),
+        whenLoaded -> body.apply(place, whenLoaded),
+        loaded -> loaded.thenCompose(done -> place.ask(() -> attempt(place, body))));
   }
 
   private <T> CompletionStage<T> evenOffline(
-      String name, Function<Place, CompletionStage<T>> body) {
-    Place place = places.get(name);
+      String name, Function<StreamPlace, CompletionStage<T>> body) {
+    StreamPlace place = place(name);
     if (place == null) {
       return CompletableFuture.failedStage(ErrorCode.STREAM_NOT_FOUND.exception());
     }
-    CompletableFuture<T> result = new CompletableFuture<>();
-    Shard shard = place.shard();
-    if (!shard.failure().isEmpty()) {
-      return CompletableFuture.failedStage(
-          ErrorCode.STREAM_OFFLINE_REASON.exception(shard.failure()));
-    }
-    Runnable request =
-        () -> {
-          try {
-            body.apply(place)
-                .whenComplete(
-                    (value, failure) -> {
-                      if (failure == null) {
-                        result.complete(value);
-                      } else {
-                        result.completeExceptionally(failure);
-                      }
-                    });
-          } catch (RuntimeException e) {
-            result.completeExceptionally(e);
-          }
-        };
-    shard.execute(() -> shard.follow(place.stream(), request));
-    return result;
+    return place.ask(() -> body.apply(place));
   }
 
   /** Does something with a stream, also an offline one, on the thread of its shard. */
   <T> CompletionStage<T> onShard(String name, BiFunction<Shard, Stream, CompletionStage<T>> body) {
     return evenOffline(name, place -> body.apply(place.shard(), place.stream()));
-  }
-
-  /** Adds a record to the log whose result is that of the request. */
-  private CompletionStage<Long> change(String name, Change change) {
-    return with(name, place -> write(place, change));
-  }
-
-  private static CompletionStage<Long> write(Place place, Change change) {
-    CompletableFuture<Long> result = new CompletableFuture<>();
-    Shard shard = place.shard();
-    Replica replica = place.stream().replica();
-    long ticket = replica == null ? shard.table().ticket(result) : replica.ticket(result);
-    change.write(place.stream(), ticket, shard.now());
-    return result;
-  }
-
-  @FunctionalInterface
-  private interface Change {
-    void write(Stream stream, long ticket, long now);
   }
 
   @Override
@@ -263,20 +249,14 @@ final class LocalStreams implements AccountStreams {
         .thenCompose(changed -> info(config.name()));
   }
 
-  private CompletionStage<Long> update(Place place, StreamConfig config, SourceRewind rewind) {
+  private CompletionStage<Long> update(
+      StreamPlace place, StreamConfig config, SourceRewind rewind) {
     Stream stream = place.stream();
     Supplier<Set<String>> added =
         () -> place.shard().sources().addedWithStart(stream.config(), config);
     CompletableFuture<Void> loaded = new CompletableFuture<>();
     if (!rewind.load(added.get(), () -> loaded.complete(null))) {
-      return loaded.thenCompose(
-          done ->
-              with(
-                  config.name(),
-                  current -> {
-                    ErrorCode.STREAM_NOT_FOUND.when(current.stream() != stream);
-                    return update(current, config, rewind);
-                  }));
+      return loaded.thenCompose(done -> place.ask(() -> update(place, config, rewind)));
     }
     bytes.heap().require(weight(config) - weight(stream.config()));
     Change update =
@@ -285,54 +265,8 @@ final class LocalStreams implements AccountStreams {
           stream.changes().update(config, ticket, now);
         };
     LimitPlan plan = new LimitPlan(stream, config);
-    return plan.isQuick() ? write(place, update) : removeInBatches(place, plan, update);
-  }
-
-  /** Writes the batches of a plan, each in a later round, then a last record. Sums the results. */
-  private CompletionStage<Long> removeInBatches(Place place, RemovalPlan plan, Change last) {
-    CompletableFuture<Long> result = new CompletableFuture<>();
-    nextBatch(place, plan, last, true, 0, result);
-    return result;
-  }
-
-  private void nextBatch(
-      Place place,
-      RemovalPlan plan,
-      Change last,
-      boolean isFirst,
-      long removed,
-      CompletableFuture<Long> result) {
-    Stream stream = place.stream();
-    boolean[] isLast = {false};
-    withLoads(
-            stream.name(),
-            (current, whenLoaded) -> {
-              ErrorCode.STREAM_NOT_FOUND.when(current.stream() != stream || stream.isEnding());
-              LongStream.Builder batch = LongStream.builder();
-              isLast[0] = !plan.next(batch);
-              long[] sequences = batch.build().toArray();
-              // The first batch is always written: its result says that earlier records are
-              // applied.
-              if (!isFirst
-                  && !isLast[0]
-                  && sequences.length == 0
-                  && !stream.messages().loadIndex(whenLoaded)) {
-                return null;
-              }
-              Change remove =
-                  (same, ticket, now) -> stream.changes().remove(sequences, ticket, now);
-              return write(current, isLast[0] ? last : remove);
-            })
-        .whenComplete(
-            (count, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-              } else if (isLast[0]) {
-                result.complete(removed + count);
-              } else {
-                nextBatch(place, plan, last, false, removed + count, result);
-              }
-            });
+    Supplier<CompletionStage<Long>> write = () -> place.write(Kind.UPDATE, update);
+    return plan.isQuick() ? write.get() : BatchedRemoval.run(place, plan, write);
   }
 
   @Override
@@ -342,10 +276,13 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public <T> CompletionStage<T> info(String name, BiFunction<StreamInfo, StoredMessages, T> body) {
-    Function<Place, CompletionStage<T>> answer =
+    Function<StreamPlace, CompletionStage<T>> answer =
         place ->
-            CompletableFuture.completedStage(
-                body.apply(place.shard().info(place.stream(), false), place.stream().messages()));
+            StreamPlace.reading(
+                () ->
+                    CompletableFuture.completedStage(
+                        body.apply(
+                            place.shard().info(place.stream(), false), place.stream().messages())));
     return with(
         name,
         place -> {
@@ -363,7 +300,7 @@ final class LocalStreams implements AccountStreams {
               loaded ->
                   loaded
                       .completeOnTimeout(null, FIRST_TIME_MILLIS, TimeUnit.MILLISECONDS)
-                      .thenCompose(done -> with(name, answer)));
+                      .thenCompose(done -> place.ask(() -> answer.apply(place))));
         });
   }
 
@@ -373,17 +310,32 @@ final class LocalStreams implements AccountStreams {
         name,
         place ->
             place.stream().versions().holds(purge.subject())
-                ? write(place, (stream, ticket, now) -> stream.changes().mark(ticket, now))
+                ? place.write((stream, ticket, now) -> stream.changes().mark(ticket, now))
                 : place.stream().versions().purge(purge.subject(), () -> purge(place, purge)));
   }
 
-  private CompletionStage<Long> purge(Place place, Purge purge) {
+  private static CompletionStage<Long> purge(StreamPlace place, Purge purge) {
+    requirePurgeable(place);
     if (PurgePlan.isQuick(place.stream(), purge)) {
-      return write(place, (stream, ticket, now) -> stream.changes().purge(purge, ticket, now));
+      return writePurge(place, purge);
     }
     PurgePlan plan = new PurgePlan(place.stream(), purge);
-    return removeInBatches(
-        place, plan, (stream, ticket, now) -> stream.changes().purge(plan.rest(), ticket, now));
+    RemovalPlan checked =
+        batch -> {
+          requirePurgeable(place);
+          return plan.next(batch);
+        };
+    return BatchedRemoval.run(place, checked, () -> writePurge(place, plan.rest()));
+  }
+
+  /** An update may have taken effect since the API has checked the request. */
+  private static void requirePurgeable(StreamPlace place) {
+    place.stream().config().requirePurgeable();
+  }
+
+  private static CompletionStage<Long> writePurge(StreamPlace place, Purge purge) {
+    return place.write(
+        Kind.REMOVAL, (stream, ticket, now) -> stream.changes().purge(purge, ticket, now));
   }
 
   @Override
@@ -393,12 +345,13 @@ final class LocalStreams implements AccountStreams {
     return withLoads(
             name,
             (place, whenLoaded) -> {
+              place.stream().config().requireMessageDeletable();
               StreamMessages messages = place.stream().messages();
               if (!messages.pages().isResident(sequence) && !messages.loadIndex(whenLoaded)) {
                 return null;
               }
               return messages.contains(sequence)
-                  ? write(place, delete)
+                  ? place.write(Kind.REMOVAL, delete)
                   : CompletableFuture.<Long>failedStage(notThere(place.stream(), sequence));
             })
         .thenAccept(
@@ -422,8 +375,9 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public boolean publish(String name, Message message) {
-    Place place = places.get(name);
-    boolean takes = place != null && place.stream().offline().isEmpty();
+    StreamPlace place = place(name);
+    boolean takes =
+        place != null && place.stream().lifecycle().servesClients() && place.offline().isEmpty();
     if (takes) {
       place.publishes().onMessage(message);
       place.publishes().onBatchEnd();
@@ -433,10 +387,11 @@ final class LocalStreams implements AccountStreams {
 
   /** Has a stream answer a direct get; false unless its only replica is here and allows that. */
   boolean directGet(String name, Message request) {
-    Place place = places.get(name);
+    StreamPlace place = place(name);
     boolean answers =
         place != null
-            && place.stream().offline().isEmpty()
+            && place.stream().lifecycle().servesClients()
+            && place.offline().isEmpty()
             && place.config().allowDirect()
             && place.config().numReplicas() <= 1;
     if (answers) {
@@ -448,13 +403,12 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public CompletionStage<Void> copy(String name, Consumer<CopyingStream> body) {
-    return change(
-            name,
-            (stream, ticket, now) -> {
-              body.accept(stream.copying());
-              stream.changes().mark(ticket, now);
-            })
-        .thenAccept(ignored -> {});
+    Change copy =
+        (stream, ticket, now) -> {
+          body.accept(stream.copying());
+          stream.changes().mark(ticket, now);
+        };
+    return with(name, place -> place.write(copy)).thenAccept(ignored -> {});
   }
 
   @Override
@@ -462,37 +416,46 @@ final class LocalStreams implements AccountStreams {
     long[] searched = {0};
     return withLoads(
         name,
-        (place, whenLoaded) -> {
-          if (!place.stream().isLatest()) {
-            throw ErrorCode.CLUSTER_NOT_AVAILABLE.exception();
-          }
-          Record record = new Record();
-          StreamMessages messages = place.stream().messages();
-          long sequence = find(messages, get, searched, whenLoaded);
-          if (sequence == 0) {
-            long made = VersionGets.last(messages, get.lastOf(), whenLoaded, record);
-            if (made != 0) {
-              return made == StoredMessages.LOADING
-                  ? null
-                  : CompletableFuture.completedStage(reader.apply(record));
-            }
-          }
-          if (sequence == StoredMessages.LOADING || !messages.load(sequence, whenLoaded)) {
-            return null;
-          }
-          ReadResult read = sequence == 0 ? ReadResult.DELETED : messages.read(sequence, record);
-          if (read == ReadResult.FAILED && place.stream().isLatest()) {
-            throw ReadResult.failure(sequence);
-          }
-          if (read != ReadResult.FOUND) {
-            // A replica that meets damage stops leading, and the next leader has the message.
-            throw (place.stream().isLatest()
-                    ? ErrorCode.NO_MESSAGE_FOUND
-                    : ErrorCode.CLUSTER_NOT_AVAILABLE)
-                .exception();
-          }
-          return CompletableFuture.completedStage(reader.apply(record));
-        });
+        (place, whenLoaded) ->
+            StreamPlace.reading(() -> get(place, get, searched, whenLoaded, reader)));
+  }
+
+  /** Returns null while it waits for a load. */
+  private static <T> CompletionStage<T> get(
+      StreamPlace place,
+      Get get,
+      long[] searched,
+      Runnable whenLoaded,
+      Function<Record, T> reader) {
+    if (!place.stream().isLatest()) {
+      throw ErrorCode.CLUSTER_NOT_AVAILABLE.exception();
+    }
+    Record record = new Record();
+    StreamMessages messages = place.stream().messages();
+    long sequence = find(messages, get, searched, whenLoaded);
+    if (sequence == 0) {
+      long made = VersionGets.last(messages, get.lastOf(), whenLoaded, record);
+      if (made != 0) {
+        return made == StoredMessages.LOADING
+            ? null
+            : CompletableFuture.completedStage(reader.apply(record));
+      }
+    }
+    if (sequence == StoredMessages.LOADING || !messages.load(sequence, whenLoaded)) {
+      return null;
+    }
+    ReadResult read = sequence == 0 ? ReadResult.DELETED : messages.read(sequence, record);
+    if (read == ReadResult.FAILED && place.stream().isLatest()) {
+      throw ReadResult.failure(sequence);
+    }
+    if (read != ReadResult.FOUND) {
+      // A replica that meets damage stops leading, and the next leader has the message.
+      throw (place.stream().isLatest()
+              ? ErrorCode.NO_MESSAGE_FOUND
+              : ErrorCode.CLUSTER_NOT_AVAILABLE)
+          .exception();
+    }
+    return CompletableFuture.completedStage(reader.apply(record));
   }
 
   /** Finds a message. {@code searched} keeps how far the attempts before have come. */
@@ -535,16 +498,13 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public <T> CompletionStage<T> peek(String name, Function<StoredMessages, T> body) {
-    Place place = places.get(name);
+    StreamPlace place = place(name);
     if (place == null) {
       return CompletableFuture.failedStage(ErrorCode.STREAM_NOT_FOUND.exception());
     }
-    return CompletableFuture.supplyAsync(
-        () -> {
-          ErrorCode.STREAM_NOT_FOUND.when(
-              place.shard().table().get(place.stream().number()) != place.stream());
-          return body.apply(place.stream().messages());
-        },
-        place.shard());
+    return place.peek(
+        () ->
+            StreamPlace.reading(
+                () -> CompletableFuture.completedStage(body.apply(place.stream().messages()))));
   }
 }

@@ -40,7 +40,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -77,6 +80,7 @@ public final class StreamHost implements HealthCheck {
   private final ShardSettings settings;
   private final Archiving archiving;
   private final StorageUsage usage;
+  private final ScheduledExecutorService watchdogs;
   private final Map<String, LocalStreams> accounts = new ConcurrentHashMap<>();
   private final Shard[] memory = new Shard[Shard.MEMORY_SHARDS];
   private final MemoryLog[] memoryLogs = new MemoryLog[Shard.MEMORY_SHARDS];
@@ -127,6 +131,7 @@ public final class StreamHost implements HealthCheck {
         new AccountClients(sessions, account -> !isPaused && limits.apply(account).isPresent());
     this.executors = executors;
     this.limits = limits;
+    watchdogs = executors.pool("watchdog", 1);
     usage = new StorageUsage(null, (kind, copies) -> limit(kind));
     OpenBatches batches = new OpenBatches(() -> options.get().limits().batches());
     archiving =
@@ -232,7 +237,7 @@ public final class StreamHost implements HealthCheck {
             new DiskBudget(() -> limit(Storage.FILE)));
     opened.open(journals, new FileShards.Groups(replicas, this::formerReplicas));
     opened.eachSecond(clients::findMissing);
-    shards.addAll(opened.all());
+    opened.all().forEach(this::watch);
     files = opened;
     metaShard = replicas == null ? null : opened.meta();
     archiving.recovered();
@@ -241,7 +246,7 @@ public final class StreamHost implements HealthCheck {
   private void openMemory(int at, MemoryLog log) throws IOException {
     Shard shard = new Shard(settings.ofMemory(log, replicas), true, named("memory-" + (at + 1)));
     shard.open();
-    shards.add(shard);
+    watch(shard);
     memory[at] = shard;
     memoryLogs[at] = log;
   }
@@ -266,6 +271,13 @@ public final class StreamHost implements HealthCheck {
         handover.exchange(LEFT + at, memoryLogs[at].blocks());
       }
     }
+  }
+
+  private void watch(Shard shard) {
+    shards.add(shard);
+    Future<?> checks =
+        watchdogs.scheduleWithFixedDelay(shard.watchdog()::check, 1, 1, TimeUnit.SECONDS);
+    shard.whenEnded().whenComplete((ended, failure) -> checks.cancel(false));
   }
 
   private ThreadFactory named(String name) {
@@ -334,7 +346,7 @@ public final class StreamHost implements HealthCheck {
     return usage.get(kind);
   }
 
-  /** Only a restart ends these failures, so they count for every request. */
+  /** Only a restart ends a failure, and may end a stall, so they count for every request. */
   @Override
   public Optional<Problem> problem(MonitorRequest request) {
     return shards.stream()
@@ -343,7 +355,20 @@ public final class StreamHost implements HealthCheck {
         .findFirst()
         .map(
             failure ->
-                new Problem("JetStream " + failure).remedy("see the log, and restart the server"));
+                new Problem("JetStream " + failure).remedy("see the log, and restart the server"))
+        .or(this::stall);
+  }
+
+  private Optional<Problem> stall() {
+    return shards.stream()
+        .map(shard -> shard.watchdog().stall())
+        .filter(stall -> !stall.isEmpty())
+        .findFirst()
+        .map(
+            stall ->
+                new Problem("JetStream " + stall)
+                    .remedy(
+                        "check the disk; if it works, take a thread dump and restart the server"));
   }
 
   /** Replaces the limits of accounts by this server's share of them, before {@link #open}. */
@@ -379,6 +404,7 @@ public final class StreamHost implements HealthCheck {
    */
   public synchronized CompletionStage<Void> close() {
     isClosed = true;
+    watchdogs.shutdown();
     List<CompletableFuture<Void>> closed = new ArrayList<>();
     for (Shard shard : memory) {
       if (shard != null) {

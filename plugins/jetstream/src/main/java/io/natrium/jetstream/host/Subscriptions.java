@@ -50,7 +50,7 @@ final class Subscriptions implements StreamTable.Listener {
       StreamConfig config = stream.config();
       Replica replica = stream.replica();
       Map<String, MessageSink> wanted = new LinkedHashMap<>();
-      if (!stream.offline().isEmpty()) {
+      if (!stream.lifecycle().servesClients()) {
         return wanted;
       }
       if (replica == null || replica.takesPublishes()) {
@@ -109,7 +109,7 @@ final class Subscriptions implements StreamTable.Listener {
     subscribe(outbox.client(), stream, interest);
     if (stream.decides()) {
       shard.sources().changed(stream.copying());
-    } else {
+    } else if (!stream.lifecycle().isEnding()) {
       shard.sources().paused(stream.copying());
     }
     accounts.apply(stream.account()).put(shard, stream, interest.publishes(), interest.gets());
@@ -119,11 +119,7 @@ final class Subscriptions implements StreamTable.Listener {
     Map<String, Subscription> present = interest.bySubject();
     Map<String, MessageSink> wanted = interest.wanted(stream);
 
-    for (String subject : List.copyOf(present.keySet())) {
-      if (!wanted.containsKey(subject)) {
-        client.unsubscribe(present.remove(subject));
-      }
-    }
+    // The new ones first, so that a subject of both configurations always has a subscription.
     wanted.forEach(
         (subject, sink) ->
             present.computeIfAbsent(
@@ -131,6 +127,11 @@ final class Subscriptions implements StreamTable.Listener {
                 any ->
                     client.subscribe(
                         subject, sink == interest.publishes() ? null : READERS, sink)));
+    for (String subject : List.copyOf(present.keySet())) {
+      if (!wanted.containsKey(subject)) {
+        client.drain(present.remove(subject));
+      }
+    }
   }
 
   private Interest interest(Stream stream) {
@@ -179,7 +180,7 @@ final class Subscriptions implements StreamTable.Listener {
     accounts.apply(stream.account()).remove(stream);
     Interest interest = interests.remove(stream);
     if (interest != null) {
-      interest.bySubject().values().forEach(each -> stream.outbox().client().unsubscribe(each));
+      interest.bySubject().values().forEach(each -> stream.outbox().client().drain(each));
     }
   }
 

@@ -2,6 +2,9 @@ package io.natrium.jetstream.ingest;
 
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What publishers are told, in the order of their publishes. An acknowledgement waits until its
@@ -25,6 +28,7 @@ public final class Answers {
   private byte[][] bodies = new byte[16][];
 
   private int count;
+  private long answered;
   private byte[] sent = new byte[512];
 
   /** What the next publisher is to be told. */
@@ -87,6 +91,7 @@ public final class Answers {
 
   private void drop(int first, int bytes) {
     count -= first;
+    answered += first;
     System.arraycopy(streams, first, streams, 0, count);
     Arrays.fill(streams, count, count + first, null);
     System.arraycopy(sequences, first, sequences, 0, count);
@@ -102,10 +107,26 @@ public final class Answers {
     }
   }
 
-  /** Answers everything, where need be with an error, because nothing in flight was stored. */
+  /** The stream whose message the oldest answer waits for, null if none waits. */
+  public @Nullable PublishTarget awaited() {
+    return count == 0 ? null : streams[0];
+  }
+
+  /** How many answers were sent. */
+  public long answered() {
+    return answered;
+  }
+
+  /**
+   * Answers everything, because nothing in flight takes effect. Rejections behind a failed message
+   * of their stream get the error too: their reason may have been that message.
+   */
   public void fail(Answer error) {
+    Set<PublishTarget> failed = new HashSet<>();
     for (int i = 0; i < count; i++) {
-      if (!streams[i].hasApplied(sequences[i])) {
+      if (!streams[i].hasApplied(sequences[i])
+          || (sequences[i] == 0 && failed.contains(streams[i]))) {
+        failed.add(streams[i]);
         bodies[i] = error.body(streams[i]);
         sequences[i] = 0;
       }

@@ -3,6 +3,7 @@ package io.natrium.jetstream.ingest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.advisory.Advisories;
+import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
@@ -180,6 +181,14 @@ public final class Ingest {
     byte[] body = new Answer().rejected(ErrorCode.STREAM_TOO_MANY_REQUESTS.with()).body(stream);
     byte[] block = "NATS/1.0 429 Too Many Requests\r\n\r\n".getBytes(UTF_8);
     stream.outbox().send(Message.of(publish.reply(), null, block, body));
+  }
+
+  /** Rejects a publish without looking at it, behind the answers to earlier ones. */
+  public void reject(Message publish, ApiError error, Answers answers) {
+    if (publish.replyLength() > 0 && !stream.config().noAck()) {
+      answers.next().rejected(error);
+      answers.add(stream, publish);
+    }
   }
 
   /** Abandons batches for which nothing came in time; gives when to look again. */

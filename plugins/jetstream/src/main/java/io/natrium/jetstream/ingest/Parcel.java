@@ -1,5 +1,6 @@
 package io.natrium.jetstream.ingest;
 
+import io.natrium.jetstream.config.ApiError;
 import io.natrium.spi.session.Message;
 import java.util.Arrays;
 
@@ -65,6 +66,12 @@ public final class Parcel {
     } else {
       receivers[number].receive(message, now);
     }
+  }
+
+  /** See {@link Receiver#fail}. */
+  public void fail(int number, Message message, ApiError error) {
+    get(number, message);
+    receivers[number].fail(message, error);
   }
 
   /** See {@link Receiver#tryAnswer}. */

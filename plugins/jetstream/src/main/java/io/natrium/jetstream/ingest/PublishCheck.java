@@ -73,6 +73,8 @@ public final class PublishCheck {
   private final StorageUsage usage;
   private final Counters counters;
   private final StreamHeap heap;
+  private final PendingChanges changes = new PendingChanges();
+  private final PendingRemovals removals;
   private final Record record = new Record();
   private final MessageLoader loader;
   private int loads;
@@ -95,6 +97,7 @@ public final class PublishCheck {
     this.usage = usage;
     subjects = messages.subjects();
     counters = new Counters(messages);
+    removals = new PendingRemovals(messages, inFlight, changes);
     loader = new MessageLoader(messages, () -> loads++); // the shard then offers the publish again
     heap = new StreamHeap(usage.heap(), messages, inFlight, ids);
   }
@@ -113,6 +116,14 @@ public final class PublishCheck {
     isRoomWaived = waived;
   }
 
+  public PendingChanges changes() {
+    return changes;
+  }
+
+  public PendingRemovals removals() {
+    return removals;
+  }
+
   public StreamHeap heap() {
     return heap;
   }
@@ -123,9 +134,12 @@ public final class PublishCheck {
     loads = loader.isWaiting() ? loads : 0;
   }
 
-  /** Whether a publish that has to {@linkplain Outcome#WAIT wait} does so for a read. */
+  /**
+   * Whether a publish that has to {@linkplain Outcome#WAIT wait} does so for a read, or for a long
+   * removal.
+   */
   public boolean isLoading() {
-    return loader.isWaiting();
+    return loader.isWaiting() || changes.holdsForLong();
   }
 
   /** Loads a message that a decision needs; false if the publish has to wait for that. */
@@ -242,14 +256,14 @@ public final class PublishCheck {
     if (error == null) {
       bytesWhenFull = NOT_FULL;
     } else if (!rewritesSession(size + inFlight.bytes() + batch.bytes())) {
-      return reject(answer, error);
+      return reject(answer, removals.awaitAny() ? LATER : error);
     }
     // A backup may hold messages from before a limit was lowered, and values that later ones
     // replace.
     if (config.discard() == Discard.NEW && !config.isRestoring()) {
       String limit = limit(passed, size, headers, batch);
       if (!limit.isEmpty()) {
-        return inFlight.count() == 0
+        return inFlight.count() == 0 && !removals.awaitAny()
             ? reject(answer, ErrorCode.STREAM_STORE_FAILED.with(limit))
             : Outcome.WAIT;
       }
@@ -369,7 +383,9 @@ public final class PublishCheck {
     if (subject == SubjectIndex.NONE) {
       return null;
     }
-    if (subjects.flights(subject) > 0 || !load(subjects.last(subject))) {
+    if (subjects.flights(subject) > 0
+        || removals.await(subjects.last(subject), config)
+        || !load(subjects.last(subject))) {
       return LATER;
     }
     ReadResult read = messages.read(subjects.last(subject), record);
@@ -392,6 +408,9 @@ public final class PublishCheck {
       long last = batch.last(message);
       if (last == 0 && subject != SubjectIndex.NONE) {
         last = subjects.latest(subject);
+        if (removals.await(last, config)) {
+          return LATER;
+        }
       }
       if (last != 0 && !counters.knows(last) && !load(last)) {
         return LATER;
@@ -420,6 +439,9 @@ public final class PublishCheck {
         return ErrorCode.STREAM_WRONG_LAST_SUBJECT_SEQUENCE.with();
       }
       long last = latest(message, headers);
+      if (removals.await(last, config)) {
+        return LATER;
+      }
       if (last != headers.number(EXPECTED_LAST_SUBJECT_SEQUENCE)) {
         return ErrorCode.STREAM_WRONG_LAST_SEQUENCE.with(last);
       }

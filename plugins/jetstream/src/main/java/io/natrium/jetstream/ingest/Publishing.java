@@ -175,7 +175,10 @@ public final class Publishing {
     into.compress(config.compression() == Compression.S2);
     into.with(message);
     remember(headers, sequence, now);
-    if (config.dropsUnwanted() && !hasEffect(headers) && !listener.wants(into)) {
+    boolean isUnwanted = config.dropsUnwanted() && !listener.wants(into);
+    if (!headers.isEmpty() && hasEffect(headers)) {
+      check.removals().decided(sequence, message, headers, isUnwanted);
+    } else if (isUnwanted) {
       int length = headers.length(MSG_ID);
       int from = length == 0 ? 0 : headers.offset(MSG_ID);
       removal.begin().add(sequence, sequence);
@@ -208,5 +211,6 @@ public final class Publishing {
     inFlight.reset(lastId);
     ids.forgetInFlight();
     check.counters().reset();
+    check.removals().reset();
   }
 }

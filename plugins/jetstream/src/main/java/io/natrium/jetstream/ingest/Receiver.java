@@ -1,5 +1,6 @@
 package io.natrium.jetstream.ingest;
 
+import io.natrium.jetstream.config.ApiError;
 import io.natrium.spi.session.Message;
 
 /** Takes messages of clients on the thread of a shard. */
@@ -31,6 +32,13 @@ public interface Receiver {
    * @param message has its reply subject only, borrowed for the call
    */
   default void refuse(Message message) {}
+
+  /**
+   * Answers a message with an error, because receiving it has failed or the shard ends.
+   *
+   * @param message may have its reply subject only, borrowed for the call
+   */
+  default void fail(Message message, ApiError error) {}
 
   /** Name of the stream that keeps the messages, empty for none. */
   default String stream() {

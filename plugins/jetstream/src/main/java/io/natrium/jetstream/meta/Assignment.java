@@ -161,4 +161,9 @@ public record Assignment(
             ? Optional.of(Reconfiguration.read(fields.object("change")))
             : Optional.empty());
   }
+
+  /** Whether it is an unfinished restore on a server. */
+  public boolean isRestoredBy(String peer) {
+    return isSupported() && config().isRestoring() && peers().contains(peer);
+  }
 }

@@ -45,7 +45,7 @@ public final class ControlThread implements Executor {
   private static void run(Runnable task) {
     try {
       task.run();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       LOG.error("A task of the JetStream cluster failed", e);
     }
   }

@@ -92,11 +92,12 @@ public final class LocalReplicas implements ShardReplicas {
 
   @Override
   public CompletionStage<ConsensusGroup> group(Stream stream, GroupSpec spec) {
-    if (stream.isEnding()) {
+    if (stream.lifecycle().isEnding()) {
       throw ErrorCode.STREAM_NOT_FOUND.exception();
     }
     if (stream.replica() == null) {
-      ErrorCode.STREAM_OFFLINE_REASON.when(!stream.offline().isEmpty(), stream.offline());
+      ErrorCode.STREAM_OFFLINE_REASON.when(
+          !stream.lifecycle().offlineReason().isEmpty(), stream.lifecycle().offlineReason());
       stream.writeSettled(shard.now());
       log.open(stream.number(), spec, true);
       stream.replica().adopt(spec.isFounder() && spec.peers().size() == 1);

@@ -23,7 +23,7 @@ public record Orphans(Shard shard) {
 
   /** Stops serving a stream at once, ends its group, and frees its name. */
   public CompletionStage<?> setAside(Stream stream) {
-    stream.offline(OrphanConfig.REASON);
+    stream.lifecycle().offline(OrphanConfig.REASON);
     shard.table().announce(stream);
     CompletionStage<Void> ungrouped =
         stream.replica() == null
@@ -52,7 +52,8 @@ public record Orphans(Shard shard) {
   }
 
   private CompletionStage<Long> rename(Stream stream, StoredConfig<StreamConfig> renamed) {
-    ErrorCode.STREAM_NOT_FOUND.when(stream.isEnding()); // the record would create it again
+    ErrorCode.STREAM_NOT_FOUND.when(
+        stream.lifecycle().isEnding()); // the record would create it again
     CompletableFuture<Long> applied = new CompletableFuture<>();
     byte[] none = {};
     StreamState state =

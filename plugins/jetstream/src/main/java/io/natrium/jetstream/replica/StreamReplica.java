@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.messages.Removal;
 import io.natrium.jetstream.messages.StreamMessages;
@@ -134,6 +135,11 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public boolean publish(Message message, long now) {
+    if (stream.lifecycle().isEnding()) {
+      boolean isTaken = stream.publish(message, now, answers);
+      answers.send();
+      return isTaken;
+    }
     if (!decides()) {
       turnAway(message);
       return role != Role.FOUNDER;
@@ -143,8 +149,11 @@ final class StreamReplica implements ReplicatedState, Replica {
     return stream.publish(message, now, answers);
   }
 
-  @Override
-  public void turnAway(Message request) {
+  /**
+   * Tells a publisher to try again, after a transfer. After any other change of leader the new
+   * leader may have got the same publish, so the publisher hears nothing from here.
+   */
+  private void turnAway(Message request) {
     if (hasHandedOver && request.replyLength() > 0 && stream.outbox() != null) {
       stream.outbox().send(Message.of(request.reply(), null, NO_RESPONDERS, new byte[0]));
     }
@@ -169,7 +178,7 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public void flush() {
-    if (role == Role.OFFLINE && stream.offline().isEmpty()) {
+    if (role == Role.OFFLINE && stream.lifecycle().offlineReason().isEmpty()) {
       lead();
     }
     if (!settled.isEmpty()) {
@@ -203,9 +212,9 @@ final class StreamReplica implements ReplicatedState, Replica {
     if (StreamTable.isOfConsumer(record.type())) {
       consumers.apply(record);
       if (record.type() == RecordType.CONSUMER_DELETED
-          && !stream.offline().isEmpty()
+          && !stream.lifecycle().offlineReason().isEmpty()
           && canServe()) {
-        stream.offline("");
+        stream.lifecycle().offline("");
       }
     } else if (record.type() != RecordType.MESSAGE) {
       CompletableFuture<Long> waiting = tickets.remove(record.sequence());
@@ -244,6 +253,8 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public void deleting() {
+    answers.fail(new Answer().rejected(ErrorCode.STREAM_NOT_FOUND.with()));
+    failTickets(ErrorCode.STREAM_NOT_FOUND);
     consumers.deleting();
     shard.sources().removed(stream.copying());
   }
@@ -296,9 +307,13 @@ final class StreamReplica implements ReplicatedState, Replica {
     become(Role.FOLLOWER);
     consumers.follow();
     stream.follow();
+    failTickets(ErrorCode.CLUSTER_NOT_AVAILABLE);
+  }
+
+  private void failTickets(ErrorCode error) {
     List<CompletableFuture<Long>> failed = List.copyOf(tickets.values());
     tickets.clear();
-    failed.forEach(each -> each.completeExceptionally(ErrorCode.CLUSTER_NOT_AVAILABLE.exception()));
+    failed.forEach(each -> each.completeExceptionally(error.exception()));
   }
 
   @Override

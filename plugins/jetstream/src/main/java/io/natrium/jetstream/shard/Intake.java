@@ -1,13 +1,19 @@
 package io.natrium.jetstream.shard;
 
+import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.shared.log.StoreError;
 import io.natrium.spi.session.Message;
 
 /** Passes the publishes of the inbox to one stream. Owner: the shard. */
 final class Intake implements Receiver, Parking.Target {
+
+  static final ApiError INTERNAL_ERROR =
+      ErrorCode.STREAM_FAILED.with("internal error, see the log of the server");
 
   private final Shard shard;
   private final Stream stream;
@@ -31,7 +37,17 @@ final class Intake implements Receiver, Parking.Target {
   @Override
   public boolean offer(Message publish, long now) {
     Replica replica = stream.replica();
-    return replica == null ? stream.publish(publish, now, answers) : replica.publish(publish, now);
+    long lastGiven = stream.lastGiven();
+    try {
+      return replica == null
+          ? stream.publish(publish, now, answers)
+          : replica.publish(publish, now);
+    } catch (RuntimeException e) {
+      if (stream.lastGiven() != lastGiven) { // the next record would release a PubAck for the gap
+        throw new StoreError("store a message in " + stream.name(), e);
+      }
+      throw e;
+    }
   }
 
   @Override
@@ -42,8 +58,13 @@ final class Intake implements Receiver, Parking.Target {
   @Override
   public void refuse(Message publish) {
     if (publish.replyLength() > 0) {
-      stream.refuse(publish);
+      stream.ingest().refuse(publish);
     }
+  }
+
+  @Override
+  public void fail(Message publish, ApiError error) {
+    stream.ingest().reject(publish, error, answers);
   }
 
   @Override

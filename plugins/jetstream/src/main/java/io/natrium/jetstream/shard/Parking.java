@@ -1,5 +1,7 @@
 package io.natrium.jetstream.shard;
 
+import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
 import java.util.ArrayDeque;
@@ -10,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages that wait for a read, or behind one that does. They wait here and not in the inbox, so
- * that other streams go on. It also bounds the heap of whatever else waits for a read. Owner: the
- * shard.
+ * Messages that wait for a read or for what is in flight, or behind one that does. They wait here
+ * and not in the inbox, so that other streams go on. It also bounds the heap of whatever else waits
+ * for a read. Owner: the shard.
  */
 public final class Parking {
 
@@ -27,6 +29,9 @@ public final class Parking {
 
     /** Learns of a message that was dropped because too many wait. */
     void refuse(Message message);
+
+    /** Answers a message with an error, if its sender waits for one. */
+    void fail(Message message, ApiError error);
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Parking.class);
@@ -43,6 +48,13 @@ public final class Parking {
   private static final class Line {
     final ArrayDeque<Parked> parked = new ArrayDeque<>();
     long bytes;
+    long passed;
+
+    /** Whether the first one waits for what is in flight, and not for a read. */
+    boolean awaitsCommit() {
+      Target first = parked.element().target();
+      return first == null || !first.isLoading();
+    }
   }
 
   private final long maxBytes;
@@ -83,11 +95,8 @@ public final class Parking {
    */
   public boolean receive(Object key, Target target, Message message, long now) {
     Line line = lines.isEmpty() ? null : lines.get(key);
-    if (line == null) {
-      boolean isTaken = target.offer(message, now);
-      if (isTaken || !target.isLoading()) {
-        return isTaken;
-      }
+    if (line == null && target.offer(message, now)) {
+      return true;
     }
     long size = size(message);
     if (hasRoom(line == null ? 0 : line.bytes, size)) {
@@ -95,8 +104,9 @@ public final class Parking {
       line.parked.add(new Parked(target, message.copy(), null));
       line.bytes += size;
       bytes += size;
-    } else if (message.replyLength() == 0) {
-      return false; // nobody could be told of a refusal, so its publisher has to be slowed down
+    } else if (message.replyLength() == 0 || !target.isLoading()) {
+      return false; // the wait is short, or nobody could be told: publishers are slowed down
+      // instead
     } else {
       target.refuse(message);
     }
@@ -123,26 +133,53 @@ public final class Parking {
    * Offers the parked messages again.
    *
    * @param maxInFlight bytes in the log over which no more are offered
-   * @return whether some have to wait until what is in flight is applied
    */
-  boolean run(long now, RecordLog log, long maxInFlight) {
+  void run(long now, RecordLog log, long maxInFlight) {
     if (lines.isEmpty()) {
-      return false;
+      return;
     }
-    boolean isHeld = false;
     for (Object key : List.copyOf(lines.keySet())) {
       Line line = lines.get(key);
       while (!line.parked.isEmpty() && log.waiting() < maxInFlight && pass(line, now)) {
         line.parked.remove();
+        line.passed++;
       }
-      Parked next = line.parked.peek();
-      if (next == null) {
+      if (line.parked.isEmpty()) {
         lines.remove(key);
-      } else {
-        isHeld |= next.target() == null || !next.target().isLoading();
       }
     }
-    return isHeld;
+  }
+
+  /** Whether some have to wait until what is in flight is applied. */
+  boolean awaitsCommit() {
+    return !lines.isEmpty() && lines.values().stream().anyMatch(Line::awaitsCommit);
+  }
+
+  /** Reports the publishes that wait for nothing but this server. Reads are reported by the log. */
+  void report(List<Wait> waits) {
+    lines.forEach(
+        (key, line) -> {
+          if (key instanceof Stream stream && stream.replica() == null && line.awaitsCommit()) {
+            waits.add(
+                Wait.of(
+                    "a publish",
+                    stream,
+                    "what is in flight before it",
+                    List.of(line, line.passed)));
+          }
+        });
+  }
+
+  /** Answers all parked messages with an error, because the shard ends. */
+  void failAll(ApiError error) {
+    for (Line line : lines.values()) {
+      for (Parked each : line.parked) {
+        if (each.target() != null) {
+          each.target().fail(each.message(), error);
+        }
+      }
+    }
+    lines.clear();
   }
 
   private boolean pass(Line line, long now) {
@@ -155,6 +192,9 @@ public final class Parking {
       }
     } catch (RuntimeException e) {
       LOG.error("A message to JetStream failed", e);
+      if (next.target() != null) {
+        next.target().fail(next.message(), Intake.INTERNAL_ERROR);
+      }
     }
     long size = next.message() == null ? REQUEST_BYTES : size(next.message());
     line.bytes -= size;

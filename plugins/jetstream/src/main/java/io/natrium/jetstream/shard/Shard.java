@@ -1,24 +1,24 @@
 package io.natrium.jetstream.shard;
 
+import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.index.IndexCache;
+import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.ingest.Outbox;
-import io.natrium.jetstream.ingest.Parcel;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamTable;
-import io.natrium.shared.log.ApplyError;
 import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.StoreError;
 import io.natrium.spi.session.InternalClient;
-import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -105,7 +105,12 @@ public final class Shard implements Executor {
   /** For so long a settled message may have no record. */
   private static final long SETTLED_DELAY = 100_000_000;
 
+  /** For so many ns a closing shard waits for the commits that parked publishes need. */
+  private static final long CLOSE_DELAY = 1_000_000_000;
+
   private static final long NEVER = Long.MAX_VALUE;
+  private static final ApiError UNKNOWN_OUTCOME =
+      ErrorCode.STREAM_STORE_FAILED.with("the store has stopped; the message may have been stored");
 
   private final Setting setting;
   private final boolean takesGuests;
@@ -115,15 +120,20 @@ public final class Shard implements Executor {
   private final Inbox inbox;
   private final Runnable wake = this::wake;
   private final Tasks tasks = new Tasks();
-  private final Followers followers = new Followers();
+  private final InboxCursor cursor;
+  private final WaitingRequests requests;
+  private final OpenResults results = new OpenResults();
+  private final Watchdog watchdog;
   private final Parking parking;
   private final Answers answers = new Answers();
   private final LongSupplier clock;
-  private final Message message = new Message();
-  private final Map<String, Outbox> outboxes = new HashMap<>();
-  private final List<Outbox> allOutboxes = new ArrayList<>();
+  private final Outboxes outboxes;
   private final Alarms alarms = new Alarms();
   private RecordLog log;
+
+  /** This server's part of {@link #log}, which is all of it outside a cluster. */
+  private RecordLog journal;
+
   private StreamTable table;
   private ShardConsumers consumers;
   private ShardSources sources = ShardSources.NONE;
@@ -131,14 +141,6 @@ public final class Shard implements Executor {
   /** Null unless the server is in a cluster. */
   private ShardReplicas replicas;
 
-  private Parcel parcel;
-  private int nextMessage;
-
-  /** How often there was something in the inbox. */
-  private long taken;
-
-  private long received;
-  private boolean isHeld;
   private long settledBy = NEVER;
   private long now;
 
@@ -158,10 +160,14 @@ public final class Shard implements Executor {
     maxInFlight = MOST_IN_FLIGHT / fileShards();
     inbox = new Inbox(takesGuests ? MEMORY_SHARDS : fileShards(), fileShards());
     parking = new Parking(Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16) / fileShards());
+    cursor = new InboxCursor(inbox);
+    requests = new WaitingRequests(cursor, parking);
+    outboxes = new Outboxes(setting::client);
     clock = setting.clock();
     inlineFsync =
         new InlineFsync(setting.workers(), () -> guardedRound(false), () -> inbox.waiting() > 0);
     turn = new Turn(new Rounds(), threads);
+    watchdog = new Watchdog(this, this::waits, turn.thread());
   }
 
   /** Recovers and starts. Blocks; the first call. */
@@ -172,9 +178,9 @@ public final class Shard implements Executor {
 
   /** Opens the log and recovers what it has. Tasks and messages wait for {@link #start}. Blocks. */
   public void recover() throws IOException {
-    log = setting.open(this);
-    replicas = setting.replicas(this, log);
-    log = replicas == null ? log : replicas.log();
+    journal = setting.open(this);
+    replicas = setting.replicas(this, journal);
+    log = replicas == null ? journal : replicas.log();
     table = new StreamTable(log, answers, setting.listener(this), IndexCache.forHeap(fileShards()));
     consumers = setting.consumers(this);
     sources = setting.sources(this);
@@ -187,7 +193,7 @@ public final class Shard implements Executor {
     } catch (IOException | RuntimeException e) {
       log.close();
       throw e;
-    } catch (ApplyError e) {
+    } catch (StoreError e) {
       log.abort();
       throw new IOException("JetStream " + e.getMessage(), e);
     }
@@ -217,13 +223,7 @@ public final class Shard implements Executor {
 
   /** What sends to the clients of an account. */
   public Outbox outbox(String account) {
-    Outbox known = outboxes.get(account);
-    if (known == null) {
-      known = new Outbox(setting.client(account));
-      outboxes.put(account, known);
-      allOutboxes.add(known);
-    }
-    return known;
+    return outboxes.of(account);
   }
 
   /** The time of the round, in ns since 1970. */
@@ -231,7 +231,7 @@ public final class Shard implements Executor {
     return now;
   }
 
-  /** What waits for reads. */
+  /** What waits for reads and commits. */
   public Parking parking() {
     return parking;
   }
@@ -246,7 +246,7 @@ public final class Shard implements Executor {
    * thread of the shard.
    */
   public void hold() {
-    isHeld = true;
+    cursor.hold();
   }
 
   public ShardReplicas replicas() {
@@ -255,6 +255,7 @@ public final class Shard implements Executor {
 
   /** Deletes a stream on this server, without its group having a say. */
   public CompletionStage<Long> delete(Stream stream) {
+    ErrorCode.STREAM_NOT_FOUND.when(stream.lifecycle().isEnding());
     CompletableFuture<Long> result = new CompletableFuture<>();
     if (stream.replica() != null) {
       stream.replica().deleting();
@@ -309,6 +310,16 @@ public final class Shard implements Executor {
     return failure;
   }
 
+  /** Thread: any. */
+  public Watchdog watchdog() {
+    return watchdog;
+  }
+
+  /** Makes a result for the shard to complete, which fails if the shard ends first. Thread: any. */
+  public <T> CompletableFuture<T> newResult() {
+    return results.add();
+  }
+
   /** Completes when the shard is closed or has stopped. Thread: any. */
   public CompletionStage<Void> whenEnded() {
     return closed;
@@ -326,21 +337,14 @@ public final class Shard implements Executor {
     }
   }
 
-  /**
-   * Runs a request about a stream behind the publishes that came before it. On the thread of the
-   * shard; at once if there are none.
-   */
+  /** Runs a request about a stream behind the publishes and changes before it. Thread: any. */
   public void follow(Stream stream, Runnable request) {
-    Runnable behindParked =
-        () -> {
-          if (!parking.follow(stream, () -> followers.add(stream, 0, request))) {
-            request.run();
-          }
-        };
-    followers.add(stream, inbox.waiting() > 0 ? taken + 1 : taken, behindParked);
-    if (parcel == null) {
-      followers.run(taken);
-    }
+    execute(() -> requests.add(stream, request));
+  }
+
+  /** Runs the next step of a request, ahead of the publishes that wait for it. Thread: any. */
+  public void resume(Stream stream, Runnable step) {
+    execute(() -> requests.resume(stream, step));
   }
 
   /** Has the messages dealt with that a publisher brought. On the publisher's thread. */
@@ -362,7 +366,8 @@ public final class Shard implements Executor {
     }
     boolean isDone = false;
     try {
-      isDone = parcel == null && !hasRequests() && tryAnswerAll();
+      isDone = !cursor.hasLeftovers() && !hasRequests() && cursor.tryAnswer(GUEST_GETS);
+      outboxes.flush();
     } finally {
       if (isDone) {
         turn.release();
@@ -372,22 +377,8 @@ public final class Shard implements Executor {
     }
   }
 
-  /** False if a message is left for the shard's own thread. */
-  private boolean tryAnswerAll() {
-    take();
-    int most = GUEST_GETS;
-    while (parcel != null && most-- > 0 && parcel.tryAnswer(nextMessage, message)) {
-      if (++nextMessage == parcel.count()) {
-        parcel = inbox.recycle(parcel);
-        nextMessage = 0;
-      }
-    }
-    flush();
-    return parcel == null;
-  }
-
   private boolean hasRequests() {
-    return !tasks.isEmpty() || !followers.isEmpty();
+    return !tasks.isEmpty() || !requests.isEmpty();
   }
 
   private boolean guardedRound(boolean isGuest) {
@@ -408,8 +399,12 @@ public final class Shard implements Executor {
     @Override
     public boolean round(boolean isGuest) {
       boolean isMore = guardedRound(isGuest);
-      if (turn.isOpen()) {
-        inlineFsync.endRound(isMore || !tasks.isEmpty());
+      try {
+        if (turn.isOpen()) {
+          inlineFsync.endRound(isMore || !tasks.isEmpty());
+        }
+      } catch (RuntimeException | Error e) {
+        stop(new StoreError("fsync", e));
       }
       return isMore;
     }
@@ -431,16 +426,56 @@ public final class Shard implements Executor {
    */
   private void stop(Error cause) {
     LOG.error("JetStream stops serving the streams of this shard; restart the server", cause);
-    failure = cause instanceof ApplyError ? cause.getMessage() : cause.toString();
+    failure = cause instanceof StoreError ? cause.getMessage() : cause.toString();
     turn.close();
     try {
       log.abort();
     } catch (IOException | RuntimeException e) {
       LOG.error("The log of the stopped shard was not closed in order", e);
     } finally {
-      allOutboxes.forEach(Outbox::close);
+      dismiss(ErrorCode.STREAM_OFFLINE_REASON.exception(failure));
       closed.complete(null);
     }
+  }
+
+  /** Answers everybody who still waits, and leaves the accounts. */
+  private void dismiss(ApiException cause) {
+    try {
+      answers.fail(new Answer().rejected(UNKNOWN_OUTCOME));
+      parking.failAll(cause.error());
+      cursor.failAll(cause.error());
+      answers.send();
+      consumers.dismiss();
+    } catch (RuntimeException | Error e) {
+      LOG.error("Not all clients of the shard were told of its end", e);
+    }
+    results.fail(cause);
+    outboxes.close();
+  }
+
+  /** What is waited for, except for archives, quorums and new messages. */
+  private List<Wait> waits() {
+    List<Wait> waits = new ArrayList<>();
+    if (journal.waiting() > 0) {
+      waits.add(new Wait("writes wait for an fsync or a sealing", table.batches()));
+    }
+    if (journal.oldestLoad() != 0) {
+      waits.add(new Wait("a read waits for the disk", journal.oldestLoad()));
+    }
+    if (answers.awaited() instanceof Stream stream) {
+      waits.add(Wait.of("a publish", stream, "its record", answers.answered()));
+    }
+    table
+        .oldestTicket()
+        .ifPresent(ticket -> waits.add(new Wait("a change waits for its record", ticket)));
+    requests.report(waits);
+    if (log.waiting() < maxInFlight) { // else the journal or a quorum holds them up
+      parking.report(waits);
+      if (cursor.hasMessages() && !cursor.isHeld()) {
+        waits.add(new Wait("messages wait in the inbox", cursor.received()));
+      }
+    }
+    return waits;
   }
 
   /** Does what there is to do; gives whether there is more to do at once. */
@@ -451,13 +486,13 @@ public final class Shard implements Executor {
       if (!turn.isOpen()) {
         return false;
       }
-      flush(); // PubAcks need not wait for the decisions on newer messages
+      outboxes.flush(); // PubAcks need not wait for the decisions on newer messages
     }
     if (replicas != null) {
       replicas.log().run();
     }
-    boolean isMore = parking.run(now, log, maxInFlight) && waitsNot();
-    isMore |= receive(ROUND_MESSAGES + received / 8);
+    parking.run(now, log, maxInFlight);
+    boolean isMore = receive(ROUND_MESSAGES + cursor.received() / 8);
     alarms.run(now);
     boolean isBusy = runConsumers();
     if (consumers.due() == 0 || !log.isEmpty() && replicas == null) {
@@ -465,18 +500,11 @@ public final class Shard implements Executor {
       isBusy = runConsumers();
     }
     sources.run(now);
-    if (!isGuest && followers.run(parcel == null ? taken : taken - 1)) {
-      isMore = true;
-    }
+    isMore |= parking.awaitsCommit() && waitsNot();
+    isMore |= !isGuest && requests.run();
     answers.send();
-    flush();
+    outboxes.flush();
     return isMore || isBusy || replicas != null && !log.isEmpty() && replicas.log().delay() == 0;
-  }
-
-  private void flush() {
-    for (int i = 0; i < allOutboxes.size(); i++) {
-      allOutboxes.get(i).flush();
-    }
   }
 
   /** Runs consumers and commits; gives whether they have more to do at once. */
@@ -504,48 +532,8 @@ public final class Shard implements Executor {
    * Takes so many of the messages that wait; gives whether some are left that can be taken at once.
    */
   private boolean receive(long most) {
-    if (log.waiting() >= maxInFlight) {
-      return waitsNot();
-    }
-    boolean isLeftOver = parcel != null;
-    if (!isLeftOver) {
-      take();
-    }
-    long left = most;
-    while (parcel != null) {
-      while (nextMessage < parcel.count()) {
-        if (left-- == 0) {
-          return true;
-        }
-        isHeld = false;
-        pass();
-        if (isHeld) {
-          return waitsNot();
-        }
-        nextMessage++;
-        received++;
-      }
-      parcel = inbox.recycle(parcel);
-      nextMessage = 0;
-      if (log.waiting() >= maxInFlight) {
-        return waitsNot();
-      }
-    }
-    // What came behind a message that had to wait has woken the shard already.
-    return isLeftOver && inbox.waiting() > 0;
-  }
-
-  private void take() {
-    parcel = inbox.take();
-    taken += parcel == null ? 0 : 1;
-  }
-
-  private void pass() {
-    try {
-      parcel.pass(nextMessage, message, now);
-    } catch (RuntimeException e) {
-      LOG.error("A message to JetStream failed", e);
-    }
+    InboxCursor.Stop stop = cursor.receive(most, now, log, maxInFlight);
+    return stop == InboxCursor.Stop.HELD ? waitsNot() : stop == InboxCursor.Stop.MORE;
   }
 
   /** Commits; gives whether all is applied already, as in memory. */
@@ -568,26 +556,29 @@ public final class Shard implements Executor {
    * @return completes when the log is closed
    */
   public CompletionStage<Void> close() {
-    execute(this::end);
+    long deadline = System.nanoTime() + CLOSE_DELAY;
+    execute(() -> end(deadline));
     return closed;
   }
 
-  private void end() {
-    if (inlineFsync.isStalled()) {
-      execute(this::end); // only the shard's own thread may close the journal
+  private void end(long deadline) {
+    receive(Long.MAX_VALUE);
+    boolean awaitsCommit = parking.awaitsCommit() && System.nanoTime() - deadline < 0;
+    // Only the shard's own thread may close the journal.
+    if (inlineFsync.isStalled() || awaitsCommit) {
+      execute(() -> end(deadline));
       return;
     }
     turn.close();
     try {
-      receive(Long.MAX_VALUE);
       sources.end();
       consumers.end(now);
       table.writeSettled(now);
       log.close();
-      answers.send();
-      allOutboxes.forEach(Outbox::close);
+      dismiss(ErrorCode.CLUSTER_NOT_AVAILABLE.exception());
       closed.complete(null);
     } catch (IOException | RuntimeException e) {
+      dismiss(ErrorCode.CLUSTER_NOT_AVAILABLE.exception());
       closed.completeExceptionally(e);
     }
   }

@@ -90,6 +90,10 @@ final class Turn {
     LockSupport.unpark(thread);
   }
 
+  Thread thread() {
+    return thread;
+  }
+
   boolean isOpen() {
     return isOpen;
   }

@@ -344,6 +344,11 @@ final class OriginConsumer {
     public void refuse(Message message) {
       // The next delivery or heartbeat shows the gap, and the origin is asked again.
     }
+
+    @Override
+    public void fail(Message message, ApiError cause) {
+      refuse(message);
+    }
   }
 
   /** False if the message has to come again. */

@@ -5,6 +5,7 @@ import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
+import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import java.util.concurrent.CompletionStage;
@@ -59,6 +60,9 @@ public interface AccountStreams extends ConfiguredStreams {
       return new Usage(memory + other.memory, storage + other.storage, consumers + other.consumers);
     }
   }
+
+  /** The streams that somebody else finds. Clients find none that is being restored. */
+  AccountStreams as(Access access);
 
   /** Why a stream only keeps what it has (VER-03); empty if it runs, or is not there. */
   String offline(String name);

@@ -74,8 +74,13 @@ public final class Copying implements CopyingStream {
 
   @Override
   public Copied mirror(Message message, long sequence, long time, long now) {
+    if (isClosed()) {
+      return turnAway();
+    }
     Message copy = ingest.transform(message);
-    if (!publishing.check().loadDisplaced(copy, headers.read(copy))) {
+    headers.read(copy);
+    // A restore cannot offer a message again, so its records load what they displace.
+    if (stream.lifecycle().isOpen() && !publishing.check().loadDisplaced(copy, headers)) {
       return result(Outcome.WAIT);
     }
     Outcome outcome = publishing.check().checkCopy(copy, headers, now, answer);
@@ -114,7 +119,9 @@ public final class Copying implements CopyingStream {
 
   @Override
   public void skipTo(long last) {
-    skipTo(last, stream.messages().lastTime());
+    if (stream.lifecycle().takesRecords()) {
+      skipTo(last, stream.messages().lastTime());
+    }
   }
 
   private void skipTo(long last, long time) {
@@ -125,6 +132,9 @@ public final class Copying implements CopyingStream {
 
   @Override
   public Copied source(Message message, long now) {
+    if (isClosed()) {
+      return turnAway();
+    }
     Message copy = ingest.transform(message);
     PublishCheck check = publishing.check();
     if (check.duplicate(headers.read(copy), now) != 0) {
@@ -140,6 +150,15 @@ public final class Copying implements CopyingStream {
       log.add(record);
     }
     return result(outcome);
+  }
+
+  private boolean isClosed() {
+    return stream.changes().holdsPublishes() || !stream.lifecycle().takesRecords();
+  }
+
+  private Copied turnAway() {
+    answer.rejected(stream.lifecycle().refusal());
+    return stream.changes().holdsPublishes() ? Copied.WAIT : Copied.REFUSED;
   }
 
   private Copied result(Outcome outcome) {

@@ -32,19 +32,16 @@ public interface Replica {
   /** Takes a publish; false if it has to come again once what is in flight is applied. */
   boolean publish(Message message, long now);
 
-  /**
-   * Tells a client to try again, after a transfer. After any other change of leader the new leader
-   * may have got the same request, so the client hears nothing from here.
-   */
-  void turnAway(Message request);
-
   /** A ticket for the result of a record that is about to be added. */
   long ticket(CompletableFuture<Long> result);
 
   /** No consumer needs a message any more. It stays until its removal is committed. */
   void settle(long sequence);
 
-  /** Tells the consumers and sources of a leader that the stream ends, and does not just move. */
+  /**
+   * Tells the publishers, consumers and sources of a leader that the stream ends, and does not just
+   * move.
+   */
   void deleting();
 
   /** The journal has rejected records; false if the replica still leads, so none was its own. */

@@ -83,6 +83,9 @@ public interface ShardConsumers {
   /** The shard ends: tells clients that wait, and adds records of all that has none yet. */
   void end(long now);
 
+  /** The log is closed: tells the clients that still wait, and adds no record. */
+  default void dismiss() {}
+
   /** When {@link #run} is to be called at the latest, in ns since 1970; 0 for now. */
   long due();
 

@@ -25,7 +25,6 @@ import io.natrium.jetstream.messages.SourceInfo;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.jetstream.messages.StreamMessages;
-import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.jetstream.objects.ObjectVersions;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -63,10 +62,11 @@ public final class Stream implements PublishTarget {
   private final PublishHeaders headers = new PublishHeaders();
   private final StreamChanges changes;
   private final ObjectVersions versions;
+  private final StreamLifecycle lifecycle;
+  private final StreamTimers timers;
 
   private StreamConfig config;
   private StoredConfig<StreamConfig> storedConfig;
-  private volatile String offline;
 
   /** The configuration as JSON, kept for checkpoints; null until one needs it. */
   private byte[] configJson;
@@ -81,7 +81,6 @@ public final class Stream implements PublishTarget {
   private byte[] lastId = {};
   private StreamState found;
   private boolean isRecovering = true;
-  private boolean isDeleted;
 
   /** Told when there is a record to write of messages that consumers have settled. */
   private Consumer<Stream> onSettled = stream -> {};
@@ -101,7 +100,7 @@ public final class Stream implements PublishTarget {
     this.usage = new StreamUsage(usage);
     config = state.config();
     storedConfig = state.stored();
-    offline = storedConfig.reason();
+    lifecycle = new StreamLifecycle(config, storedConfig.reason());
     messages = new StreamMessages(log, number, config.storage());
     messages.settlement(this::settle);
     messages.erased(state.erased());
@@ -111,13 +110,15 @@ public final class Stream implements PublishTarget {
     publishing = new Publishing(number, config, messages, ids, usage);
     inFlight = publishing.inFlight();
     removals = new Removals(number, log, messages, inFlight);
-    changes = new StreamChanges(number, account, created, log, removals, inFlight);
+    changes = new StreamChanges(number, account, created, log, removals, publishing, lifecycle);
     ingest = new Ingest(this, log, publishing, batches);
     copying = new Copying(this, log, publishing, ingest, sources);
     expiry = new Expiry(number, config, log, messages, publishing, ids);
     schedules = new Schedules(config, log, messages, publishing, expiry);
     schedules.read(state.schedules());
     versions = new ObjectVersions(config, log, messages, publishing, changes::purge, expiry::wake);
+    timers = new StreamTimers(this, ingest, schedules, changes.pending());
+
     republisher = Republisher.of(config);
     found = state;
     lastId = state.lastId();
@@ -161,13 +162,9 @@ public final class Stream implements PublishTarget {
     replica = newReplica;
   }
 
-  /** Why it only keeps what it has (VER-03), empty if it runs. Thread: any. */
-  public String offline() {
-    return offline;
-  }
-
-  public void offline(String reason) {
-    offline = reason;
+  /** Thread: any. */
+  public StreamLifecycle lifecycle() {
+    return lifecycle;
   }
 
   /** Why this release cannot run its configuration, empty if it can. */
@@ -177,7 +174,7 @@ public final class Stream implements PublishTarget {
 
   /** Whether it may add records. */
   public boolean decides() {
-    return offline.isEmpty() && (replica == null || replica.decides());
+    return lifecycle.takesRecords() && (replica == null || replica.decides());
   }
 
   /** Whether no other replica can have a later state. */
@@ -185,9 +182,9 @@ public final class Stream implements PublishTarget {
     return replica == null || replica.isLatest();
   }
 
-  /** Whether its deletion is in flight or in effect. */
-  public boolean isEnding() {
-    return changes.upcoming() == null;
+  /** Whether requests have to wait for a change in flight. */
+  public boolean holdsRequests() {
+    return changes.holdsPublishes() || timers.isOverdue();
   }
 
   /** Whether the records that it applies were decided by another server, or before a restart. */
@@ -277,31 +274,23 @@ public final class Stream implements PublishTarget {
    * @return false if it has to come again once what is in flight is applied
    */
   public boolean publish(Message message, long now, Answers answers) {
-    return isDeleted || ingest.publish(message, now, answers);
+    if (changes.holdsPublishes()) {
+      return false;
+    }
+    if (lifecycle.isOpen()) {
+      return ingest.publish(message, now, answers);
+    }
+    ingest.reject(message, lifecycle.refusal(), answers);
+    return true;
   }
 
-  /** Tells a publisher that too much waits for the stream already. */
-  public void refuse(Message publish) {
-    ingest.refuse(publish);
+  public Ingest ingest() {
+    return ingest;
   }
 
   /** Adds records of what became too old; gives the time at which to look again. */
   public long expire(long now) {
-    long indexingDue = expiry.indexTokens(now);
-    long due =
-        isEnding() ? NEVER : storedIds.maintain(now, Timestamp.span(config.duplicateWindow()));
-    due = Math.min(Math.min(due, indexingDue), messages.catalog().maintain(now));
-    if (!decides()) {
-      schedules.tidy();
-      return isDeleted ? NEVER : Math.min(due, expiry.forgetIds(now));
-    }
-    if (isDeleted || config.isRestoring()) {
-      return due;
-    }
-    due = Math.min(due, Math.min(expiry.expire(now), versions.sweep(now)));
-    due = Math.min(due, Math.min(ingest.expire(now), schedules.fire(now)));
-    count(); // ids are forgotten without a record
-    return due;
+    return timers.run(now);
   }
 
   /** A consumer says that nobody needs a message any more. */
@@ -368,7 +357,7 @@ public final class Stream implements PublishTarget {
   public void count() {
     usage.count(config, messages.catalog().localOf(messages.bytes()));
     PublishCheck check = publishing.check();
-    if (isDeleted) {
+    if (lifecycle.state() == StreamLifecycle.State.DELETED) {
       check.heap().release();
     } else {
       check.heap().count(expiry.memory() + schedules.memory() + check.counters().memory());
@@ -410,7 +399,8 @@ public final class Stream implements PublishTarget {
       subjects.landed(subject);
     }
     long last = subjects.last(subject);
-    if (message.headerLength() > 0 && schedules.withholds(headers.read(message))) {
+    boolean isWithheld = message.headerLength() > 0 && schedules.withholds(headers.read(message));
+    if (isWithheld) {
       messages.withhold(stored.sequence());
     }
     messages.add(stored, position, subject);
@@ -427,6 +417,15 @@ public final class Stream implements PublishTarget {
     }
     if (config.discard() == Discard.OLD) {
       messages.limits().keepWithin(config.maxMsgs(), config.maxBytes());
+    }
+    if (config.dropsUnwanted()
+        && !isWithheld
+        && !isReplaying()
+        && decides()
+        && !messages.isWanted(stored)) {
+      // It was stored for what its headers do, or its last consumer left while it was in flight.
+      settle(stored.sequence());
+      publishing.check().removals().dropping(stored.sequence());
     }
     expiry.noteAge(stored.time());
   }
@@ -451,12 +450,6 @@ public final class Stream implements PublishTarget {
     schedules.add(stored, headers);
     if (config.allowMsgSchedules() && headers.has(PublishHeader.SCHEDULE_NEXT)) {
       schedules.follow(headers);
-    }
-    if (config.dropsUnwanted()
-        && !isReplaying()
-        && !schedules.withholds(headers)
-        && !messages.isWanted(stored)) {
-      settle(stored.sequence()); // it had to be stored for what its headers do
     }
   }
 
@@ -494,8 +487,8 @@ public final class Stream implements PublishTarget {
     sources.read(state.sources());
     storedConfig = state.stored();
     configJson = null;
-    offline = storedConfig.reason();
     StreamConfig changed = state.config();
+    lifecycle.configured(changed, storedConfig.reason());
     republisher = Republisher.of(changed);
     boolean isTighter = changed.maxMsgsPerSubject() != config.maxMsgsPerSubject();
     acknowledgement = Answer.start(changed.name(), domain);
@@ -516,7 +509,7 @@ public final class Stream implements PublishTarget {
   }
 
   private void delete() {
-    isDeleted = true;
+    lifecycle.deleted();
     ingest.close();
     removals.settling().drain(messages::release);
     messages.purgeBefore(messages.lastSequence() + 1);

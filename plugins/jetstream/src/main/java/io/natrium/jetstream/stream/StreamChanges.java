@@ -3,6 +3,8 @@ package io.natrium.jetstream.stream;
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.InFlight;
+import io.natrium.jetstream.ingest.PendingChanges;
+import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Removals;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -21,6 +23,8 @@ public final class StreamChanges {
   private final RecordLog log;
   private final Removals removals;
   private final InFlight inFlight;
+  private final PendingChanges pending;
+  private final StreamLifecycle lifecycle;
   private final Record record = new Record();
   private @Nullable StreamConfig upcoming;
 
@@ -30,18 +34,26 @@ public final class StreamChanges {
       long created,
       RecordLog log,
       Removals removals,
-      InFlight inFlight) {
+      Publishing publishing,
+      StreamLifecycle lifecycle) {
     this.number = number;
     this.account = account;
     this.created = created;
     this.log = log;
     this.removals = removals;
-    this.inFlight = inFlight;
+    this.lifecycle = lifecycle;
+    inFlight = publishing.inFlight();
+    pending = publishing.check().changes();
   }
 
-  /** The configuration once what is in flight is in effect, null if the stream will be gone. */
-  @Nullable StreamConfig upcoming() {
-    return upcoming;
+  public PendingChanges pending() {
+    return pending;
+  }
+
+  /** Whether every publish and copy has to wait, for an update or a deletion in flight. */
+  boolean holdsPublishes() {
+    return lifecycle.state() == StreamLifecycle.State.DELETING
+        || pending.has(PendingChanges.Kind.UPDATE);
   }
 
   /** Whether a new message or configuration may remove an old message to keep a limit. */
@@ -97,7 +109,8 @@ public final class StreamChanges {
 
   /** Adds a record of positions in other streams beside those it has. */
   void note(byte[] positions) {
-    if (upcoming != null) { // else the record would create the stream again
+    if (upcoming != null
+        && lifecycle.takesRecords()) { // else the record would create the stream again
       StreamState state = StreamState.of(account, created, upcoming, positions);
       log.add(state.write(record, number, 0, created));
     }
@@ -105,7 +118,7 @@ public final class StreamChanges {
 
   /** Adds a record of the end of the stream, whose result has the ticket. */
   public void delete(long ticket, long now) {
-    upcoming = null;
+    lifecycle.beginDeletion();
     record.set(RecordType.STREAM_DELETED, number, ticket, now);
     record.message().wrap(new byte[0]).subject(0, 0).headers(0, 0).payload(0, 0);
     log.add(record);

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -81,6 +82,7 @@ public final class StreamTable implements RecordLog.Applier {
   private Stream[] streams = new Stream[8];
   private int end = 1;
   private long ticketsGiven;
+  private long batches;
 
   /** No rejection is logged before this {@code System.nanoTime()}. */
   private long silentUntil = System.nanoTime();
@@ -113,6 +115,16 @@ public final class StreamTable implements RecordLog.Applier {
   /** Why the log stores nothing any more, empty while it does. Thread: any. */
   public String logFailure() {
     return logFailure;
+  }
+
+  /** How many batches were applied or rejected. */
+  public long batches() {
+    return batches;
+  }
+
+  /** The oldest ticket without a result. */
+  public Optional<Long> oldestTicket() {
+    return tickets.keySet().stream().min(Long::compare);
   }
 
   /** All streams. */
@@ -175,7 +187,8 @@ public final class StreamTable implements RecordLog.Applier {
       if (!stream.messages().losses().isEmpty()) {
         reportLosses(stream);
       }
-      if (stream.config().isRestoring() && stream.replica() == null && stream.decides()) {
+      if (stream.lifecycle().state() == StreamLifecycle.State.RESTORING
+          && stream.replica() == null) {
         LOG.warn("Stream {} is deleted: the server ended while it was restored", stream.name());
         stream.changes().delete(0, now);
       }
@@ -185,15 +198,15 @@ public final class StreamTable implements RecordLog.Applier {
 
   /** Takes a stream offline if it or one of its consumers needs a newer release; true if it is. */
   public boolean stopIfUnsupported(Stream stream) {
-    stream.offline(consumers.stopIfUnsupported(stream.number(), stream.unsupported()));
-    if (stream.offline().isEmpty()) {
+    stream.lifecycle().offline(consumers.stopIfUnsupported(stream.number(), stream.unsupported()));
+    if (stream.lifecycle().offlineReason().isEmpty()) {
       return false;
     }
     LOG.warn(
         "Stream '{} > {}' is offline: {}. {}",
         stream.account(),
         stream.name(),
-        stream.offline(),
+        stream.lifecycle().offlineReason(),
         OrphanConfig.isOrphan(stream.name())
             ? OrphanConfig.REMEDY
             : "Start the release that wrote it, or delete what is unsupported and restart");
@@ -235,7 +248,9 @@ public final class StreamTable implements RecordLog.Applier {
     stream.listener(consumers.rehost(hosted(stream)));
     if (!isRecovering) {
       stream.follow();
-      stream.offline(consumers.resume(stream.number(), stream.offline(), now));
+      stream
+          .lifecycle()
+          .offline(consumers.resume(stream.number(), stream.lifecycle().offlineReason(), now));
       listener.changed(stream);
       listener.alarm(stream, now);
     }
@@ -381,6 +396,7 @@ public final class StreamTable implements RecordLog.Applier {
 
   @Override
   public void applied() {
+    batches++;
     answers.send();
     if (!done.isEmpty()) {
       List<Done> all = List.copyOf(done);
@@ -391,6 +407,7 @@ public final class StreamTable implements RecordLog.Applier {
 
   @Override
   public void rejected(IOException cause, boolean lost) {
+    batches++;
     if (lost) {
       logFailure = "cannot store anything any more: " + cause.getMessage();
     }
@@ -401,6 +418,11 @@ public final class StreamTable implements RecordLog.Applier {
           cause.getMessage());
     }
     for (Stream stream : all()) {
+      if (stream.lifecycle().state() == StreamLifecycle.State.DELETING) {
+        stream.lifecycle().deletionFailed();
+        listener.changed(stream);
+        listener.alarm(stream, 0);
+      }
       stream.ids().rejected();
       stream.messages().catalog().rejected();
       if (stream.replica() == null || stream.replica().rejected()) {

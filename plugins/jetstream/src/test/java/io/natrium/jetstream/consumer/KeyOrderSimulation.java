@@ -122,7 +122,8 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
             new Record(),
             new AddedHeader(),
             new HeapBudget(64 << 20));
-    StreamConfig config = StreamConfig.builder().name("S").retention(retention).build();
+    StreamConfig config =
+        StreamConfig.builder().name("S").subjects(List.of(">")).retention(retention).build();
     consumers = new StreamConsumers(config, 7, context, index, kept, schedule, writer, () -> {});
     traffic = new ConsumerTraffic(consumers, this);
   }

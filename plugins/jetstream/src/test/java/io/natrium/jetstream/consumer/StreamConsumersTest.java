@@ -30,7 +30,8 @@ class StreamConsumersTest {
   private StreamConsumers consumers = of(Retention.LIMITS);
 
   private StreamConsumers of(Retention retention) {
-    StreamConfig config = StreamConfig.builder().name("S").retention(retention).build();
+    StreamConfig config =
+        StreamConfig.builder().name("S").subjects(List.of(">")).retention(retention).build();
     ConsumerIndex index = new ConsumerIndex(it.stream);
     RetentionCheck check = new RetentionCheck(it.stream, index, schedule, retention);
     ConsumerLog log = new ConsumerLog(new SimulatedLog());

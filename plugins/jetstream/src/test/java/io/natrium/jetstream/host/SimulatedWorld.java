@@ -161,7 +161,7 @@ final class SimulatedWorld {
             switch (method.getName()) {
               case "publisher" -> proxy;
               case "subscribe" -> subscribe(node, (String) given[0], (MessageSink) given[2]);
-              case "unsubscribe" -> interests.remove((Interest) given[0]);
+              case "unsubscribe", "drain" -> interests.remove((Interest) given[0]);
               // Nobody wants advisories.
               case "hasInterest" ->
                   given[0] instanceof byte[] || !advisories.add((String) given[0]);

@@ -1,0 +1,31 @@
+package io.natrium.jetstream.shard;
+
+import io.natrium.jetstream.config.ApiException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The results that a shard owes to other threads. They fail when the shard ends. Thread: any. */
+final class OpenResults {
+
+  private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable ApiException end;
+
+  <T> CompletableFuture<T> add() {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    open.add(result);
+    result.whenComplete((value, failure) -> open.remove(result));
+    ApiException ended = end;
+    if (ended != null) {
+      result.completeExceptionally(ended);
+    }
+    return result;
+  }
+
+  /** Fails all of them, and those that are added later. */
+  void fail(ApiException cause) {
+    end = cause;
+    open.forEach(result -> result.completeExceptionally(cause));
+  }
+}

@@ -1,0 +1,112 @@
+package io.natrium.jetstream.shard;
+
+import io.natrium.jetstream.stream.Stream;
+import io.natrium.jetstream.stream.StreamLifecycle;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * API requests that wait until what came before them is in effect: who publishes, flushes and asks
+ * for the stream finds the messages there. A request follows the earlier publishes through the
+ * inbox and the parking, and then waits in a queue of its stream alone. Owner: the shard.
+ */
+final class WaitingRequests {
+
+  /** A request that waits until the inbox was emptied so often. */
+  private record Arrival(Stream stream, long emptied, Runnable request) {}
+
+  /** A request that waits for the last sequence that was given out before it. */
+  private record Queued(long sequence, Runnable request) {}
+
+  private final InboxCursor inbox;
+  private final Parking parking;
+  private final ArrayDeque<Arrival> arrivals = new ArrayDeque<>();
+  private final Map<Stream, ArrayDeque<Queued>> queues = new LinkedHashMap<>();
+
+  WaitingRequests(InboxCursor inbox, Parking parking) {
+    this.inbox = inbox;
+    this.parking = parking;
+  }
+
+  boolean isEmpty() {
+    return arrivals.isEmpty() && queues.isEmpty();
+  }
+
+  /** Runs a request in its turn, which may be now. It must throw no exception. */
+  void add(Stream stream, Runnable request) {
+    arrivals.add(new Arrival(stream, inbox.emptiedBehindWaiting(), request));
+    admit();
+    run(stream);
+  }
+
+  /** Runs the next step of a request that publishes may be waiting for, so ahead of those. */
+  void resume(Stream stream, Runnable step) {
+    enqueue(stream, step);
+    run(stream);
+  }
+
+  /** Runs those whose turn it is; gives whether there were any. */
+  boolean run() {
+    admit();
+    boolean isAny = false;
+    if (!queues.isEmpty()) {
+      for (Stream stream : List.copyOf(queues.keySet())) {
+        isAny |= run(stream);
+      }
+    }
+    return isAny;
+  }
+
+  private void admit() {
+    while (!arrivals.isEmpty() && arrivals.element().emptied() <= inbox.emptied()) {
+      Arrival next = arrivals.remove();
+      Runnable enqueue = () -> enqueue(next.stream(), next.request());
+      if (!parking.follow(next.stream(), enqueue)) {
+        enqueue.run();
+      }
+    }
+  }
+
+  private void enqueue(Stream stream, Runnable request) {
+    queues
+        .computeIfAbsent(stream, any -> new ArrayDeque<>(2))
+        .add(new Queued(stream.lastGiven(), request));
+  }
+
+  private boolean run(Stream stream) {
+    ArrayDeque<Queued> queue = queues.get(stream);
+    boolean isAny = false;
+    while (queue != null && !queue.isEmpty() && isDue(stream, queue.element().sequence())) {
+      Queued next = queue.remove();
+      if (queue.isEmpty()) {
+        queues.remove(stream);
+      }
+      isAny = true;
+      next.request().run();
+    }
+    return isAny;
+  }
+
+  private static boolean isDue(Stream stream, long sequence) {
+    if (stream.lifecycle().state() == StreamLifecycle.State.DELETED) {
+      return true;
+    }
+    boolean wasRejected = sequence > stream.lastGiven() || !stream.isBusy();
+    return (stream.hasApplied(sequence) || wasRejected) && !stream.holdsRequests();
+  }
+
+  /** Reports the oldest request of each stream that needs no quorum. */
+  void report(List<Wait> waits) {
+    queues.forEach(
+        (stream, queue) -> {
+          if (stream.replica() == null) {
+            Queued first = queue.element();
+            String awaited =
+                stream.holdsRequests() ? "a change in flight" : "message " + first.sequence();
+            waits.add(Wait.of("a request", stream, awaited, first));
+          }
+        });
+  }
+}
