@@ -1,0 +1,137 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"log"
+	"math/rand/v2"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/nats-io/nats.go"
+)
+
+// A deployment is a directory with a copy of the installation, and the servers that run from it.
+type deployment struct {
+	directory   string
+	diary       *os.File
+	servers     []*server
+	idleClients []*nats.Conn
+}
+
+const (
+	systemAccount = "SYS"
+	idleAccount   = "IDLE"
+)
+
+func newDeployment(executable string) (*deployment, error) {
+	executable, err := filepath.EvalSymlinks(executable)
+	if err != nil {
+		return nil, err
+	}
+	home := filepath.Join(filepath.Dir(executable), "..")
+	if _, err := os.Stat(filepath.Join(home, "bin", "natrium")); err != nil {
+		return nil, fmt.Errorf("%s is not part of a Natrium installation: %w", executable, err)
+	}
+	d := &deployment{}
+	if d.directory, err = os.MkdirTemp("", "churn-"); err != nil {
+		return nil, err
+	}
+	if d.diary, err = os.Create(d.path("diary")); err != nil {
+		return nil, err
+	}
+	const addressesPerServer = 4
+	addresses, err := freeAddresses(addressesPerServer * *serverCount)
+	if err != nil {
+		return nil, err
+	}
+	for i := range *serverCount {
+		tag, own := fmt.Sprint("s", i), addresses[addressesPerServer*i:]
+		d.servers = append(d.servers,
+			&server{deployment: d, tag: tag, name: tag, client: own[0], monitor: own[1], route: own[2], mqtt: own[3]})
+	}
+	return d, errors.Join(os.Mkdir(d.path("archive"), 0o755), d.install(home))
+}
+
+func (d *deployment) path(name string) string { return filepath.Join(d.directory, name) }
+
+// install copies the installation, and adds the plugin for archives.
+func (d *deployment) install(home string) error {
+	if output, err := exec.Command("cp", "-RL", home+"/.", d.path("natrium")).CombinedOutput(); err != nil {
+		return fmt.Errorf("copying %s: %w: %s", home, err, output)
+	}
+	jars, err := filepath.Glob(d.path("natrium/optional-plugins/*store-s3*.jar"))
+	if err != nil || len(jars) != 1 {
+		return errors.Join(fmt.Errorf("%s lacks the optional plugin store-s3", home), err)
+	}
+	return os.Rename(jars[0], d.path("natrium/plugins/"+filepath.Base(jars[0])))
+}
+
+// freeAddresses stays below the ephemeral ports, which an outgoing connection could take while a server restarts.
+func freeAddresses(count int) (addresses []string, err error) {
+	for range 1000 {
+		var listener net.Listener
+		if listener, err = net.Listen("tcp", fmt.Sprint("127.0.0.1:", 20000+rand.IntN(10000))); err != nil {
+			continue
+		}
+		defer listener.Close()
+		if addresses = append(addresses, listener.Addr().String()); len(addresses) == count {
+			return addresses, nil
+		}
+	}
+	return nil, fmt.Errorf("no free port: %w", err)
+}
+
+func (d *deployment) anyServer() *server { return d.servers[rand.IntN(len(d.servers))] }
+
+// writeAccounts writes the file that all servers include. The map says whether an account has JetStream.
+func (d *deployment) writeAccounts(accounts map[string]bool) error {
+	var text strings.Builder
+	add := func(name string, hasJetStream bool) {
+		option := ""
+		if hasJetStream {
+			option = "jetstream: enabled, "
+		}
+		fmt.Fprintf(&text, "  %s { %susers: [{user: %[1]s, password: %[1]s}] }\n", name, option)
+	}
+	add(systemAccount, false)
+	add(idleAccount, true)
+	for name, hasJetStream := range accounts {
+		add(name, hasJetStream)
+	}
+	content := fmt.Appendf(nil, "system_account: %s\naccounts {\n%s}\n", systemAccount, &text)
+	return os.WriteFile(d.path("accounts.conf"), content, 0o644)
+}
+
+func (d *deployment) checkArchiveIsEmpty() error {
+	return filepath.WalkDir(d.path("archive"), func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			return fmt.Errorf("%s is left", path)
+		}
+		return err
+	})
+}
+
+func (d *deployment) close(keepEvidence bool) {
+	for _, connection := range d.idleClients {
+		connection.Close()
+	}
+	var err error
+	for _, s := range d.servers {
+		if s.isRunning() {
+			err = errors.Join(err, s.kill())
+		}
+	}
+	unwanted := d.directory
+	if keepEvidence {
+		unwanted = d.path("natrium")
+		fmt.Println("the logs, the stores and the diary are in", d.directory)
+	}
+	if err = errors.Join(err, d.diary.Close(), os.RemoveAll(unwanted)); err != nil {
+		log.Print("cleaning up: ", err)
+	}
+}

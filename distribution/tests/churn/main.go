@@ -1,0 +1,138 @@
+// Churn runs administrative operations against streams that are under load, and checks their contents. See README.md.
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+)
+
+var (
+	serverCount = flag.Int("servers", 1, "1, or 3 for a cluster")
+	replicas    = flag.Int("replicas", 0, "replicas of the streams; default one on each server")
+	fileShards  = flag.Int("shards", 1, "file shards of each server")
+	firstSeed   = flag.Uint64("seed", 1, "seed of the first round")
+	seedCount   = flag.Uint64("seeds", 1, "number of seeds")
+	alone       = flag.Bool("alone", false, "give each operation its own round instead of mixing them")
+	turnCount   = flag.Int("turns", 20, "operations that each of the three operators does in a round")
+	opsFlag     = flag.String("ops", "", "operations, separated by commas; default all; -name leaves one out")
+	streamsFlag = flag.String("streams", "", "streams to operate on, written like -ops")
+	patience    = flag.Duration("patience", time.Minute, "how long a check waits")
+	keep        = flag.Bool("keep", false, "keep the logs and stores of rounds that pass")
+)
+
+// A plan says what one round does.
+type plan struct {
+	seed       uint64
+	operations []operation
+	streams    []string
+}
+
+func (p plan) String() string {
+	if len(p.operations) == 1 {
+		return fmt.Sprintf("-servers %d -seed %d -ops %s", *serverCount, p.seed, p.operations[0].name)
+	}
+	return fmt.Sprintf("-servers %d -seed %d", *serverCount, p.seed)
+}
+
+func main() {
+	flag.Parse()
+	plans, err := makePlans()
+	if err != nil {
+		fmt.Fprintf(os.Stderr, "churn: %v\nusage: churn [flags] INSTALLATION/bin/nats-server; -h lists the flags\n", err)
+		os.Exit(2)
+	}
+	failures := 0
+	for remaining := plans; len(remaining) > 0; {
+		played, passed := playOnNewServers(remaining)
+		remaining = remaining[played:]
+		if !passed {
+			failures++
+		}
+	}
+	fmt.Printf("%d of %d rounds passed\n", len(plans)-failures, len(plans))
+	if failures > 0 {
+		os.Exit(1)
+	}
+}
+
+// playOnNewServers plays rounds until one fails. They share the servers, because a JVM's start costs more than a round.
+func playOnNewServers(plans []plan) (played int, passed bool) {
+	d, err := newDeployment(flag.Arg(0))
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "churn:", err)
+		os.Exit(2)
+	}
+	for passed = true; passed && played < len(plans); played++ {
+		passed = newRound(d, plans[played], played+1).play(played == len(plans)-1)
+	}
+	d.close(!passed || *keep)
+	return played, passed
+}
+
+func isCluster() bool { return *serverCount > 1 }
+
+func makePlans() ([]plan, error) {
+	if *replicas == 0 {
+		*replicas = *serverCount
+	}
+	switch {
+	case flag.NArg() != 1:
+		return nil, errors.New("name one server executable")
+	case *serverCount != 1 && *serverCount != 3:
+		return nil, errors.New("-servers must be 1 or 3")
+	case *replicas != 1 && *replicas != *serverCount:
+		return nil, errors.New("-replicas must be 1 or the number of servers")
+	case *fileShards < 1 || *fileShards > 8:
+		return nil, errors.New("-shards must be between 1 and 8")
+	case *seedCount == 0 || *turnCount <= 0 || *patience <= 0:
+		return nil, errors.New("-seeds, -turns and -patience must be positive")
+	}
+	chosen, err := choose(*opsFlag, availableOperations(), func(o operation) string { return o.name })
+	if err != nil {
+		return nil, fmt.Errorf("-ops: %w", err)
+	}
+	streams, err := choose(*streamsFlag, targetNames(), func(name string) string { return name })
+	if err != nil {
+		return nil, fmt.Errorf("-streams: %w", err)
+	}
+	chosen = slices.DeleteFunc(chosen, func(o operation) bool { return len(o.targets(streams)) == 0 })
+	if len(chosen) == 0 {
+		return nil, errors.New("none of these operations applies to these streams")
+	}
+	perRound := len(chosen)
+	if *alone {
+		perRound = 1
+	}
+	var plans []plan
+	for offset := range *seedCount {
+		for operations := range slices.Chunk(chosen, perRound) {
+			plans = append(plans, plan{*firstSeed + offset, operations, streams})
+		}
+	}
+	return plans, nil
+}
+
+// choose applies a list such as "a,b" (only these) or "-a,-b" (all but these).
+func choose[T any](list string, all []T, nameOf func(T) string) ([]T, error) {
+	var names []string
+	for _, item := range all {
+		names = append(names, nameOf(item))
+	}
+	words := strings.FieldsFunc(list, func(r rune) bool { return r == ',' })
+	onlyListed := false
+	for _, word := range words {
+		name, isLeftOut := strings.CutPrefix(word, "-")
+		if !slices.Contains(names, name) {
+			return nil, fmt.Errorf("%q is none of %s", name, strings.Join(names, ", "))
+		}
+		onlyListed = onlyListed || !isLeftOut
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(item T) bool {
+		return slices.Contains(words, "-"+nameOf(item)) || onlyListed && !slices.Contains(words, nameOf(item))
+	}), nil
+}

@@ -1,0 +1,150 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// A server is one process. A replacement has another name and store, but the same tag, addresses and log.
+type server struct {
+	deployment                   *deployment
+	tag, name                    string
+	client, monitor, route, mqtt string
+
+	process           *os.Process
+	exited            chan struct{}
+	firstPluginReload instant
+}
+
+const serverConfig = `server_name: %s, server_tags: [%s], listen: %s, http: %s
+jetstream { store_dir: %q, max_file: 4GB, max_mem: 128MB, file_shards: %d }
+mqtt { listen: %s, stream_replicas: %d, ack_wait: "2s" }
+plugins { store-s3 { archives { cold { directory: %q, accounts: "*", chunk_size: 16KB, upload_delay: "200ms" } } } }
+include accounts.conf
+`
+
+// Short runs do not earn back the CPU time of the optimizing compiler.
+const javaOptions = "-Xmx512m -XX:TieredStopAtLevel=1 "
+
+func (s *server) config() []byte {
+	d := s.deployment
+	text := fmt.Appendf(nil, serverConfig, s.name, s.tag, s.client, s.monitor,
+		d.path(s.name+".store"), *fileShards, s.mqtt, *serverCount, d.path("archive"))
+	if isCluster() {
+		text = fmt.Appendf(text, "cluster { name: churn, listen: %s, routes: [nats://%s, nats://%s, nats://%s] }\n",
+			s.route, d.servers[0].route, d.servers[1].route, d.servers[2].route)
+	}
+	return text
+}
+
+func (s *server) start() error {
+	d := s.deployment
+	if err := os.WriteFile(d.path(s.tag+".conf"), s.config(), 0o644); err != nil {
+		return err
+	}
+	output, err := os.OpenFile(d.path(s.tag+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err != nil {
+		return err
+	}
+	defer output.Close()
+	command := exec.Command(d.path("natrium/bin/nats-server"), "-c", d.path(s.tag+".conf"))
+	command.Env = append(os.Environ(), "NATRIUM_CACHE=off", "TMPDIR="+d.directory,
+		"NATRIUM_JAVA_OPTS="+javaOptions+os.Getenv("NATRIUM_JAVA_OPTS"))
+	command.Stdout, command.Stderr = output, output
+	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	if err := command.Start(); err != nil {
+		return err
+	}
+	exited := make(chan struct{})
+	s.process, s.exited, s.firstPluginReload = command.Process, exited, never
+	go func() {
+		defer close(exited)
+		err := command.Wait()
+		fmt.Fprintln(d.diary, now(), s.tag, "has exited:", err)
+	}()
+	return nil
+}
+
+func (s *server) isRunning() bool {
+	select {
+	case <-s.exited:
+		return false
+	default:
+		return s.process != nil
+	}
+}
+
+func (s *server) stop() error { return s.endWith(syscall.SIGTERM) }
+func (s *server) kill() error { return s.endWith(syscall.SIGKILL) }
+
+func (s *server) endWith(signal syscall.Signal) error {
+	if err := s.process.Signal(signal); err != nil {
+		return err
+	}
+	select {
+	case <-s.exited:
+		return nil
+	case <-time.After(*patience):
+		return fmt.Errorf("%s still runs after signal %d", s.tag, signal)
+	}
+}
+
+// signalAndAwait sends a signal, and waits until the log has the text once more.
+func (s *server) signalAndAwait(signal syscall.Signal, text string) error {
+	before, err := s.log()
+	if err = errors.Join(err, s.process.Signal(signal)); err != nil {
+		return err
+	}
+	for begin := now(); begin.age() < *patience && s.isRunning(); time.Sleep(30 * time.Millisecond) {
+		if after, err := s.log(); err != nil || strings.Contains(after[len(before):], text) {
+			return err
+		}
+	}
+	return fmt.Errorf("%s does not log %q", s.tag, text)
+}
+
+func (s *server) reload() error {
+	return s.signalAndAwait(syscall.SIGHUP, "Reloaded server configuration")
+}
+
+func (s *server) dumpThreads() error { return s.signalAndAwait(syscall.SIGQUIT, "JNI global refs") }
+
+func (s *server) log() (string, error) {
+	content, err := os.ReadFile(s.deployment.path(s.tag + ".log"))
+	return string(content), err
+}
+
+var (
+	// The watchdog of the event loops prints stacks on a busy machine.
+	watchdogReport = regexp.MustCompile(`holds thread .*(\n\s+at .*)+`)
+	trouble        = regexp.MustCompile(`(?m)^.*(\n\s+at \S+\(|(?i:shard.* stopped)|still holds its classes).*$`)
+)
+
+func (s *server) checkLog() error {
+	text, err := s.log()
+	if found := trouble.FindString(watchdogReport.ReplaceAllString(text, "")); found != "" {
+		return errors.New(found)
+	}
+	return err
+}
+
+func (s *server) checkHealth() error {
+	answer, err := (&http.Client{Timeout: *patience}).Get("http://" + s.monitor + "/healthz?archives=true")
+	if err != nil {
+		return err
+	}
+	defer answer.Body.Close()
+	body, err := io.ReadAll(answer.Body)
+	if answer.StatusCode != http.StatusOK {
+		return errors.New(strings.Join(strings.Fields(string(body)), " "))
+	}
+	return err
+}
