@@ -7,6 +7,8 @@ import io.natrium.spi.monitor.Monitoring;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -15,19 +17,32 @@ import java.util.function.Supplier;
 
 /**
  * Requests that wait, and those that are being answered, of which there are only so many at a time.
- * Requests that do something come before questions. Thread: any.
+ * Requests that do something come before questions. One stream gets at most half of the places that
+ * the others leave, so requests that wait for it hold up no other stream. Thread: any.
  */
 final class ApiQueue {
 
   /** Bytes of heap that a waiting request takes beside its text. */
   private static final int OVERHEAD = 256;
 
-  private record Request(long bytes, Supplier<CompletionStage<?>> answer) {}
+  private record Request(long bytes, Share share, Supplier<CompletionStage<?>> answer) {}
+
+  /** The requests about one stream that have no answer yet, and those of them in progress. */
+  private static final class Share {
+    final Object key;
+    int open;
+    int busy;
+
+    Share(Object key) {
+      this.key = key;
+    }
+  }
 
   private final Executor executor;
   private final long maxAtATime;
   private final long maxBytes;
   private final Map<Lane, Deque<Request>> waiting = new EnumMap<>(Lane.class);
+  private final Map<Object, Share> shares = new HashMap<>();
   private int busy;
 
   /** Bytes of the requests that have no answer yet. */
@@ -43,27 +58,35 @@ final class ApiQueue {
     }
   }
 
+  /** Adds a request that names no stream. */
+  int add(Lane lane, int limit, int length, Supplier<CompletionStage<?>> answer) {
+    return add(new Object(), lane, limit, length, answer);
+  }
+
   /**
    * Adds a request.
    *
+   * @param stream equal for the requests about one stream
    * @param limit how many may wait in the lane. With one more all of them are dropped, as nobody
    *     waits any longer for the answers to the oldest
    * @param length characters of the request. It is dropped alone if the heap has no room for it;
    *     long ones are dropped earlier than short ones
    * @return how many were dropped
    */
-  int add(Lane lane, int limit, int length, Supplier<CompletionStage<?>> answer) {
-    Request request = new Request(2L * length + OVERHEAD, answer);
+  int add(Object stream, Lane lane, int limit, int length, Supplier<CompletionStage<?>> answer) {
+    long size = 2L * length + OVERHEAD;
     synchronized (waiting) {
-      if (bytes > 0 && bytes + 2 * request.bytes() > maxBytes) {
+      if (bytes > 0 && bytes + 2 * size > maxBytes) {
         return 1;
       }
       Deque<Request> queue = waiting.get(lane);
-      queue.add(request);
-      bytes += request.bytes();
+      Share share = shares.computeIfAbsent(stream, Share::new);
+      share.open++;
+      queue.add(new Request(size, share, answer));
+      bytes += size;
       if (queue.size() >= limit) {
         int dropped = queue.size();
-        queue.forEach(each -> bytes -= each.bytes());
+        queue.forEach(this::forget);
         queue.clear();
         return dropped;
       }
@@ -101,20 +124,40 @@ final class ApiQueue {
         return;
       }
       busy++;
+      request.share().busy++;
     }
     executor.execute(
         () -> request.answer().get().whenComplete((answer, failure) -> ended(request)));
   }
 
   private Request poll() {
-    Request request = waiting.get(Lane.REQUEST).poll();
-    return request == null ? waiting.get(Lane.INFO).poll() : request;
+    Request request = poll(Lane.REQUEST);
+    return request == null ? poll(Lane.INFO) : request;
+  }
+
+  private Request poll(Lane lane) {
+    for (Iterator<Request> all = waiting.get(lane).iterator(); all.hasNext(); ) {
+      Request request = all.next();
+      if (request.share().busy < maxAtATime - busy) {
+        all.remove();
+        return request;
+      }
+    }
+    return null;
+  }
+
+  private void forget(Request request) {
+    bytes -= request.bytes();
+    if (--request.share().open == 0) {
+      shares.remove(request.share().key);
+    }
   }
 
   private void ended(Request request) {
     synchronized (waiting) {
       busy--;
-      bytes -= request.bytes();
+      request.share().busy--;
+      forget(request);
     }
     next();
   }

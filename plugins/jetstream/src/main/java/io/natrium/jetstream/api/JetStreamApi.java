@@ -220,8 +220,16 @@ public final class JetStreamApi {
     Lane lane = found.endpoint().lane();
     JetStreamOptions now = options.get();
     int limit = lane == Lane.INFO ? now.infoQueueLimit() : now.requestQueueLimit();
+    Supplier<CompletionStage<?>> answer = () -> answer(account, request, found, via);
     int dropped =
-        queue.add(lane, limit, request.length(), () -> answer(account, request, found, via));
+        found.names().isEmpty()
+            ? queue.add(lane, limit, request.length(), answer)
+            : queue.add(
+                List.of(account.name(), found.names().get(0)),
+                lane,
+                limit,
+                request.length(),
+                answer);
     if (dropped > 0 && untold.getAndAdd(dropped) == 0) {
       executor.execute(this::tellDropped);
     }

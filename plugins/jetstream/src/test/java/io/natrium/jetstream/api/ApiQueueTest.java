@@ -84,4 +84,29 @@ class ApiQueueTest {
     run();
     assertEquals(List.of("request"), begun);
   }
+
+  @Test
+  void shouldAnswerForOtherStreamsWhileTheRequestsOfOneWait() {
+    ApiQueue small = new ApiQueue(Runnable::run, 64 << 20);
+    CompletableFuture<Void> archive = new CompletableFuture<>();
+    List<String> started = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      small.add(
+          "SLOW",
+          Lane.REQUEST,
+          1000,
+          0,
+          () -> {
+            started.add("SLOW");
+            return archive;
+          });
+    }
+    small.add(
+        "OTHER", Lane.INFO, 1000, 0, () -> CompletableFuture.completedStage(started.add("OTHER")));
+    assertEquals(8, started.indexOf("OTHER"));
+
+    archive.complete(null);
+    assertEquals(101, started.size());
+    assertEquals(0, small.inFlight());
+  }
 }
