@@ -35,6 +35,8 @@ public final class SubscriptionIndex {
   private static final VarHandle INTS = MethodHandles.arrayElementVarHandle(int[].class);
   private static final int LITERAL_EPOCHS = 1024;
   private static final int WILDCARD_EPOCHS = 64;
+
+  /** For a match that finds somebody. With many receivers, each attempt may overlap a change. */
   private static final int MAX_MATCH_ATTEMPTS = 4;
 
   private final SubscriptionTable literals = new SubscriptionTable();
@@ -273,7 +275,7 @@ public final class SubscriptionIndex {
       if (wildcards && hasTokensOnly(bytes, offset, length)) {
         walk(root, bytes, offset, offset + length, into.probe(), into);
       }
-      if (insertsAtLastRemoval <= before || attempt == MAX_MATCH_ATTEMPTS) {
+      if (insertsAtLastRemoval <= before || (attempt >= MAX_MATCH_ATTEMPTS && into.count() > 0)) {
         return;
       }
       into.clear();

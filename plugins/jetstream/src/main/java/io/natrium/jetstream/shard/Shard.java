@@ -546,7 +546,7 @@ public final class Shard implements Executor {
   public long delay() {
     long due = Math.min(alarms.due(), consumers.due());
     due = Math.min(due, Math.min(settledBy, sources.due()));
-    long delay = Math.min(Math.max(0, due - now), 1L << 40);
+    long delay = tasks.isEmpty() ? Math.min(Math.max(0, due - now), 1L << 40) : 0;
     return replicas == null ? delay : Math.min(delay, replicas.log().delay());
   }
 

@@ -2,6 +2,8 @@ package io.natrium.jetstream.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.NatsServer;
@@ -154,5 +156,49 @@ class BackupTest {
 
     assertEquals(1, restored.object("state").number("messages"));
     assertEquals(10054, ask("S", "long").object("error").number("err_code"));
+  }
+
+  private long errorOf(String request, String body) throws Exception {
+    return ask("$JS.API." + request, body).object("error").number("err_code");
+  }
+
+  @Test
+  void shouldHideAStreamUntilItIsRestored() throws Exception {
+    String config = "{\"name\":\"S\",\"allow_direct\":true}";
+    String consumer = "{\"stream_name\":\"S\",\"config\":{\"durable_name\":\"C\"}}";
+    ask(API + "CREATE.S", config);
+    ask("$JS.API.CONSUMER.CREATE.S.C", consumer);
+    ask("S", "{}");
+    List<byte[]> backup = backup("S");
+    ask(API + "DELETE.S", "");
+    String upload = beginRestore("S", config);
+
+    for (String request :
+        List.of("STREAM.INFO.S", "STREAM.PURGE.S", "STREAM.DELETE.S", "CONSUMER.LIST.S")) {
+      assertEquals(10059, errorOf(request, ""), request);
+    }
+    assertEquals(10059, errorOf("STREAM.UPDATE.S", config));
+    assertEquals(10059, errorOf("STREAM.MSG.GET.S", "{\"seq\":1}"));
+    assertEquals(10059, errorOf("CONSUMER.CREATE.S.C", consumer));
+    assertEquals(10058, errorOf("STREAM.CREATE.S", config));
+    assertEquals(10130, errorOf("STREAM.RESTORE.S", "{\"config\":" + config + "}"));
+    assertEquals(0, ask(API + "NAMES", "").number("total"));
+    assertFalse(client.hasInterest("$JS.API.DIRECT.GET.S"));
+
+    assertEquals(1, send(backup, upload).object("state").number("messages"));
+    BlockingQueue<String> deliveries = new LinkedBlockingQueue<>();
+    client.subscribe("worker", null, message -> deliveries.add(message.subject()));
+    client.publish(Message.of("$JS.API.CONSUMER.MSG.NEXT.S.C", "worker", null, new byte[0]));
+    assertEquals("S", deliveries.poll(30, TimeUnit.SECONDS));
+  }
+
+  @Test
+  void shouldFreeTheNameAfterAFailedRestore() throws Exception {
+    ask(API + "CREATE.S", "{\"name\":\"S\"}");
+    ask("S", "1");
+    List<byte[]> backup = backup("S");
+    ask(API + "DELETE.S", "");
+    assertTrue(ask(beginRestore("S", "{}"), "").has("error"));
+    assertEquals(1, send(backup, beginRestore("S", "{}")).object("state").number("messages"));
   }
 }

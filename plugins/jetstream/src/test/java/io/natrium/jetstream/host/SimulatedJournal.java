@@ -49,8 +49,16 @@ final class SimulatedJournal implements RecordLog {
   long slowness = 4 * SimulatedWorld.MILLISECOND;
 
   boolean isFull;
+
+  /** Whether the batch in flight stays there. */
+  boolean isHanging;
+
   boolean isLowOnSpace;
   boolean isUnreadable;
+
+  /** What each read throws, null for nothing. */
+  Error readError;
+
   int reads;
 
   /** Reads of messages that were not loaded, which would block a real shard. */
@@ -206,6 +214,10 @@ final class SimulatedJournal implements RecordLog {
   }
 
   private void land() {
+    if (isHanging) {
+      world.after(slowness, () -> owner.accept(this::land));
+      return;
+    }
     List<Stored> batch = flight;
     flight = List.of();
     if (isFull) {
@@ -287,6 +299,9 @@ final class SimulatedJournal implements RecordLog {
     assertTrue(live.containsKey(position), "a released message is read");
     reads++;
     blockingReads += isRecovering || isCached(position) ? 0 : 1;
+    if (readError != null) {
+      throw readError;
+    }
     if (isUnreadable) {
       throw new IOException("Input/output error");
     }

@@ -125,6 +125,10 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     return name;
   }
 
+  Shard shard() {
+    return shard;
+  }
+
   boolean isUp() {
     return isUp;
   }

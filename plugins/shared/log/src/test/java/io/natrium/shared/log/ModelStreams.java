@@ -34,6 +34,7 @@ final class ModelStreams implements RecordLog.Applier {
   final Set<Long> damaged = new TreeSet<>();
   final Map<Long, Codec> codecs = new TreeMap<>();
   RecordLog log;
+  Runnable onCheckpoint = () -> {};
   int applied;
   int losses;
   int checkpoints;
@@ -168,6 +169,7 @@ final class ModelStreams implements RecordLog.Applier {
 
   @Override
   public void checkpoint() {
+    onCheckpoint.run();
     checkpoints++;
     streams.forEach(
         (number, stream) ->

@@ -1,0 +1,385 @@
+package io.natrium.jetstream.host;
+
+import static io.natrium.jetstream.host.SimulatedWorld.MILLISECOND;
+import static io.natrium.jetstream.host.SimulatedWorld.SECOND;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.Discard;
+import io.natrium.jetstream.config.Retention;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.consumer.AccountConsumers;
+import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.jetstream.stream.RemovalPlan;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.raft.GroupHost;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.HeaderBlock;
+import io.natrium.spi.session.Message;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Requests that meet a change whose fsync has not ended, with one replica and with three. */
+class ChangesInFlightTest {
+
+  private static final AccountStreams.Purge ALL = new AccountStreams.Purge("", 0, 0);
+  private static final String NO_KEY = "Nats-Expected-Last-Subject-Sequence: 0";
+  private static final String GET = "$JS.API.DIRECT.GET.S.s.a";
+  private static final String PULL = "$JS.API.CONSUMER.MSG.NEXT.S.C";
+
+  private final SimulatedWorld world = new SimulatedWorld(1);
+  private final SimulatedClients clients = new SimulatedClients(world);
+  private final List<String> answers = new ArrayList<>();
+  private SimulatedCluster cluster;
+  private SimulatedServer server;
+
+  private void found(int replicas, StreamConfig.Builder config) {
+    cluster = new SimulatedCluster(world, config.build(), new GroupHost.Limits(0, 500));
+    if (replicas == 1) {
+      server = cluster.server("a");
+      await(server.streams.create(config.build()));
+    } else {
+      cluster.found(replicas);
+      server = cluster.leader().orElseThrow();
+    }
+    await(
+        server.streams.create(
+            StreamConfig.builder().name("T").subjects(List.of("t")).allowDirect(true).build()));
+    world.subscribe(clients, "answer", answer -> answers.add(summary(answer)));
+  }
+
+  private static String summary(Message answer) {
+    String status = HeaderBlock.of(answer);
+    if (answer.payloadLength() == 0) {
+      return status.startsWith("NATS/1.0 ") ? status.substring(9, 12) : "ok";
+    }
+    JsonObject ack = JsonObject.read(new String(answer.payload(), UTF_8));
+    if (ack.has("error")) {
+      return "error " + ack.object("error").number("err_code");
+    }
+    return ack.has("val") ? "val " + ack.text("val") : "seq " + ack.number("seq");
+  }
+
+  private <T> T await(CompletionStage<T> request) {
+    return world.await(server.ask(request));
+  }
+
+  private void send(String subject, String header) {
+    byte[] block = header.isEmpty() ? null : ("NATS/1.0\r\n" + header + "\r\n\r\n").getBytes(UTF_8);
+    world.publish(clients, subject, Message.of(subject, "answer", block, new byte[0]));
+  }
+
+  private List<String> answers() {
+    world.pass(SECOND / 10);
+    List<String> all = List.copyOf(answers);
+    answers.clear();
+    return all;
+  }
+
+  private List<String> ask(String subject, String header) {
+    send(subject, header);
+    return answers();
+  }
+
+  private void hang(boolean isHanging) {
+    SimulatedCluster.NAMES.forEach(name -> cluster.server(name).journal.isHanging = isHanging);
+  }
+
+  /** Lets a request begin, and holds its fsync until {@link #release}. */
+  private <T> CompletableFuture<T> hold(CompletionStage<T> request) {
+    hang(true);
+    server.ask(request);
+    world.pass(10 * MILLISECOND);
+    return request.toCompletableFuture();
+  }
+
+  private List<String> release() {
+    world.pass(10 * MILLISECOND);
+    hang(false);
+    return answers();
+  }
+
+  private CompletionStage<?> createConsumer() {
+    return server.consumers.create("S", SimulatedClients.worker(), AccountConsumers.Action.ANY, 0);
+  }
+
+  private static int errorOf(CompletableFuture<?> request) {
+    return ApiError.of(assertThrows(CompletionException.class, () -> request.getNow(null)))
+        .errCode();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shouldAnswerWhatFollowsADeletion(int replicas) {
+    found(replicas, SimulatedCluster.stream());
+    send("s.a", "");
+    hold(server.streams.delete("S"));
+    CompletableFuture<?> update =
+        hold(server.streams.update(SimulatedCluster.stream().maxMsgs(5).build()));
+    CompletableFuture<?> purge = hold(server.streams.purge("S", ALL));
+    CompletableFuture<?> again = hold(server.streams.delete("S"));
+    send("t", "");
+
+    assertEquals(List.of("error 10059", "seq 1"), release().stream().sorted().toList());
+    assertEquals(
+        List.of(10059, 10059, 10059), List.of(errorOf(update), errorOf(purge), errorOf(again)));
+    assertEquals(List.of("T"), server.streams.names());
+  }
+
+  @Test
+  void shouldAnswerPublishesWithoutAQuorumWhenTheirStreamIsDeleted() {
+    found(3, SimulatedCluster.stream());
+    hang(true);
+    assertEquals(List.of(), ask("s.a", ""));
+    server.onShard(any -> server.shard().delete(server.stream().orElseThrow()));
+    assertEquals(List.of("error 10059"), release());
+  }
+
+  @Test
+  void shouldServeAStreamWhoseDeletionIsNotStored() {
+    found(1, SimulatedCluster.stream());
+    CompletableFuture<?> deletion = hold(server.streams.delete("S"));
+    server.journal.isFull = true;
+    release();
+    server.journal.isFull = false;
+    assertEquals(10023, errorOf(deletion));
+    assertEquals(List.of("seq 1"), ask("s.a", ""));
+    await(server.streams.delete("S"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shouldAnswerReadersThatWereOnTheirWayToADeletedStream(int replicas) {
+    found(replicas, SimulatedCluster.stream());
+    await(createConsumer());
+    ask("s.a", "");
+    server.journal.slowness = 1;
+    send(GET, "");
+    send(PULL, "");
+    server.ask(server.streams.delete("S"));
+    assertEquals(List.of("503", "503"), answers());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shouldCountFromZeroBehindAPurgeOrADeletedMessage(int replicas) {
+    found(replicas, SimulatedCluster.stream().allowMsgCounter(true));
+    ask("s.a", "Nats-Incr: 100");
+    hold(server.streams.purge("S", ALL));
+    send("s.a", "Nats-Incr: 10");
+    assertEquals(List.of("val 10"), release());
+    hold(server.streams.deleteMessage("S", 2, false));
+    send("s.a", "Nats-Incr: 1");
+    assertEquals(List.of("val 1"), release());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shouldCountFromZeroBehindAPurgeInBatches(int replicas) {
+    found(replicas, SimulatedCluster.stream().allowMsgCounter(true));
+    int count = 2 * RemovalPlan.BATCH + 1;
+    IntStream.range(0, count).forEach(any -> send("s.a", "Nats-Incr: 1"));
+    world.await("PubAcks", () -> answers.size() == count);
+    answers.clear();
+    CompletableFuture<Long> purge =
+        hold(server.streams.purge("S", new AccountStreams.Purge("s.a", 0, 0)));
+    send("s.a", "Nats-Incr: 1");
+    assertEquals(List.of("val 1"), release());
+    assertEquals(count, await(purge));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shouldCheckGuardsAndLimitsBehindAPurge(int replicas) {
+    found(replicas, SimulatedCluster.stream().maxMsgs(1).discard(Discard.NEW));
+    ask("s.a", "");
+    hold(server.streams.purge("S", ALL));
+    send("s.a", "Nats-Expected-Last-Subject-Sequence: 1");
+    send("s.a", NO_KEY);
+    assertEquals(List.of("error 10071", "seq 2"), release());
+    hold(server.streams.purge("S", ALL));
+    send("s.b", "");
+    assertEquals(List.of("seq 3"), release());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shouldCheckAGuardBehindMessagesThatRemoveOthers(int replicas) {
+    found(replicas, SimulatedCluster.stream().maxMsgs(2).allowRollupHdrs(true));
+    send("s.a", "");
+    send("s.b", "Nats-Rollup: all");
+    send("s.a", NO_KEY);
+    send("s.c", "");
+    send("s.b", NO_KEY);
+    assertEquals(List.of("seq 1", "seq 2", "seq 3", "seq 4", "seq 5"), answers());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shouldHideAnUnwantedRollupFromAGuard(int replicas) {
+    found(
+        replicas,
+        SimulatedCluster.stream().retention(Retention.INTEREST).maxMsgs(9).allowRollupHdrs(true));
+    send("s.a", "Nats-Rollup: sub");
+    send("s.a", NO_KEY);
+    assertEquals(List.of("seq 1", "seq 2"), answers());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shouldChangeNothingBehindASeal(int replicas) {
+    found(replicas, SimulatedCluster.stream());
+    ask("s.a", "");
+    hold(server.streams.update(SimulatedCluster.stream().sealed(true).build()));
+    CompletableFuture<?> purge = hold(server.streams.purge("S", ALL));
+    send("s.a", "");
+    assertEquals(List.of("error 10109"), release());
+    assertEquals(10109, errorOf(purge));
+    assertEquals(Set.of(1L), server.messages().keySet());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shouldKeepNoMessageWhoseLastConsumerLeftMeanwhile(int replicas) {
+    found(replicas, SimulatedCluster.stream().retention(Retention.INTEREST));
+    await(createConsumer());
+    hang(true);
+    ask("s.a", "");
+    hold(server.consumers.delete("S", "C"));
+    send("s.a", "");
+    assertEquals(List.of("seq 1", "seq 2"), release());
+    assertEquals(Map.of(), server.messages());
+  }
+
+  @Test
+  void shouldFireNoScheduleThatIsBeingPurged() {
+    found(1, SimulatedCluster.stream().allowMsgSchedules(true).allowRollupHdrs(true));
+    assertEquals(
+        List.of("seq 1"), ask("s.plan", "Nats-Schedule: @every 5s\r\nNats-Schedule-Target: s.due"));
+    hold(server.streams.purge("S", ALL));
+    world.pass(10 * SECOND);
+    release();
+    assertEquals(0, await(server.streams.info("S")).state().messages());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shouldKeepLiveMessagesWhenOneIsDueByTtlAndByAge(int replicas) {
+    Duration life = Duration.ofSeconds(1);
+    found(
+        replicas,
+        SimulatedCluster.stream()
+            .maxAge(life)
+            .allowMsgTtl(true)
+            .allowRollupHdrs(true)
+            .subjectDeleteMarkerTtl(life));
+    send("s.a", "Nats-TTL: 1s");
+    ask("s.a", "Nats-TTL: never");
+    server.ahead = 2 * SECOND;
+    ask("t", "");
+    assertEquals(Set.of(2L), server.messages().keySet());
+  }
+
+  @Test
+  void shouldServeOtherStreamsWhileOneWaitsForItsQuorum() {
+    found(3, SimulatedCluster.stream().maxMsgs(1).discard(Discard.NEW));
+    hang(true);
+    server.journal.isHanging = false;
+    send("s.a", "");
+    ask("s.a", "");
+    CompletableFuture<?> waiting = server.ask(server.streams.info("S")).toCompletableFuture();
+    assertEquals(List.of("seq 1"), ask("t", ""));
+    assertEquals(1, await(server.streams.info("T")).state().messages());
+    assertFalse(waiting.isDone());
+    assertEquals(List.of("seq 1", "error 10077"), release());
+  }
+
+  @Test
+  void shouldConfirmNothingOfAFailedBatch() {
+    found(1, SimulatedCluster.stream());
+    ask("s.a", "");
+    server.journal.isFull = true;
+    CompletableFuture<?> first = hold(createConsumer());
+    CompletableFuture<?> repeated = hold(createConsumer());
+    send("s.b", "");
+    send("s.b", NO_KEY);
+    assertEquals(List.of("error 10023", "error 10023"), release());
+    assertEquals(errorOf(first), errorOf(repeated));
+    ask(PULL, "");
+    assertEquals(List.of("503"), ask("$JS.ACK.S.C.1.1.1.0.0", ""));
+  }
+
+  @Test
+  void shouldNotTakeNoRespondersForAnAcknowledgement() {
+    found(1, SimulatedCluster.stream().retention(Retention.WORKQUEUE));
+    await(createConsumer());
+    ask("s.a", "");
+    ask(PULL, "");
+    String ack = "$JS.ACK.S.C.1.1.0.0.0";
+    world.publish(
+        clients, ack, Message.of(ack, null, "NATS/1.0 503\r\n\r\n".getBytes(UTF_8), new byte[0]));
+    answers();
+    assertEquals(Set.of(1L), server.messages().keySet());
+  }
+
+  @Test
+  void shouldFailOnlyTheReadThatMeetsAnError() {
+    found(1, SimulatedCluster.stream());
+    ask("s.a", "");
+    server.journal.readError = new OutOfMemoryError("as the test wants");
+    CompletableFuture<?> get =
+        server
+            .streams
+            .get("S", new AccountStreams.Get(1, "", "", 0), Record::sequence)
+            .toCompletableFuture();
+    assertEquals(List.of("500"), ask(GET, ""));
+    assertEquals(10051, errorOf(get));
+    server.journal.readError = null;
+    assertEquals(List.of("ok"), ask(GET, ""));
+  }
+
+  private String stallAfter(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      server.run(server.shard().watchdog()::check);
+      world.pass(SECOND);
+    }
+    return server.shard().watchdog().stall();
+  }
+
+  @Test
+  void shouldReportAnFsyncThatHangsUntilItEnds() {
+    found(1, SimulatedCluster.stream());
+    hang(true);
+    send("s.a", "");
+    assertEquals("", stallAfter(29));
+    assertTrue(stallAfter(3).endsWith("30 s: writes wait for an fsync or a sealing"));
+    release();
+    assertEquals("", stallAfter(2));
+  }
+
+  @Test
+  void shouldReportNoWaitForAQuorumOrForMessages() {
+    found(3, SimulatedCluster.stream());
+    await(createConsumer());
+    ask(PULL, "");
+    hang(true);
+    server.journal.isHanging = false;
+    ask("s.a", "");
+    server.ask(server.streams.info("S"));
+    assertEquals("", stallAfter(40));
+  }
+}
