@@ -198,8 +198,11 @@ final class RunningJetStream {
   private CompletionStage<Void> end() {
     services.forEach(Registration::close);
     cluster.ifPresent(JetStreamCluster::stop);
-    return streams
-        .close()
+    CompletionStage<Void> stored = streams.close();
+    return stored
+        .exceptionally(reportedBelow -> null)
+        .thenCompose(ended -> api.dismiss())
+        .thenCompose(told -> stored)
         .whenComplete(
             (ended, failure) -> {
               api.close();

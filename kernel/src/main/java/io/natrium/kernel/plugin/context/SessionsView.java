@@ -142,7 +142,14 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
         @Override
         public void quiet() {
           synchronized (sinks) {
-            sinks.keySet().forEach(target::unsubscribe);
+            sinks.forEach(
+                (subscription, sink) -> {
+                  if (sink.stream().isEmpty()) {
+                    target.unsubscribe(subscription);
+                  } else {
+                    target.drain(subscription); // its publishers wait for PubAcks
+                  }
+                });
           }
         }
 

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -43,6 +44,7 @@ final class ApiQueue {
   private final long maxBytes;
   private final Map<Lane, Deque<Request>> waiting = new EnumMap<>(Lane.class);
   private final Map<Object, Share> shares = new HashMap<>();
+  private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
   private int busy;
 
   /** Bytes of the requests that have no answer yet. */
@@ -102,6 +104,16 @@ final class ApiQueue {
     }
   }
 
+  /** Completes when all requests have their answers. Call it once, when no more are added. */
+  CompletableFuture<Void> whenIdle() {
+    synchronized (waiting) {
+      if (bytes > 0) {
+        idle = new CompletableFuture<>();
+      }
+      return idle;
+    }
+  }
+
   /** Shows both lanes in {@code IPQUEUESZ}. */
   List<Registration> describeIn(Monitoring monitoring) {
     return List.of(
@@ -154,11 +166,17 @@ final class ApiQueue {
   }
 
   private void ended(Request request) {
+    CompletableFuture<Void> reached;
     synchronized (waiting) {
       busy--;
       request.share().busy--;
       forget(request);
+      reached = bytes == 0 ? idle : null;
     }
-    next();
+    if (reached == null) {
+      next();
+    } else {
+      reached.complete(null);
+    }
   }
 }

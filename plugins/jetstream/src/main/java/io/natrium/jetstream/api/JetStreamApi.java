@@ -5,8 +5,10 @@ import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.cluster.JetStreamCluster;
+import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
 import io.natrium.jetstream.options.JetStreamOptions;
+import io.natrium.jetstream.shard.OpenResults;
 import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.account.ReadLimit;
@@ -24,6 +26,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -57,6 +61,7 @@ public final class JetStreamApi {
   private final ApiAccounts accounts;
   private final Map<Address, String> troubled;
   private final ApiQueue queue;
+  private final OpenResults replies = new OpenResults();
   private final Optional<GroupJson> groups;
   private final Responder responder;
 
@@ -178,6 +183,16 @@ public final class JetStreamApi {
     }
   }
 
+  /** Tells those who still wait that JetStream is unavailable; completes when they are told. */
+  public CompletionStage<Void> dismiss() { // Behind the answers that are being written.
+    try {
+      executor.execute(() -> replies.fail(ErrorCode.CLUSTER_NOT_AVAILABLE.exception()));
+    } catch (RejectedExecutionException stopped) {
+      LOG.debug("JetStream API has stopped before its store", stopped);
+    }
+    return queue.whenIdle().completeOnTimeout(null, 1, TimeUnit.SECONDS);
+  }
+
   /** Frees what it has in the accounts. It answers nothing any more. */
   public void close() {
     accounts.all().forEach(ApiAccount::close);
@@ -256,10 +271,16 @@ public final class JetStreamApi {
 
   private CompletionStage<?> answer(
       ApiAccount account, ApiRequest request, Endpoints.Match found, ApiAccount via) {
-    return CompletableFuture.completedStage(request)
-        .thenApply(
-            taken -> accounts.limited(account, taken, !taken.mayBeRelayedRead(found.endpoint())))
-        .thenCompose(taken -> responder.answer(account, taken, found))
+    CompletableFuture<Reply> result = replies.add();
+    if (!result.isDone()) {
+      CompletableFuture.completedStage(request)
+          .thenApply(
+              taken -> accounts.limited(account, taken, !taken.mayBeRelayedRead(found.endpoint())))
+          .thenCompose(taken -> responder.answer(account, taken, found))
+          .exceptionally(failure -> Reply.error(found.endpoint(), failure))
+          .thenAccept(result::complete);
+    }
+    return result
         .exceptionally(failure -> Reply.error(found.endpoint(), failure))
         .thenAcceptAsync(reply -> send(account, request, reply, via), executor)
         .exceptionally(

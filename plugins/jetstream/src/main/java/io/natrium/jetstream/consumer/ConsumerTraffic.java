@@ -53,6 +53,8 @@ final class ConsumerTraffic {
         pull(to, message, argument, now);
       } else if (known) {
         to.confirm(reply(message));
+      } else { // such as a delivery from before a reset
+        Status.send(outlet, reply(message), Status.NOT_CONFIRMED);
       }
     }
     to.onMessage(now);

@@ -6,13 +6,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The results that a shard owes to other threads. They fail when the shard ends. Thread: any. */
-final class OpenResults {
+/** The results that a shard or the API still owes. They fail when it ends. Thread: any. */
+public final class OpenResults {
 
   private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
   private volatile @Nullable ApiException end;
 
-  <T> CompletableFuture<T> add() {
+  public <T> CompletableFuture<T> add() {
     CompletableFuture<T> result = new CompletableFuture<>();
     open.add(result);
     result.whenComplete((value, failure) -> open.remove(result));
@@ -24,7 +24,7 @@ final class OpenResults {
   }
 
   /** Fails all of them, and those that are added later. */
-  void fail(ApiException cause) {
+  public void fail(ApiException cause) {
     end = cause;
     open.forEach(result -> result.completeExceptionally(cause));
   }

@@ -1,6 +1,8 @@
 package io.natrium.jetstream.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.api.Endpoint.Lane;
 import java.util.ArrayDeque;
@@ -105,7 +107,10 @@ class ApiQueueTest {
         "OTHER", Lane.INFO, 1000, 0, () -> CompletableFuture.completedStage(started.add("OTHER")));
     assertEquals(8, started.indexOf("OTHER"));
 
+    CompletableFuture<Void> idle = small.whenIdle();
+    assertFalse(idle.isDone());
     archive.complete(null);
+    assertTrue(idle.isDone());
     assertEquals(101, started.size());
     assertEquals(0, small.inFlight());
   }

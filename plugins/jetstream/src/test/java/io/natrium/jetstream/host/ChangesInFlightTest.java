@@ -324,6 +324,16 @@ class ChangesInFlightTest {
   }
 
   @Test
+  void shouldAnswerTheAcknowledgementOfADeliveryFromBeforeAReset() {
+    found(1, SimulatedCluster.stream());
+    await(createConsumer());
+    ask("s.a", "");
+    ask(PULL, "");
+    await(server.consumers.reset("S", "C", 1));
+    assertEquals(List.of("503"), ask("$JS.ACK.S.C.1.1.1.0.0", ""));
+  }
+
+  @Test
   void shouldNotTakeNoRespondersForAnAcknowledgement() {
     found(1, SimulatedCluster.stream().retention(Retention.WORKQUEUE));
     await(createConsumer());
