@@ -56,7 +56,7 @@ final class Configuration implements ConfigSections {
   private final ServerOptionsSection kernelSection;
   private final AccountsSection accountsSection;
   private final OptionalPlugins optionalSection = new OptionalPlugins();
-  private final Map<String, List<ConfigSection<?>>> claims = new HashMap<>();
+  private final Map<String, List<Handle<?>>> claims = new HashMap<>();
   private final Map<String, ConfigMap> former = new HashMap<>();
   private volatile ReloadCoordinator coordinator;
 
@@ -151,28 +151,25 @@ final class Configuration implements ConfigSections {
         throw new IllegalStateException(conflict.getMessage(), conflict);
       }
     }
-    claims.computeIfAbsent(pluginId, key -> new ArrayList<>()).add(section);
-    return new Handle<>(section);
+    Handle<T> handle = new Handle<>(section);
+    claims.computeIfAbsent(pluginId, key -> new ArrayList<>()).add(handle);
+    return handle;
   }
 
   @Override
   public synchronized void release(String pluginId) {
-    List<ConfigSection<?>> sections = claims.remove(pluginId);
-    if (sections == null) {
-      return;
-    }
-    for (ConfigSection<?> section : sections) {
-      if (coordinator == null) {
-        registry.remove(section);
-      } else {
-        coordinator.detach(section);
-      }
+    List<Handle<?>> handles = claims.remove(pluginId);
+    if (handles != null) {
+      handles.forEach(Handle::release);
     }
   }
 
   @Override
   public synchronized List<String> read(String pluginId, Source source) {
-    List<ConfigSection<?>> sections = claims.getOrDefault(pluginId, List.of());
+    List<ConfigSection<?>> sections =
+        claims.getOrDefault(pluginId, List.of()).stream()
+            .<ConfigSection<?>>map(handle -> handle.section)
+            .toList();
     if (sections.isEmpty()) {
       return List.of();
     }
@@ -212,8 +209,20 @@ final class Configuration implements ConfigSections {
 
     private final ConfigSection<T> section;
 
+    /** The options at the release, for timers and callbacks that outlast their plugin. */
+    private volatile T last;
+
     Handle(ConfigSection<T> section) {
       this.section = section;
+    }
+
+    void release() {
+      if (coordinator == null) {
+        registry.remove(section);
+      } else {
+        last = current().reading().value(section).orElse(null);
+        coordinator.detach(section);
+      }
     }
 
     @Override
@@ -223,7 +232,8 @@ final class Configuration implements ConfigSections {
         throw new IllegalStateException(
             "the options of section \"" + section.name() + "\" are not read yet");
       }
-      return read.current().value(section);
+      LoadedConfig loaded = read.current(); // first: if it lacks the section, the release is over
+      return last == null ? loaded.value(section) : loaded.reading().value(section).orElse(last);
     }
 
     @Override

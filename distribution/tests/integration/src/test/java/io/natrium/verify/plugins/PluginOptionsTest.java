@@ -192,6 +192,20 @@ class PluginOptionsTest {
   }
 
   @Test
+  void shouldStayReadableForTheTimersOfAPluginThatIsGone() throws Exception {
+    write("one", "");
+    Clerk clerk = new Clerk();
+    try (NatsServer server = server().plugin("clerk", clerk).build().start()) {
+      assertEquals(Outcome.DONE, server.unloadPlugin("clerk", GRACE).join().outcome());
+      Files.writeString(
+          folder.resolve("server.conf"),
+          ADDRESS + "authorization { users: [ { user: guest, password: g } ] }");
+      server.reload();
+      assertEquals("one", clerk.word.get());
+    }
+  }
+
+  @Test
   void shouldStayWhenANewBuildFailsBeforeItReadsThem() throws Exception {
     write("one", "");
     try (NatsServer server = fromJar()) {
