@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 
 /**
  * Removes the messages of a stream that are too old, by the age that the stream allows or by a time
@@ -146,10 +147,12 @@ public final class Expiry {
     }
     ids.forgetBefore(window > 0 ? now - window : NEVER);
     // A message may be due twice. Counted twice, it would let a marker remove live messages.
-    Set<Long> expired = new HashSet<>();
+    Set<Long> byTtl = new HashSet<>();
+    LongStream.Builder expired = LongStream.builder();
     leaving.clear();
-    boolean isMore = expireByTime(now, expired) | expireByAge(now, expired);
-    ending = expired.stream().mapToLong(Long::longValue).sorted().toArray();
+    boolean isMore = expireByTime(now, byTtl) | expireByAge(now, byTtl, expired);
+    byTtl.forEach(expired::add);
+    ending = expired.build().sorted().toArray();
     if (ending.length > 0) {
       removal.begin();
       for (long sequence : ending) {
@@ -188,12 +191,12 @@ public final class Expiry {
     return left == 0;
   }
 
-  private boolean expireByAge(long now, Set<Long> expired) {
+  private boolean expireByAge(long now, Set<Long> byTtl, LongStream.Builder expired) {
     int left = EXPIRED_AT_ONCE;
     aged = Math.max(aged, messages.firstSequence());
     while (maxAge > 0 && left > 0 && findOlder(now - maxAge)) {
       long sequence = entry.sequence;
-      if (!config.allowMsgTtl() || !(lasting.contains(sequence) || expired.contains(sequence))) {
+      if (!config.allowMsgTtl() || !(lasting.contains(sequence) || byTtl.contains(sequence))) {
         if (!leave(sequence, entry.subject, now)) {
           retryAt = retryTime(now);
           break;
