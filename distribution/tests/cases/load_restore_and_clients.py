@@ -13,6 +13,7 @@ for setup in setups():
     js.fill_stream("ORDERS", 3)
     backup = js.backup("ORDERS")
     js.api("STREAM.DELETE.ORDERS")
+    check("a damaged backup is refused", "10062" in (seen := problem(js.restore((backup[0], [b"no backup"])))), seen)
     with restoring(js, backup):
         setup.create("COPY", sources=[{"name": "ORDERS"}])
         time.sleep(0.5)

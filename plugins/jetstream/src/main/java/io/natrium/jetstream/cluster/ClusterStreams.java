@@ -1,5 +1,6 @@
 package io.natrium.jetstream.cluster;
 
+import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
@@ -112,12 +113,19 @@ record ClusterStreams(
         .thenCompose(settled -> info(config.name()));
   }
 
+  /** Deletes only this server's unfinished restore. An older meta leader would not check that. */
   @Override
   public CompletionStage<Void> delete(String name) {
-    Map<String, Object> arguments = new StreamId(account, name).fields();
+    StreamId id = new StreamId(account, name);
+    Map<String, Object> arguments = id.fields();
     arguments.put("peer", node.self());
-    return decisions
-        .ask(Decision.DELETE, arguments, Deadline.ofRequest())
+    return node.meta()
+        .sync(Deadline.ofRequest())
+        .thenCompose(
+            current -> {
+              ErrorCode.STREAM_NOT_FOUND.when(!node.state().require(id).isRestoredBy(node.self()));
+              return decisions.ask(Decision.DELETE, arguments, Deadline.ofRequest());
+            })
         .thenAccept(changed -> {});
   }
 
