@@ -19,7 +19,10 @@ type consumer struct {
 	maySkipUntil, mayRepeatUntil instant
 }
 
-const pullBatch = 32
+const (
+	pullBatch  = 32
+	pullExpiry = 250 * time.Millisecond
+)
 
 func newConsumer(s *stream, name string) *consumer {
 	return &consumer{stream: s, name: name, settled: map[*publish]instant{}, confirmed: map[*publish]instant{}}
@@ -56,12 +59,11 @@ func (c *consumer) isPoison(p *publish) bool { return c.name == deadLetterConsum
 // work pulls once and responds to each message.
 func (c *consumer) work() {
 	s, pulled := c.stream, now()
-	batch := pullBatch
-	if c.name == keyedConsumer { // it has only one message of each key to give
-		batch = keyCount / 4
+	pull := object{"batch": pullBatch, "expires": pullExpiry}
+	if c.name == keyedConsumer { // it gives one message of each key, and so never fills a batch
+		pull = object{"batch": pullBatch, "no_wait": true}
 	}
-	request := apiRequest(c.subject("MSG.NEXT"), object{"batch": batch, "expires": 250 * time.Millisecond})
-	messages, _, err := s.load.fetch(request, batch)
+	messages, _, err := s.load.fetch(apiRequest(c.subject("MSG.NEXT"), pull), pullBatch)
 	if err != nil {
 		s.note("  pull from %v: %v", c, err)
 	}
@@ -71,7 +73,7 @@ func (c *consumer) work() {
 		}
 	}
 	if len(messages) == 0 {
-		sleep(s.ctx, 100*time.Millisecond-pulled.age())
+		sleep(s.ctx, pullExpiry-pulled.age())
 	}
 }
 

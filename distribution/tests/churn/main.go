@@ -5,6 +5,8 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"hash/crc32"
+	"math/rand/v2"
 	"os"
 	"slices"
 	"strings"
@@ -21,6 +23,7 @@ var (
 	turnCount   = flag.Int("turns", 20, "operations that each of the three operators does in a round")
 	opsFlag     = flag.String("ops", "", "operations, separated by commas; default all; -name leaves one out")
 	streamsFlag = flag.String("streams", "", "streams to operate on, written like -ops")
+	sampleSize  = flag.Int("sample", 0, "operate on only so many of the streams, which the seed selects; default all")
 	patience    = flag.Duration("patience", time.Minute, "how long a check waits")
 	keep        = flag.Bool("keep", false, "keep the logs and stores of rounds that pass")
 )
@@ -30,6 +33,22 @@ type plan struct {
 	seed       uint64
 	operations []operation
 	streams    []string
+}
+
+func newPlan(seed uint64, operations []operation, streams []string) plan {
+	streams = slices.DeleteFunc(slices.Clone(streams), func(name string) bool {
+		return len(applicable(operations, []string{name})) == 0
+	})
+	if *sampleSize > 0 && *sampleSize < len(streams) {
+		random := rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(operations[0].name)))))
+		random.Shuffle(len(streams), func(i, j int) { streams[i], streams[j] = streams[j], streams[i] })
+		streams = streams[:*sampleSize]
+	}
+	return plan{seed, applicable(operations, streams), streams}
+}
+
+func applicable(operations []operation, streams []string) []operation {
+	return slices.DeleteFunc(slices.Clone(operations), func(o operation) bool { return len(o.targets(streams)) == 0 })
 }
 
 func (p plan) String() string {
@@ -89,6 +108,8 @@ func makePlans() ([]plan, error) {
 		return nil, errors.New("-replicas must be 1 or the number of servers")
 	case *fileShards < 1 || *fileShards > 8:
 		return nil, errors.New("-shards must be between 1 and 8")
+	case *sampleSize < 0:
+		return nil, errors.New("-sample must not be negative")
 	case *seedCount == 0 || *turnCount <= 0 || *patience <= 0:
 		return nil, errors.New("-seeds, -turns and -patience must be positive")
 	}
@@ -100,7 +121,7 @@ func makePlans() ([]plan, error) {
 	if err != nil {
 		return nil, fmt.Errorf("-streams: %w", err)
 	}
-	chosen = slices.DeleteFunc(chosen, func(o operation) bool { return len(o.targets(streams)) == 0 })
+	chosen = applicable(chosen, streams)
 	if len(chosen) == 0 {
 		return nil, errors.New("none of these operations applies to these streams")
 	}
@@ -111,7 +132,7 @@ func makePlans() ([]plan, error) {
 	var plans []plan
 	for offset := range *seedCount {
 		for operations := range slices.Chunk(chosen, perRound) {
-			plans = append(plans, plan{*firstSeed + offset, operations, streams})
+			plans = append(plans, newPlan(*firstSeed+offset, operations, streams))
 		}
 	}
 	return plans, nil

@@ -74,7 +74,7 @@ func (s *stream) surge(ctx context.Context) {
 		s.origin.surge(ctx)
 		return
 	}
-	for pause := 200 * time.Microsecond; sleep(ctx, pause); pause += pause / 8 {
+	for pause := 200 * time.Microsecond; sleep(ctx, pause); pause += pause / 5 {
 		s.publish(anyBurst)
 	}
 }

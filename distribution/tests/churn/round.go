@@ -119,9 +119,7 @@ func (r *round) streamNamed(name string) *stream {
 func (r *round) needs(k kind) bool {
 	return k.role == bystander || slices.ContainsFunc(catalog(), func(other kind) bool {
 		isRelated := other.name == k.name || other.name == k.originName || other.originName == k.name
-		return isRelated && slices.ContainsFunc(r.plan.operations, func(o operation) bool {
-			return slices.Contains(o.targets(r.plan.streams), other.name)
-		})
+		return isRelated && slices.Contains(r.plan.streams, other.name)
 	})
 }
 
