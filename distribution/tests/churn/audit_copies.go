@@ -73,10 +73,13 @@ func (s *stream) earliestCopy(p *publish) instant {
 		if terminated, ok := worker.settled[p]; ok && worker.isPoison(p) && p.sent > worker.maySkipUntil {
 			return terminated
 		}
-	} else if p.outcome == stored {
-		return p.sent
+		return never
 	}
-	return never
+	// A source drops an ID that it remembers longer than its origin does.
+	if p.outcome != stored || s.role == source && p.twin != nil && p.twin.mayBeStored() {
+		return never
+	}
+	return p.sent
 }
 
 func (s *stream) awaitCopies() {
