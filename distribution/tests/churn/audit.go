@@ -87,7 +87,7 @@ func (s *stream) identify(e entry, at instant) (*publish, error) {
 	if s.origin != nil {
 		return s.identifyCopy(e, at)
 	}
-	p := s.find(e.header.Get(idHeader))
+	p := s.find(e)
 	if err := checkIntact(p, e); err != nil {
 		return nil, err
 	}
@@ -180,7 +180,7 @@ func (s *stream) checkAtRest(c contents) error {
 			return fmt.Errorf("%v does not expire", e)
 		}
 		if s.isInterest() || s.isWorkQueue() {
-			p := s.find(e.header.Get(idHeader))
+			p := s.find(e)
 			maySkip := func(c *consumer) bool { return p.sent <= c.maySkipUntil }
 			if p.sent > s.sourceResumed && !slices.ContainsFunc(s.consumers, maySkip) {
 				return fmt.Errorf("no consumer wants %v", e)

@@ -5,7 +5,7 @@ import "fmt"
 // identifyCopy gives a message of a mirror, a source or a dead-letter stream its place in that stream's history.
 // From then on it must stay, like an acknowledged publish.
 func (s *stream) identifyCopy(e entry, at instant) (*publish, error) {
-	original := s.origin.find(e.header.Get(idHeader))
+	original := s.origin.find(e)
 	if err := checkIntact(original, e); err != nil {
 		return nil, err
 	}

@@ -37,7 +37,7 @@ func (s *stream) checkFreshStart(wasPurged func(*publish) bool) check {
 	return func(c contents) error {
 		seen := map[string]bool{}
 		for _, e := range c.entries {
-			if p := s.find(e.header.Get(idHeader)); p != nil && wasPurged(p) && !seen[e.subject] {
+			if p := s.find(e); p != nil && wasPurged(p) && !seen[e.subject] {
 				seen[e.subject] = true
 				if err := s.checkSuccessor(entry{}, e, true); err != nil {
 					return fmt.Errorf("after a purge, %w", err)
@@ -50,7 +50,7 @@ func (s *stream) checkFreshStart(wasPurged func(*publish) bool) check {
 
 // checkSuccessor takes the zero entry for an empty subject.
 func (s *stream) checkSuccessor(before, e entry, isImmediate bool) error {
-	p := s.find(e.header.Get(idHeader))
+	p := s.find(e)
 	switch {
 	case e.has(nats.MsgRollup) && before.sequence != 0:
 		return fmt.Errorf("%v has survived the rollup %v", before, e)

@@ -107,6 +107,9 @@ func (k kind) isBucket() bool      { return k.settings["max_msgs_per_subject"] !
 func (k kind) isCounter() bool     { return k.settings["allow_msg_counter"] == true }
 func (k kind) feedsMQTT() bool     { return k.role == commands }
 
+// hasSoleInterest says whether one consumer decides what the stream keeps.
+func (k kind) hasSoleInterest() bool { return k.isInterest() && len(k.durables) == 1 }
+
 func (k kind) config() object {
 	config := with(object{
 		"name": k.name, "num_replicas": *replicas, "allow_direct": true, "duplicate_window": duplicateWindow,

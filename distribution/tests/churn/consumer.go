@@ -81,11 +81,12 @@ func (c *consumer) respond(message *nats.Msg, pulled instant, wantsConfirmation 
 	s := c.stream
 	var p *publish
 	err := s.judge(func() error {
-		p = s.find(message.Header.Get(idHeader))
+		delivered := entry{subject: message.Subject, header: message.Header, data: message.Data}
+		p = s.find(delivered)
 		if confirmed, ok := c.confirmed[p]; ok && confirmed < pulled && p.sent > c.mayRepeatUntil {
 			return fmt.Errorf("the ack of %v was confirmed at %v", p, confirmed)
 		}
-		return checkIntact(p, entry{subject: message.Subject, header: message.Header, data: message.Data})
+		return checkIntact(p, delivered)
 	})
 	if err != nil {
 		s.fault("%v delivered %s: %v", c, message.Reply, err)

@@ -60,6 +60,7 @@ func (s *stream) read() (contents, error) {
 		err = errors.New("the stream or its leader changed meanwhile")
 	}
 	c.end = now()
+	s.note("  read %d messages of %s, whose state was %+v", len(c.entries), s.name, c.state)
 	s.count("read", len(c.entries))
 	if after.State.Archive.Chunks > 0 {
 		s.count("archive-reads", 1)

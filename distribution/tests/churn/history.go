@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -128,13 +130,17 @@ func newHistory() history {
 
 func (h *history) add(p *publish, at instant) {
 	p.id, p.sent, p.answered, p.confirmed, p.outcome = len(h.publishes), at, never, never, unknown
-	p.header.Set(idHeader, strconv.Itoa(p.id))
+	if p.has(incrementHeader) { // it can have no payload
+		p.header.Set(idHeader, strconv.Itoa(p.id))
+	}
 	h.publishes = append(h.publishes, p)
 	h.bySubject[p.subject] = append(h.bySubject[p.subject], p)
 }
 
-func (h *history) find(id string) *publish {
-	number, err := strconv.Atoi(id)
+// find takes the ID from the payload if it can, because the server has a separate path for messages without headers.
+func (h *history) find(e entry) *publish {
+	word, _, _ := bytes.Cut(e.data, []byte(" "))
+	number, err := strconv.Atoi(cmp.Or(e.header.Get(idHeader), string(word)))
 	if err != nil || number < 0 || number >= len(h.publishes) {
 		return nil
 	}

@@ -15,6 +15,8 @@ type backup struct {
 	data          []byte
 }
 
+func (b backup) request() object { return object{"config": b.Config, "state": b.State} }
+
 const backupChunk = 4096
 
 // backUp abandons the backup after maxChunks, which may be unlimited.
@@ -48,7 +50,7 @@ func (s *stream) upload(b backup, halfway func()) error {
 	var session struct {
 		Subject string `json:"deliver_subject"`
 	}
-	err := s.admin.api("STREAM.RESTORE."+s.name, object{"config": b.Config, "state": b.State}, &session)
+	err := s.admin.api("STREAM.RESTORE."+s.name, b.request(), &session)
 	chunks := slices.Collect(slices.Chunk(b.data, min(len(b.data)/2+1, 16*backupChunk)))
 	for i, chunk := range append(chunks, nil) {
 		if err != nil {
@@ -86,7 +88,11 @@ func (t turn) restore() error {
 	} else {
 		gap := t.beginRemoval("restore", func(p *publish) bool { return p.confirmed > during.begin })
 		t.delete()
-		t.endRemoval(gap, unlimited)
+		if isCluster() && gap.begin.age() >= deletionTimeout {
+			defer t.endRemoval(gap, unlimited)
+		} else {
+			t.endRemoval(gap, unlimited)
+		}
 	}
 	if t.isInDoubt.Load() { // a late deletion could hit the restored stream
 		t.startOver()
@@ -112,8 +118,12 @@ func (t turn) restore() error {
 	return err
 }
 
-// uploadTimeout is a little less than the server waits for the next chunk.
-const uploadTimeout = 4 * time.Second
+const (
+	// uploadTimeout is a little less than the server waits for the next chunk.
+	uploadTimeout = 4 * time.Second
+	// After deletionTimeout, a cluster confirms a deletion though slow replicas may still take publishes.
+	deletionTimeout = time.Second
+)
 
 var errStalled = errors.New("the tester stalled during the upload")
 
@@ -134,12 +144,18 @@ func (t turn) uploadAmidClients(b backup) error {
 	if t.role == deadLetters || t.copy != nil { // long enough for the server's own retries
 		delay = 1500 * time.Millisecond
 	}
-	requests := []func() error{func() error { return t.changeUnderLoad("STREAM.PURGE."+t.name, nil) },
-		func() error { return t.update(nil) }}
+	requests := []func() error{
+		func() error { return t.update(nil) },
+		func() error { return t.changeUnderLoad("STREAM.PURGE."+t.name, nil) },
+		func() error { return t.change("STREAM.RESTORE."+t.name, b.request()) },
+	}
 	for _, c := range t.consumers {
 		requests = append(requests, func() error { return t.changeUnderLoad(c.subject("CREATE"), c.request(nil)) })
 	}
-	meddle := pick(t.choices, append(requests, nil)...)
+	meddle := pick(t.choices, requests...)
+	if t.choices.IntN(3) == 0 || t.role == deadLetters { // the server's own clients alone
+		meddle = nil
+	}
 	begin, wasAccepted := now(), false
 	err := t.upload(b, func() {
 		sleep(t.ctx, delay)
@@ -149,10 +165,10 @@ func (t turn) uploadAmidClients(b backup) error {
 		t.beginRemoval("request during a restore", everything)
 	}
 	switch {
-	case wasAccepted:
-		return fmt.Errorf("an application could change the half-restored stream, and the upload ended with: %v", err)
 	case err != nil && begin.age() > uploadTimeout:
 		return errors.Join(err, errStalled)
+	case wasAccepted:
+		return fmt.Errorf("an application could change the half-restored stream, and the upload ended with: %v", err)
 	}
 	return err
 }

@@ -9,9 +9,6 @@ import (
 
 func (t turn) anyConsumer() *consumer { return pick(t.choices, t.consumers...) }
 
-// hasSoleInterest says whether one consumer decides what the stream keeps.
-func (t turn) hasSoleInterest() bool { return t.isInterest() && len(t.consumers) == 1 }
-
 func (t turn) deleteConsumer() error {
 	c := t.anyConsumer()
 	if t.isInterest() {

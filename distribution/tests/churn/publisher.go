@@ -67,6 +67,9 @@ func (s *stream) takeAnswer(p *publish, answer *nats.Msg) {
 	}
 }
 
+// maxVolley is the most bursts that a surge sends at once.
+const maxVolley = 20
+
 // surge keeps publishes in flight around an administrative request, where the races are. It slows down as it goes,
 // so that a slow server gets no more work than a fast one.
 func (s *stream) surge(ctx context.Context) {
@@ -74,8 +77,15 @@ func (s *stream) surge(ctx context.Context) {
 		s.origin.surge(ctx)
 		return
 	}
+	volley := 1
+	if rand.IntN(10) == 0 { // some races need a backlog in the server
+		volley = maxVolley
+	}
 	for pause := 200 * time.Microsecond; sleep(ctx, pause); pause += pause / 5 {
-		s.publish(anyBurst)
+		for range volley {
+			s.publish(anyBurst)
+		}
+		volley = max(1, volley*4/5)
 	}
 }
 

@@ -15,28 +15,27 @@ server=$1 campaign=$2 flags=("${@:3}")
 case $campaign in
   ci)
     runs=(
-      "-servers 1 -alone -turns 6"
-      "-servers 1 -seeds 3 -shards 3 -ops -plugin"
-      "-servers 3 -seeds 2 -turns 12 -ops -plugin"
+      "-servers 1 -seeds 8 -sample 8 -shards 3"
+      "-servers 3 -seeds 5 -sample 6 -turns 10"
     )
     ;;
   all)
     runs=(
       "-servers 1 -alone -turns 10"
-      "-servers 1 -seed 1 -seeds 10"
-      "-servers 1 -seed 11 -seeds 10 -shards 3"
-      "-servers 3 -alone -turns 6"
-      "-servers 3 -seed 1 -seeds 10 -turns 12"
-      "-servers 3 -seed 11 -seeds 6 -turns 12 -shards 3"
-      "-servers 3 -seed 17 -seeds 4 -turns 12 -replicas 1"
+      "-servers 1 -seed 1 -seeds 10 -sample 8"
+      "-servers 1 -seed 11 -seeds 10 -sample 8 -shards 3"
+      "-servers 3 -seed 1 -seeds 10 -sample 6 -turns 10"
+      "-servers 3 -seed 11 -seeds 6 -sample 6 -turns 10 -shards 3"
+      "-servers 3 -seed 17 -seeds 4 -sample 6 -turns 10 -replicas 1"
+      "-servers 3 -alone -sample 4 -turns 4"
     )
     ;;
   new)
     seed=$(date +%s)
     runs=(
-      "-servers 1 -seed $seed -seeds 10 -shards $((1 + seed % 3))"
-      "-servers 3 -seed $seed -seeds 6 -shards $((1 + seed % 3))"
-      "-servers 3 -seed $seed -seeds 2 -replicas 1"
+      "-servers 1 -seed $seed -seeds 20 -sample 8 -shards $((1 + seed % 3))"
+      "-servers 3 -seed $seed -seeds 10 -sample 6 -shards $((1 + seed % 3))"
+      "-servers 3 -seed $seed -seeds 4 -sample 6 -replicas 1"
     )
     ;;
   *) usage ;;

@@ -31,6 +31,8 @@ plugins { store-s3 { archives { cold { directory: %q, accounts: "*", chunk_size:
 include accounts.conf
 `
 
+const startTimeout = 2 * time.Minute
+
 // Short runs do not earn back the CPU time of the optimizing compiler.
 const javaOptions = "-Xmx512m -XX:TieredStopAtLevel=1 "
 
@@ -55,6 +57,10 @@ func (s *server) start() error {
 		return err
 	}
 	defer output.Close()
+	before, err := s.log()
+	if err != nil {
+		return err
+	}
 	command := exec.Command(d.path("natrium/bin/nats-server"), "-c", d.path(s.tag+".conf"))
 	command.Env = append(os.Environ(), "NATRIUM_CACHE=off", "TMPDIR="+d.directory,
 		"NATRIUM_JAVA_OPTS="+javaOptions+os.Getenv("NATRIUM_JAVA_OPTS"))
@@ -70,7 +76,7 @@ func (s *server) start() error {
 		err := command.Wait()
 		fmt.Fprintln(d.diary, now(), s.tag, "has exited:", err)
 	}()
-	return nil
+	return s.awaitLog(len(before), "Server is ready", max(*patience, startTimeout))
 }
 
 func (s *server) isRunning() bool {
@@ -103,8 +109,12 @@ func (s *server) signalAndAwait(signal syscall.Signal, text string) error {
 	if err = errors.Join(err, s.process.Signal(signal)); err != nil {
 		return err
 	}
-	for begin := now(); begin.age() < *patience && s.isRunning(); time.Sleep(30 * time.Millisecond) {
-		if after, err := s.log(); err != nil || strings.Contains(after[len(before):], text) {
+	return s.awaitLog(len(before), text, *patience)
+}
+
+func (s *server) awaitLog(offset int, text string, limit time.Duration) error {
+	for begin := now(); begin.age() < limit && s.isRunning(); time.Sleep(30 * time.Millisecond) {
+		if after, err := s.log(); err != nil || strings.Contains(after[offset:], text) {
 			return err
 		}
 	}
