@@ -87,7 +87,7 @@ final class ClusterResponder implements Responder {
             alone.options(),
             alone.executor());
     cluster.leaders().serve(AT_LEADER, this::atLeader);
-    cluster.calls().serve(AT_SERVER, fields -> forwarded(fields, local));
+    cluster.calls().serve(AT_SERVER, this::restoreHere);
     cluster
         .calls()
         .serve(
@@ -204,6 +204,15 @@ final class ClusterResponder implements Responder {
         ? answer
         : answer.thenCompose(
             result -> cluster.durables().recorded(StreamId.read(fields)).thenApply(done -> result));
+  }
+
+  /** A deletion is confirmed without a slow server, where the name would still be in use. */
+  private CompletionStage<Map<String, Object>> restoreHere(JsonObject fields) {
+    String subject = fields.text("subject");
+    String stream = subject.substring(subject.lastIndexOf('.') + 1);
+    return cluster
+        .awaitDeletion(new StreamId(fields.text("account"), stream))
+        .thenCompose(deleted -> forwarded(fields, local));
   }
 
   /** Answers for another server, in whose queue the request has waited already. */

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.advisory.Advisories;
+import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
@@ -275,6 +276,15 @@ public final class JetStreamCluster {
                     && !reconciler.isBuried(StreamId.read(arguments)),
             Deadline.in(BEAT))
         .thenApply(done -> Map.of());
+  }
+
+  /** Completes when this server has no replica of that name that the cluster has deleted. */
+  public CompletionStage<Void> awaitDeletion(StreamId id) {
+    Deadline deadline = Deadline.ofRequest();
+    return node.meta()
+        .sync(deadline)
+        .thenCompose(current -> control.await(() -> !reconciler.isBuried(id), deadline))
+        .thenAccept(isGone -> ErrorCode.CLUSTER_NOT_AVAILABLE.when(!isGone));
   }
 
   /** The id of the server that should restore a stream. Thread: the control thread. */
