@@ -3,6 +3,9 @@ package main
 import (
 	"os"
 	"slices"
+	"strings"
+
+	"github.com/nats-io/nats.go"
 )
 
 // damage flips a bit in each of a few chunk files of a stopped server, and starts it. It must never serve an altered message.
@@ -39,6 +42,9 @@ func (r *run) compareDamaged(s *stream) {
 	var want, got, altered []string
 	await(func() bool { // the read that finds the damage may fail
 		served := r.candidate.list(s.name)
+		if len(served) > 0 && strings.Contains(served[len(served)-1].subject, nats.ErrTimeout.Error()) {
+			r.fail("%s leaves a read of damaged messages unanswered", s.name)
+		}
 		for _, m := range choose(served, 1) {
 			if !genuine[m.String()] {
 				altered = append(altered, m.String())

@@ -99,7 +99,7 @@ func (r *run) differ(s *stream, what string, want, got []string) {
 	r.fail("%s", text)
 }
 
-var unanswered = regexp.MustCompile(noAnswer + `|nats: timeout|no responders|no response|deadline exceeded|error 10008|^409$`)
+var unanswered = regexp.MustCompile(noAnswer + `|nats: timeout|no responders|no response|deadline exceeded|error 10008|^(409|503) ?$|status 503`)
 
 func lacksAnswer(answers []string) bool { return slices.ContainsFunc(answers, unanswered.MatchString) }
 
