@@ -6,6 +6,8 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.io.IOException;
 import java.util.List;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -26,6 +28,7 @@ import org.springframework.util.Assert;
         "org.springframework.boot.testcontainers.service.connection.ServiceConnectionAutoConfiguration")
 @EnableConfigurationProperties(NatriumProperties.class)
 public final class NatriumAutoConfiguration {
+  private static final Log LOG = LogFactory.getLog(NatriumAutoConfiguration.class);
   private static final int FOR_EVER = -1;
 
   @Bean
@@ -51,13 +54,14 @@ public final class NatriumAutoConfiguration {
     Assert.state(properties.server().enabled(), "natrium.server.enabled is false: set natrium.url");
     if (!environment.containsProperty("natrium.server.enabled")) {
       List<String> unknown = UnknownSettings.in(environment);
-      Assert.state(
-          unknown.isEmpty(),
-          () ->
-              "Unknown settings "
-                  + unknown
-                  + ": name a server with natrium.url (NATRIUM_URL), or set"
-                  + " natrium.server.enabled=true to start an embedded one");
+      // They may be the application's own, so they cannot fail the start.
+      if (!unknown.isEmpty()) {
+        LOG.warn(
+            "Starting an embedded server beside the unknown settings "
+                + unknown
+                + ": name a server with natrium.url (NATRIUM_URL), or set"
+                + " natrium.server.enabled=true if an embedded one is meant");
+      }
     }
     return new EmbeddedServer(properties.server(), customizers.orderedStream().toList());
   }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.Health;
@@ -27,6 +28,8 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
 import org.springframework.boot.testcontainers.service.connection.ServiceConnectionAutoConfiguration;
 import org.springframework.context.annotation.Bean;
@@ -71,21 +74,27 @@ class NatriumAutoConfigurationTest {
   }
 
   @Test
-  void shouldStartNoServerBesideAMisspelledVariable() {
+  @ExtendWith(OutputCaptureExtension.class)
+  void shouldStartAndWarnBesideUnknownVariables(CapturedOutput log) {
     withVariables(
             Map.of(
-                "NATRIUM_URLS", "nats://127.0.0.1:1",
-                "NATRIUM_SERVER_STORE_DIR", "unused",
-                "NATRIUM_CONNECTIONTIMEOUT", "1s",
-                "NATRIUM_JAVA_OPTS", "",
-                "NATRIUM_SERVICE_HOST", "127.0.0.1",
-                "NATRIUM_PORT", "tcp://127.0.0.1:1"))
+                "NATRIUM_URLS",
+                "nats://127.0.0.1:1",
+                "NATRIUM_ENV",
+                "test",
+                "NATRIUM_SERVER_JETSTREAM",
+                "false",
+                "NATRIUM_CONNECTIONTIMEOUT",
+                "30s",
+                "NATRIUM_JAVA_OPTS",
+                "",
+                "NATRIUM_SERVICE_HOST",
+                "127.0.0.1",
+                "NATRIUM_PORT",
+                "tcp://127.0.0.1:1"))
         .withSystemProperties("natrium.uri=nats://127.0.0.1:1", "natrium.docs=any")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("[NATRIUM_URLS, natrium.uri]"));
+        .run(context -> assertThat(context).hasSingleBean(NatsServer.class));
+    assertThat(log).contains("unknown settings [NATRIUM_ENV, NATRIUM_URLS, natrium.uri]");
   }
 
   @Test
