@@ -1,0 +1,43 @@
+#!/bin/bash
+# Checks that this tree keeps the API, the plugins and the stores of every release working. See README.md.
+set -euo pipefail
+here=$(cd "$(dirname "$0")" && pwd)
+root=$here/../../..
+
+if [ $# = 0 ]; then
+  # The verify phase compares each module that has baselines with them.
+  (cd "$root" && mvn -B -q verify -Dtest='SpiVersionTest,FormerPluginsTest' -Dsurefire.failIfNoSpecifiedTests=false -DskipITs \
+    -pl distribution/full,:natrium-junit,:natrium-spring-boot-starter -am)
+  echo "ok  the API of every release"
+  version=$(sed -n 's/^build=//p' "$root/kernel/target/classes/io/natrium/kernel/version.properties")
+  set -- "$root/distribution/full/target/natrium-$version/bin/nats-server" all
+fi
+if [ $# != 2 ] || [ ! -x "$1" ] || [[ $2 != ci && $2 != all ]]; then
+  echo "usage: $0 [SERVER ci|all]" >&2
+  exit 2
+fi
+server=$1 mode=$2
+
+export NATS_CLI=${NATS_CLI:-$(command -v nats || true)}
+if [ -z "$NATS_CLI" ]; then
+  tools=${XDG_CACHE_HOME:-$HOME/.cache}/natrium-cli/0.5.1
+  NATS_CLI=$tools/nats
+  [ -x "$NATS_CLI" ] || GOBIN=$tools GOTOOLCHAIN=auto go install github.com/nats-io/natscli/nats@v0.5.1
+fi
+
+failed=0
+mapfile -t versions < <(cut -d' ' -f1 "$here/releases.txt")
+for version in "${versions[@]}"; do
+  echo "Release $version"
+  release=$("$here/build-release.sh" "$version")
+  python3 -Bu "$here/plugins.py" "$release" "$server" || failed=1
+  case $version-$mode in
+    0.1.0-*) continue ;; # it had no JetStream
+    0.2.0-ci) scenarios=(--only killed) ;;
+    0.2.0-all) scenarios=(--only "plain,killed,aes,chacha,at-once,rolling") ;; # it had no chunks
+    *-ci) scenarios=(--only "sealed-killed,rolling-archive") ;;
+    *) scenarios=() ;;
+  esac
+  python3 -Bu "$here/stores.py" "$release/home/bin/nats-server" "$server" "${scenarios[@]}" || failed=1
+done
+exit $failed
