@@ -78,8 +78,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <tests.excluded>long</tests.excluded>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- The plugins of this build use @Preview types, so they run with one minor version of the SPI. -->
-    <plugin.requires>&gt;=1.0.0 &amp; &lt;1.1.0</plugin.requires>
+    <!-- The plugins of this build need the current SPI, which is Version.SPI of the kernel. -->
+    <plugin.requires>&gt;=1.1.0 &amp; &lt;1.2.0</plugin.requires>
 
     <netty.version>4.2.18.Final</netty.version>
     <pf4j.version>3.15.0</pf4j.version>
@@ -512,27 +512,40 @@
           </configuration>
           <executions>
             <execution>
-              <id>against-0d16bd5</id>
+              <id>against-0.1.0</id>
               <goals>
                 <goal>cmp</goal>
               </goals>
               <configuration>
                 <oldVersion>
                   <file>
-                    <path>${project.basedir}/src/baseline/${project.artifactId}-0d16bd5.jar</path>
+                    <path>${project.basedir}/src/baseline/${project.artifactId}-0.1.0.jar</path>
                   </file>
                 </oldVersion>
               </configuration>
             </execution>
             <execution>
-              <id>against-cc6915b1</id>
+              <id>against-0.2.0</id>
               <goals>
                 <goal>cmp</goal>
               </goals>
               <configuration>
                 <oldVersion>
                   <file>
-                    <path>${project.basedir}/src/baseline/${project.artifactId}-cc6915b1.jar</path>
+                    <path>${project.basedir}/src/baseline/${project.artifactId}-0.2.0.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <id>against-0.3.0</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/baseline/${project.artifactId}-0.3.0.jar</path>
                   </file>
                 </oldVersion>
               </configuration>

@@ -49,6 +49,33 @@
       </resource>
     </resources>
     <plugins>
+      <!--
+        Sets natrium.commit, unless the command line has. It is empty without git or its history.
+        GIT_DIR keeps git from taking the commit of another repository around the source tree.
+      -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>commit</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <exec executable="git" outputproperty="natrium.commit" errorproperty="git.error" failifexecutionfails="false">
+                  <env key="GIT_DIR" file="${project.basedir}/../.git"/>
+                  <arg line="rev-parse --verify --short=8 HEAD"/>
+                </exec>
+                <property name="natrium.commit" value=""/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

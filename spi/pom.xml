@@ -50,14 +50,14 @@
         <!-- A new abstract method fails only in a plugin that implements the type, so those types are compared again. -->
         <executions>
           <execution>
-            <id>implementers-of-0d16bd5</id>
+            <id>implementers-of-0.1.0</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/baseline/natrium-spi-0d16bd5.jar</path>
+                  <path>${project.basedir}/src/baseline/natrium-spi-0.1.0.jar</path>
                 </file>
               </oldVersion>
               <parameter>
@@ -74,14 +74,34 @@
             </configuration>
           </execution>
           <execution>
-            <id>implementers-of-cc6915b1</id>
+            <id>implementers-of-0.2.0</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/baseline/natrium-spi-cc6915b1.jar</path>
+                  <path>${project.basedir}/src/baseline/natrium-spi-0.2.0.jar</path>
+                </file>
+              </oldVersion>
+              <parameter>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <excludes>
+                  <exclude>@io.natrium.spi.Preview</exclude>
+                  <exclude>@io.natrium.spi.DoNotImplement</exclude>
+                </excludes>
+              </parameter>
+            </configuration>
+          </execution>
+          <execution>
+            <id>implementers-of-0.3.0</id>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/baseline/natrium-spi-0.3.0.jar</path>
                 </file>
               </oldVersion>
               <parameter>

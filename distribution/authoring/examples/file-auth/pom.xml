@@ -86,7 +86,7 @@
               <Plugin-Id>file-auth</Plugin-Id>
               <Plugin-Version>${project.version}</Plugin-Version>
               <Plugin-Class>com.example.fileauth.FileAuthPlugin</Plugin-Class>
-              <Plugin-Requires>&gt;=1.0.0 &amp; &lt;2.0.0</Plugin-Requires>
+              <Plugin-Requires>&gt;=1.1.0 &amp; &lt;2.0.0</Plugin-Requires>
               <Natrium-Java>17</Natrium-Java>
               <!-- not before its block is in the configuration -->
               <Natrium-Start>configured</Natrium-Start>

@@ -96,7 +96,7 @@
               <Plugin-Id>hello</Plugin-Id>
               <Plugin-Version>${project.version}</Plugin-Version>
               <Plugin-Class>com.example.hello.HelloPlugin</Plugin-Class>
-              <Plugin-Requires>&gt;=1.0.0 &amp; &lt;2.0.0</Plugin-Requires>
+              <Plugin-Requires>&gt;=1.1.0 &amp; &lt;2.0.0</Plugin-Requires>
               <Natrium-Java>17</Natrium-Java>
             </manifestEntries>
           </archive>

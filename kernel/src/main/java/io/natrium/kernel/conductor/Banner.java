@@ -20,6 +20,7 @@ final class Banner {
     LOG.info("Starting nats-server");
     LOG.info("  Version:  {}", Version.LEVEL);
     LOG.info("  Natrium:  {}", server.build());
+    LOG.info("  Git:      [{}]", server.commit().isEmpty() ? "not set" : server.commit());
     LOG.info("  Java:     {}", Runtime.version());
     LOG.info("  Name:     {}", server.name());
     LOG.info("  ID:       {}", server.id());

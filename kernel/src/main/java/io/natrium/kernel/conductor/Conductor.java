@@ -333,6 +333,7 @@ public final class Conductor {
             auth,
             interceptors,
             monitoring,
+            monitoring.forThirdParties(),
             new LeavingSessions(connections));
     refuseFailed(plugins.startAll(services));
     if (!system.isObserved()) {

@@ -46,7 +46,8 @@ final class CurrentOptions {
             keys.publicKey(),
             name == null || name.isEmpty() ? keys.publicKey() : name,
             Version.LEVEL,
-            Version.build());
+            Version.build(),
+            Version.commit());
   }
 
   /** Updates INFO with the port of the client listener. */
@@ -139,6 +140,7 @@ final class CurrentOptions {
         identity.name(),
         identity.version(),
         identity.build(),
+        identity.commit(),
         "java" + Runtime.version().feature(),
         address.host(),
         address.port(),

@@ -23,6 +23,7 @@ final class InfoDocument {
     info.name("server_name").value(server.name());
     info.name("version").value(server.version());
     info.name("proto").value(1);
+    info.optional("git_commit", server.commit());
     info.name("go").value(server.runtime());
     info.name("host").value(server.host());
     info.name("port").value(server.port());

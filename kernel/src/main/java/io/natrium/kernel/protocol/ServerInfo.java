@@ -10,6 +10,7 @@ import java.util.List;
  *
  * @param version level of protocol and features
  * @param build version of Natrium
+ * @param commit of that build, or empty
  * @param runtime version of Java
  * @param ownUrls its own addresses, empty while it tells none
  * @param others what plugins advertise
@@ -20,6 +21,7 @@ public record ServerInfo(
     String name,
     String version,
     String build,
+    String commit,
     String runtime,
     String host,
     int port,
@@ -48,6 +50,7 @@ public record ServerInfo(
         name,
         version,
         build,
+        commit,
         runtime,
         endpoint.host(),
         endpoint.port(),
@@ -71,6 +74,7 @@ public record ServerInfo(
         name,
         version,
         build,
+        commit,
         runtime,
         host,
         port,

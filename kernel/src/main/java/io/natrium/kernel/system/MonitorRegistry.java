@@ -1,5 +1,6 @@
 package io.natrium.kernel.system;
 
+import io.natrium.kernel.system.NameTable.Holder;
 import io.natrium.spi.Registration;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.HealthCheck;
@@ -8,12 +9,10 @@ import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.system.DocumentRegistry;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -26,13 +25,12 @@ public final class MonitorRegistry implements Monitoring, DocumentRegistry {
 
   private static final Pattern NAME = Pattern.compile("[A-Z][A-Z0-9_]*");
 
-  private final Map<String, MonitorEndpoint> endpoints = new ConcurrentSkipListMap<>();
-  private final Map<String, MonitorEndpoint> own = new ConcurrentSkipListMap<>();
-  private final Map<String, Consumer<JsonOut>> described = new ConcurrentSkipListMap<>();
-  private final Map<String, BiConsumer<String, JsonOut>> describedAccounts =
-      new ConcurrentSkipListMap<>();
-  private final Map<String, HealthCheck> checks = new ConcurrentSkipListMap<>();
-  private volatile Consumer<String> changed = name -> {};
+  private final Holder holder;
+  private final NameTable<MonitorEndpoint> endpoints;
+  private final NameTable<Consumer<JsonOut>> described;
+  private final NameTable<BiConsumer<String, JsonOut>> describedAccounts;
+  private final NameTable<HealthCheck> checks;
+  private final AtomicReference<Consumer<String>> changed;
 
   private record Own(String name, BiConsumer<MonitorRequest, JsonOut> content)
       implements MonitorEndpoint {
@@ -43,12 +41,33 @@ public final class MonitorRegistry implements Monitoring, DocumentRegistry {
     }
   }
 
-  private static <T> Registration add(Map<String, T> to, String name, T value, String what) {
-    if (to.putIfAbsent(name, value) != null) {
-      throw new IllegalStateException(
-          what + " " + name + " is already registered; choose another name");
-    }
-    return () -> to.remove(name, value);
+  /** An empty registry, as Natrium's own plugins register in it. */
+  public MonitorRegistry() {
+    holder = Holder.BUNDLED_PLUGIN;
+    endpoints = new NameTable<>("monitoring endpoint");
+    described = new NameTable<>("description of");
+    describedAccounts = new NameTable<>("description of accounts:");
+    checks = new NameTable<>("health of", MonitorRegistry::both);
+    changed = new AtomicReference<>(name -> {});
+  }
+
+  private MonitorRegistry(MonitorRegistry shared, Holder holder) {
+    this.holder = holder;
+    endpoints = shared.endpoints;
+    described = shared.described;
+    describedAccounts = shared.describedAccounts;
+    checks = shared.checks;
+    changed = shared.changed;
+  }
+
+  /** The same registry for other plugins, whose names take precedence. */
+  public Monitoring forThirdParties() {
+    return new MonitorRegistry(this, Holder.THIRD_PARTY);
+  }
+
+  /** A check that replaced another would hide its problems. */
+  private static HealthCheck both(HealthCheck first, HealthCheck second) {
+    return request -> first.problem(request).or(() -> second.problem(request));
   }
 
   @Override
@@ -58,66 +77,63 @@ public final class MonitorRegistry implements Monitoring, DocumentRegistry {
       throw new IllegalArgumentException(
           "monitoring endpoint \"" + name + "\": a name has capital letters and digits alone");
     }
-    Registration registration = add(endpoints, name, endpoint, "monitoring endpoint");
-    changed.accept(name);
+    Registration registration = endpoints.add(holder, name, endpoint);
+    changed.get().accept(name);
     return () -> {
       registration.close();
-      changed.accept(name);
+      changed.get().accept(name);
     };
   }
 
   @Override
   public void provide(String name, BiConsumer<MonitorRequest, JsonOut> content) {
-    own.put(name, new Own(name, content));
-    changed.accept(name);
+    endpoints.add(Holder.KERNEL, name, new Own(name, content));
+    changed.get().accept(name);
   }
 
   @Override
   public void onChange(Consumer<String> listener) {
-    changed = listener;
-    own.keySet().forEach(listener);
-    endpoints.keySet().forEach(listener);
+    changed.set(listener);
+    endpoints.view().keySet().forEach(listener);
   }
 
   @Override
   public Registration describe(String field, Consumer<JsonOut> value) {
-    return add(described, field, value, "description of");
+    return described.add(holder, field, value);
   }
 
   @Override
   public Registration describeAccounts(String field, BiConsumer<String, JsonOut> value) {
-    return add(describedAccounts, field, value, "description of accounts:");
+    return describedAccounts.add(holder, field, value);
   }
 
   @Override
   public Map<String, Consumer<JsonOut>> descriptions() {
-    return Collections.unmodifiableMap(described);
+    return described.view();
   }
 
   @Override
   public Map<String, BiConsumer<String, JsonOut>> accountDescriptions() {
-    return Collections.unmodifiableMap(describedAccounts);
+    return describedAccounts.view();
   }
 
   @Override
   public Registration health(String part, HealthCheck check) {
-    return add(checks, part, check, "health of");
+    return checks.add(holder, part, check);
   }
 
   @Override
   public Map<String, HealthCheck> healthChecks() {
-    return Collections.unmodifiableMap(checks);
+    return checks.view();
   }
 
   @Override
   public Optional<MonitorEndpoint> byName(String name) {
-    return Optional.ofNullable(endpoints.getOrDefault(name, own.get(name)));
+    return Optional.ofNullable(endpoints.view().get(name));
   }
 
   @Override
   public Collection<MonitorEndpoint> endpoints() {
-    Map<String, MonitorEndpoint> all = new TreeMap<>(own);
-    all.putAll(endpoints);
-    return List.copyOf(all.values());
+    return List.copyOf(endpoints.view().values());
   }
 }

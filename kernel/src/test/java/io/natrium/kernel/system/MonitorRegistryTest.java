@@ -108,4 +108,36 @@ class MonitorRegistryTest {
             + "[{\"type\":\"STREAM\",\"account\":\"A\",\"stream\":\"S\",\"error\":\"no S\"}]}",
         health(true));
   }
+
+  @Test
+  void shouldPreferAThirdPartysNameWhicheverCameFirst() {
+    MonitorEndpoint bundled = endpoint("STREAMZ");
+    MonitorEndpoint foreign = endpoint("STREAMZ");
+    Registration first = registry.forThirdParties().register(foreign);
+    registry.register(bundled);
+    assertEquals(List.of(foreign), registry.endpoints());
+    first.close();
+    assertEquals(List.of(bundled), registry.endpoints());
+    registry.forThirdParties().register(foreign);
+    assertEquals(List.of(foreign), registry.endpoints());
+    assertThrows(
+        IllegalStateException.class,
+        () -> registry.forThirdParties().register(endpoint("STREAMZ")));
+
+    registry.forThirdParties().describe("archive", out -> out.value(1));
+    registry.describe("archive", out -> out.value(2));
+    assertEquals(Map.of("archive", "1"), new Descriptions(registry).descriptions(""));
+  }
+
+  @Test
+  void shouldCountBothHealthChecksOfOneName() {
+    HealthCheck failing = request -> Optional.of(new HealthCheck.Problem("is full"));
+    Registration bundled = registry.health("disk", failing);
+    registry.forThirdParties().health("disk", request -> Optional.empty());
+    assertTrue(health(false).contains("disk: is full"), health(false));
+    bundled.close();
+    registry.health("archive", request -> Optional.empty());
+    registry.forThirdParties().health("archive", failing);
+    assertTrue(health(false).contains("archive: is full"), health(false));
+  }
 }

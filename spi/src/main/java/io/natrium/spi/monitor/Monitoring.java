@@ -12,13 +12,18 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The documents about the server, by name. Thread: any. */
+/**
+ * The documents about the server, by name. Thread: any.
+ *
+ * <p>A name that Natrium or one of its own plugins uses is not taken: its document or field gives
+ * way, and its health check counts beside the new one.
+ */
 @Stable
 @DoNotImplement
 public interface Monitoring {
 
   /**
-   * Adds a document. One of the kernel's own of the same name gives way.
+   * Adds a document.
    *
    * @throws IllegalStateException if another plugin has registered the name
    */

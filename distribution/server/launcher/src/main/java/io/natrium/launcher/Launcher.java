@@ -57,6 +57,10 @@ final class Launcher {
       List<String> rest = List.of(arguments).subList(1, arguments.length);
       return new PluginCommand(plugins(), out, err).run(rest);
     }
+    // Under any other name it stands in for nats-server, whose one line tools parse.
+    if (program.equals("natrium") && List.of(arguments).equals(List.of("version"))) {
+      return print(VersionText.level() + VersionText.build());
+    }
     if (arguments.length == 1 && arguments[0].equals("cache")) {
       return makeClassCache();
     }

@@ -14,9 +14,10 @@ final class VersionText {
     return "nats-server: v" + Version.LEVEL + "\n";
   }
 
-  /** What runs: the end of the help. */
+  /** What runs: the end of the help and of {@code natrium version}. */
   static String build() {
-    return "Natrium %s (nats-server %s, Java %s)\n"
-        .formatted(Version.build(), Version.LEVEL, System.getProperty("java.version"));
+    String commit = Version.commit().isEmpty() ? "" : "commit " + Version.commit() + ", ";
+    return "Natrium %s (%snats-server %s, Java %s)\n"
+        .formatted(Version.build(), commit, Version.LEVEL, System.getProperty("java.version"));
   }
 }

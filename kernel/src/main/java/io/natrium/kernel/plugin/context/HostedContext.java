@@ -50,6 +50,7 @@ public record HostedContext(
 
   public static HostedContext of(
       KernelServices kernel,
+      Class<?> plugin,
       HostedDeclaration declaration,
       ControlThread control,
       ServiceRegistry services,
@@ -67,7 +68,7 @@ public record HostedContext(
         new AccountsView(kernel.accounts(), sessions, ledger),
         new AuthView(kernel.auth(), scope),
         new InterceptorsView(kernel.interceptors(), scope),
-        new MonitoringView(kernel.monitoring(), scope),
+        new MonitoringView(kernel.monitoringFor(plugin), scope),
         declaration,
         control,
         services,

@@ -24,4 +24,11 @@ public record KernelServices(
     AuthenticatorSlots auth,
     InterceptorSlots interceptors,
     Monitoring monitoring,
-    Departures departures) {}
+    Monitoring thirdPartyMonitoring,
+    Departures departures) {
+
+  /** Natrium's own plugins are told by their package, which also holds on a class path. */
+  Monitoring monitoringFor(Class<?> plugin) {
+    return plugin.getName().startsWith("io.natrium.") ? monitoring : thirdPartyMonitoring;
+  }
+}

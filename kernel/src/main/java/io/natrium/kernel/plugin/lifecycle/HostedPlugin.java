@@ -303,7 +303,14 @@ final class HostedPlugin {
     scope = StartScope.of(id, threads, meter, environment.loops());
     departures = kernel.departures();
     HostedContext context =
-        HostedContext.of(kernel, declaration, control, environment.services(), scope, schemeCheck);
+        HostedContext.of(
+            kernel,
+            entry.getClass(),
+            declaration,
+            control,
+            environment.services(),
+            scope,
+            schemeCheck);
     long began = System.nanoTime();
     try {
       await(

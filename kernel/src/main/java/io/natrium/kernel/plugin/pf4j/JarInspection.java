@@ -3,7 +3,6 @@ package io.natrium.kernel.plugin.pf4j;
 import io.natrium.kernel.Version;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginRefused;
-import io.natrium.spi.compat.Spi01;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -236,7 +235,7 @@ final class JarInspection {
     }
     boolean fits;
     try {
-      fits = versions.allows(range, Version.SPI) || versions.allows(range, Spi01.VERSION);
+      fits = versions.allowsAny(range, ReleasedVersions.SPI);
     } catch (IllegalArgumentException e) {
       throw new PluginRefused("Plugin-Requires '" + range + "' is no range of versions");
     }

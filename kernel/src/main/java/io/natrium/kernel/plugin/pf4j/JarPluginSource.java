@@ -214,7 +214,8 @@ public final class JarPluginSource implements PluginSource {
         return true; // an instance of the class path was built with this server
       }
       try {
-        return versions.allows(dependency.versions(), version);
+        return versions.allowsAny(
+            dependency.versions(), ReleasedVersions.ofPlugin(dependency.id(), version));
       } catch (IllegalArgumentException e) {
         return false;
       }

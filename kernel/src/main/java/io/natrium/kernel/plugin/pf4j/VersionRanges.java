@@ -1,6 +1,7 @@
 package io.natrium.kernel.plugin.pf4j;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pf4j.VersionManager;
@@ -40,6 +41,16 @@ final class VersionRanges {
     } catch (RuntimeException e) {
       throw new IllegalArgumentException("'" + range + "' or '" + version + "' cannot be read", e);
     }
+  }
+
+  /** Whether one of the versions is in a range; throws as {@link #allows} does. */
+  boolean allowsAny(String range, List<String> candidates) {
+    for (String version : candidates) {
+      if (allows(range, version)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The answer for plain comparisons; null where the range or a version is of another form. */

@@ -65,6 +65,7 @@ public final class FakeKernel implements Sessions, InterceptorSlots {
         auth,
         this,
         monitoring,
+        monitoring.forThirdParties(),
         Departures.NONE);
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.kernel.Version;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
@@ -112,7 +113,9 @@ class JarPluginsTest {
   @Test
   void shouldRefuseAPluginForALaterSpi() throws IOException {
     assertEquals(
-        "it needs SPI >=2.0.0, this server has 1.0.0; use a build of the plugin for this server",
+        "it needs SPI >=2.0.0, this server has "
+            + Version.SPI
+            + "; use a build of the plugin for this server",
         refusalOf(SourceJar.of("alpha", "").manifest("Plugin-Requires", ">=2.0.0")));
   }
 

@@ -73,6 +73,7 @@ public record VarzDocument(
     out.name("version").value(header.identity().version());
     out.name("natrium").value(header.identity().build());
     out.name("proto").value(1);
+    out.optional("git_commit", header.identity().commit());
     out.name("go").value("java" + Runtime.version().feature());
     out.name("host").value(header.host());
     out.name("port").value(settings.port());

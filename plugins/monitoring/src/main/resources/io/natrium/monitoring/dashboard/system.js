@@ -23,7 +23,7 @@ export function System() {
 
 const about = varz => ({
   Name: varz.server_name,
-  Version: `${varz.version}, Natrium ${varz.natrium}`,
+  Version: `${varz.version}, Natrium ${varz.natrium}${varz.git_commit ? ` (${varz.git_commit})` : ''}`,
   Runs: varz.go,
   Clients: `${varz.host}:${varz.port}`,
   Started: moment(varz.start),

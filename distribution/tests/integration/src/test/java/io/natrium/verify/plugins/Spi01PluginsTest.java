@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plugins and applications that were compiled against 0d16bd5 run unchanged. */
+/** Plugins and applications that were compiled against 0.1.0 run unchanged. */
 @Timeout(120)
 class Spi01PluginsTest {
 
@@ -179,8 +179,8 @@ class Spi01PluginsTest {
   private static SourceJar probe() throws IOException {
     return SourceJar.of("probe")
         .against(
-            "../../../spi/src/baseline/natrium-spi-0d16bd5.jar",
-            "../../../kernel/src/baseline/natrium-kernel-0d16bd5.jar")
+            "../../../spi/src/baseline/natrium-spi-0.1.0.jar",
+            "../../../kernel/src/baseline/natrium-kernel-0.1.0.jar")
         .source("test.probe.Probe", new String(resource("/plugins/spi-0.1/Probe.java.txt"), UTF_8))
         .source(
             "test.probe.Program", new String(resource("/plugins/spi-0.1/Program.java.txt"), UTF_8));
