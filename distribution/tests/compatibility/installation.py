@@ -138,7 +138,7 @@ class Client(Connection):
         """The answer as JSON. Repeats only what the server has said it did not take."""
         for _ in range(50):
             answer: Json = json.loads(self.request(subject, data, headers).data or "{}")
-            error = answer.get("error") if answer else {"description": "no responders", "err_code": UNAVAILABLE}
+            error: Json = answer.get("error", {}) if answer else {"description": "no responders", "err_code": UNAVAILABLE}
             if not error:
                 return answer
             if error.get("err_code") != UNAVAILABLE:
