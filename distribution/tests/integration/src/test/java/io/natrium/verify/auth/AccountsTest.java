@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
 import io.natrium.verify.client.Await;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeSet;
@@ -80,12 +81,12 @@ class AccountsTest {
   void shouldKeepAccountsApart() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      a.send("SUB > 1");
+      a.sendLines("SUB > 1");
       a.settle();
-      b.send("PUB foo 1", "b");
+      b.sendLines("PUB foo 1", "b");
       b.settle();
       assertEquals("", a.settle());
-      a.send("PUB foo 1", "a");
+      a.sendLines("PUB foo 1", "a");
       assertEquals("MSG foo 1 1|a", a.settle());
     }
   }
@@ -94,14 +95,14 @@ class AccountsTest {
   void shouldDeliverImportedStreamsUnderTheirPrefix() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      b.send("SUB from.a.news.> 1", "SUB from.a.news.one 2", "SUB > 3", "SUB *.a.news.two 4");
+      b.sendLines("SUB from.a.news.> 1", "SUB from.a.news.one 2", "SUB > 3", "SUB *.a.news.two 4");
       b.settle();
-      a.send("PUB news.one 1", "x");
+      a.sendLines("PUB news.one 1", "x");
       a.settle();
       assertEquals(
           "MSG from.a.news.one 1 1|x|MSG from.a.news.one 2 1|x|MSG from.a.news.one 3 1|x",
           sorted(b.settle()));
-      a.send("PUB news.two answer.me 1", "y");
+      a.sendLines("PUB news.two answer.me 1", "y");
       a.settle();
       assertEquals(
           "MSG from.a.news.two 1 answer.me 1|y|MSG from.a.news.two 3 answer.me 1|y"
@@ -124,9 +125,9 @@ class AccountsTest {
   void shouldDeliverImportedStreamsUnderTheirOwnSubjects() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      b.send("SUB mine.x 1");
+      b.sendLines("SUB mine.x 1");
       b.settle();
-      a.send("PUB private.x 1", "x", "PUB private.y 1", "y");
+      a.sendLines("PUB private.x 1", "x", "PUB private.y 1", "y");
       a.settle();
       assertEquals("MSG mine.x 1 1|x", b.settle());
     }
@@ -136,9 +137,9 @@ class AccountsTest {
   void shouldEndImportedStreamsWithTheirSubscription() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      b.send("SUB mine.x 1", "SUB mine.y 2", "UNSUB 1", "UNSUB 2 1");
+      b.sendLines("SUB mine.x 1", "SUB mine.y 2", "UNSUB 1", "UNSUB 2 1");
       b.settle();
-      a.send("PUB private.x 1", "x", "PUB private.y 1", "y", "PUB private.y 1", "z");
+      a.sendLines("PUB private.x 1", "x", "PUB private.y 1", "y", "PUB private.y 1", "z");
       a.settle();
       assertEquals("MSG mine.y 2 1|y", b.settle());
     }
@@ -148,9 +149,9 @@ class AccountsTest {
   void shouldTakeARequestAcrossAndTheAnswerBack() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      a.send("SUB calc.add 1");
+      a.sendLines("SUB calc.add 1");
       a.settle();
-      b.send("SUB inbox 1", "PUB sum inbox 3", "1+2");
+      b.sendLines("SUB inbox 1", "PUB sum inbox 3", "1+2");
       b.settle();
       String[] request = a.settle().split("\\|");
       String[] head = request[0].split(" ");
@@ -158,7 +159,7 @@ class AccountsTest {
       assertEquals("calc.add", head[1]);
       assertTrue(head[3].startsWith("_R_."), head[3]);
       assertTrue(request[2].startsWith("Nats-Request-Info: {\"acc\":\"B\""), request[2]);
-      a.send("PUB " + head[3] + " 1", "3", "PUB " + head[3] + " 1", "4");
+      a.sendLines("PUB " + head[3] + " 1", "3", "PUB " + head[3] + " 1", "4");
       a.settle();
       assertEquals("MSG inbox 1 1|3", b.settle());
     }
@@ -167,7 +168,7 @@ class AccountsTest {
   @Test
   void shouldReachAServiceOfTheOwnAccountByItsImportOnce() throws IOException {
     try (RawClient a = user("a")) {
-      a.send("SUB own 1", "PUB own answers 2", "hi");
+      a.sendLines("SUB own 1", "PUB own answers 2", "hi");
       String seen = a.settle();
       List<String> replies =
           Pattern.compile("MSG own 1 (\\S+) ")
@@ -185,12 +186,12 @@ class AccountsTest {
   void shouldTakeManyAnswersOfAStreamingServiceBack() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      a.send("SUB many 1");
+      a.sendLines("SUB many 1");
       a.settle();
-      b.send("SUB inbox 1", "PUB many inbox 0", "");
+      b.sendLines("SUB inbox 1", "PUB many inbox 0", "");
       b.settle();
       String reply = a.settle().split("\\|")[0].split(" ")[3];
-      a.send("PUB " + reply + " 1", "x", "PUB " + reply + " 1", "y");
+      a.sendLines("PUB " + reply + " 1", "x", "PUB " + reply + " 1", "y");
       a.settle();
       assertEquals("MSG inbox 1 1|x|MSG inbox 1 1|y", b.settle());
     }
@@ -200,9 +201,9 @@ class AccountsTest {
   void shouldTakeTheWildcardsOfAServiceAcross() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      a.send("SUB area.> 1");
+      a.sendLines("SUB area.> 1");
       a.settle();
-      b.send("PUB size.3.4 1", "x");
+      b.sendLines("PUB size.3.4 1", "x");
       b.settle();
       assertTrue(a.settle().startsWith("HMSG area.4.3 1 "));
     }
@@ -212,18 +213,18 @@ class AccountsTest {
   void shouldTellTheTimeThatAnAnswerTakes() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      a.send("SUB timed 1", "SUB times 2");
+      a.sendLines("SUB timed 1", "SUB times 2");
       a.settle();
-      b.send("SUB inbox 1", "PUB timed inbox 1", "x");
+      b.sendLines("SUB inbox 1", "PUB timed inbox 1", "x");
       b.settle();
       String reply = a.settle().split("\\|")[0].split(" ")[3];
-      a.send("PUB " + reply + " 1", "y");
+      a.sendLines("PUB " + reply + " 1", "y");
       String metric = a.settle();
       assertTrue(metric.startsWith("MSG times 2 "), metric);
       assertTrue(metric.contains("\"type\":\"io.nats.server.metric.v1.service_latency\""), metric);
       assertTrue(metric.contains("\"status\":200,\"requestor\":{\"acc\":\"B\""), metric);
       assertEquals("MSG inbox 1 1|y", b.settle());
-      b.send("PUB timed 1", "x");
+      b.sendLines("PUB timed 1", "x");
       b.settle();
       assertTrue(a.settle().contains("\"status\":400,\"description\":\"Bad Request\""));
     }
@@ -232,7 +233,7 @@ class AccountsTest {
   @Test
   void shouldTellUsersWhoTheyAre() throws IOException {
     try (RawClient b = user("b")) {
-      b.send("SUB inbox 1", "PUB $SYS.REQ.USER.INFO inbox 0", "");
+      b.sendLines("SUB inbox 1", "PUB $SYS.REQ.USER.INFO inbox 0", "");
       String head = b.line();
       assertTrue(head.startsWith("MSG inbox 1 "), head);
       String body = b.line();
@@ -245,7 +246,7 @@ class AccountsTest {
   @Test
   void shouldSayThatNobodyAnswersAnImportedService() throws IOException {
     try (RawClient b = user("b")) {
-      b.send("SUB inbox 1", "PUB lost inbox 0", "");
+      b.sendLines("SUB inbox 1", "PUB lost inbox 0", "");
       assertEquals("HMSG inbox 1 36 36|NATS/1.0 503|Nats-Subject: lost||", b.settle());
     }
   }
@@ -254,9 +255,9 @@ class AccountsTest {
   void shouldMapSubjectsOfTheAccount() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      a.send("SUB *.x 1", "PUB old.x 1", "m", "PUB old.x 1", "n");
+      a.sendLines("SUB *.x 1", "PUB old.x 1", "m", "PUB old.x 1", "n");
       assertEquals("MSG new.x 1 1|m|MSG new.x 1 1|n", a.settle());
-      b.send("SUB *.x 1", "PUB old.x 1", "m");
+      b.sendLines("SUB *.x 1", "PUB old.x 1", "m");
       assertEquals("MSG old.x 1 1|m", b.settle());
     }
   }
@@ -264,11 +265,11 @@ class AccountsTest {
   @Test
   void shouldLetWhoShowsNothingInAsTheNoAuthUser() throws IOException {
     try (RawClient a = user("a");
-        RawClient nobody = RawClient.open(server)) {
+        RawClient nobody = RawClient.greeted(server)) {
       assertFalse(nobody.info().contains("auth_required"));
-      nobody.send("SUB mine.x 1");
+      nobody.sendLines("SUB mine.x 1");
       assertEquals("+OK", nobody.settle());
-      a.send("PUB private.x 1", "x");
+      a.sendLines("PUB private.x 1", "x");
       a.settle();
       assertEquals("MSG mine.x 1 1|x", nobody.settle());
     }
@@ -277,12 +278,12 @@ class AccountsTest {
   @Test
   void shouldHoldTheLimitsOfTheAccount() throws IOException {
     try (RawClient first = user("c")) {
-      try (RawClient second = RawClient.open(server, "c", "c")) {
+      try (RawClient second = RawClient.login(server, "c", "c")) {
         assertEquals("-ERR 'maximum account active connections exceeded'", second.rest());
       }
-      first.send("SUB a 1", "SUB b 2", "SUB c 3");
+      first.sendLines("SUB a 1", "SUB b 2", "SUB c 3");
       assertEquals("-ERR 'maximum subscriptions exceeded'", first.settle());
-      first.send("PUB x 10", "0123456789", "PUB x 11", "01234567890");
+      first.sendLines("PUB x 10", "0123456789", "PUB x 11", "01234567890");
       assertEquals("-ERR 'Maximum Payload Violation'", first.rest());
     }
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.ReloadException;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class AuthReloadTest {
   }
 
   private RawClient user(String name, String password) throws IOException {
-    RawClient client = RawClient.open(server, name, password);
+    RawClient client = RawClient.login(server, name, password);
     assertEquals("", client.settle());
     return client;
   }
@@ -60,7 +61,7 @@ class AuthReloadTest {
   void shouldRemoveSubscriptionsThatAreNotAllowedAnyMore() throws Exception {
     start("authorization { users: [{user: a, password: a}] }");
     try (RawClient a = user("a", "a")) {
-      a.send("SUB foo 1", "SUB bar 2", "SUB bar workers 3", "SUB > 4", "PUB foo 1", "x");
+      a.sendLines("SUB foo 1", "SUB bar 2", "SUB bar workers 3", "SUB > 4", "PUB foo 1", "x");
       assertEquals(4, a.settle().split("\\|").length);
       reload(
           "authorization { users: [{user: a, password: a,"
@@ -71,7 +72,7 @@ class AuthReloadTest {
           "-ERR 'Permissions Violation for Subscription to \"bar\" using queue \"workers\""
               + " (sid \"3\")'",
           a.line());
-      a.send("PUB bar 1", "x", "PUB foo 1", "y");
+      a.sendLines("PUB bar 1", "x", "PUB foo 1", "y");
       assertEquals(
           "-ERR 'Permissions Violation for Publish to \"bar\"'|MSG foo 1 1|y|MSG foo 4 1|y",
           a.settle());
@@ -82,10 +83,10 @@ class AuthReloadTest {
   void shouldJudgeARepeatedPublishAnew() throws Exception {
     start("authorization { users: [{user: a, password: a}] }");
     try (RawClient a = user("a", "a")) {
-      a.send("PUB foo 1", "x", "PUB foo 1", "x");
+      a.sendLines("PUB foo 1", "x", "PUB foo 1", "x");
       assertEquals("", a.settle());
       reload("authorization { users: [{user: a, password: a, permissions: {publish: bar}}] }");
-      a.send("PUB foo 1", "x");
+      a.sendLines("PUB foo 1", "x");
       assertEquals("-ERR 'Permissions Violation for Publish to \"foo\"'", a.settle());
     }
   }
@@ -111,19 +112,19 @@ class AuthReloadTest {
     start(plain);
     try (RawClient a = user("a", "a");
         RawClient b = user("b", "b")) {
-      b.send("SUB foo 1");
+      b.sendLines("SUB foo 1");
       b.settle();
-      a.send("PUB foo 1", "1");
+      a.sendLines("PUB foo 1", "1");
       a.settle();
       assertEquals("", b.settle());
       reload(importing);
       b.settle();
-      a.send("PUB foo 1", "2");
+      a.sendLines("PUB foo 1", "2");
       a.settle();
       assertEquals("MSG foo 1 1|2", b.settle());
       reload(plain);
       b.settle();
-      a.send("PUB foo 1", "3");
+      a.sendLines("PUB foo 1", "3");
       a.settle();
       assertEquals("", b.settle());
     }
@@ -144,8 +145,8 @@ class AuthReloadTest {
   @Test
   void shouldCloseWhoShowedNothingOnceCredentialsAreNeeded() throws Exception {
     start("");
-    try (RawClient nobody = RawClient.open(server)) {
-      nobody.send("SUB foo 1");
+    try (RawClient nobody = RawClient.greeted(server)) {
+      nobody.sendLines("SUB foo 1");
       assertEquals("+OK", nobody.settle());
       reload("authorization { users: [{user: b, password: b}] }");
       assertEquals("-ERR 'Authorization Violation'", nobody.rest());
@@ -187,8 +188,8 @@ class AuthReloadTest {
     ReloadException refused =
         assertThrows(ReloadException.class, () -> reload(users + "no_auth_user: b"));
     assertEquals("config reload not supported for NoAuthUser: old=a, new=b", refused.getMessage());
-    try (RawClient nobody = RawClient.open(server)) {
-      nobody.send("SUB x 1");
+    try (RawClient nobody = RawClient.greeted(server)) {
+      nobody.sendLines("SUB x 1");
       assertEquals("+OK", nobody.settle());
       reload(users);
       assertEquals("-ERR 'Authorization Violation'", nobody.rest());

@@ -10,6 +10,7 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.verify.client.Authority;
+import io.natrium.verify.client.RawClient;
 import io.natrium.websocket.WebsocketPlugin;
 import java.io.IOException;
 import java.io.InputStream;
@@ -164,8 +165,8 @@ class AuthTimeoutTest {
   @Test
   void shouldNotHurryThoseWhoAreIn() throws Exception {
     start("authorization { timeout: 2, " + USERS + " }");
-    try (RawClient in = RawClient.open(server, "a", "b");
-        RawClient late = RawClient.open(server)) {
+    try (RawClient in = RawClient.login(server, "a", "b");
+        RawClient late = RawClient.greeted(server)) {
       assertEquals("", in.settle());
       assertEquals(LATE, late.rest());
       assertEquals("", in.settle());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.NatsServer;
 import io.natrium.verify.auth.CalloutService.Question;
 import io.natrium.verify.auth.CalloutService.UserPart;
+import io.natrium.verify.client.RawClient;
 import io.nats.client.NKey;
 import io.nats.client.Subscription;
 import io.nats.client.support.JwtUtils;
@@ -98,7 +99,7 @@ class CalloutAnswersTest {
   }
 
   private String enter(String user, String password) throws IOException {
-    try (RawClient client = RawClient.open(server, user, password)) {
+    try (RawClient client = RawClient.login(server, user, password)) {
       return client.settle();
     }
   }

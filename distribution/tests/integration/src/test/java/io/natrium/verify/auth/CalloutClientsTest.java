@@ -12,6 +12,7 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.verify.auth.CalloutService.Question;
 import io.natrium.verify.auth.CalloutService.UserPart;
+import io.natrium.verify.client.RawClient;
 import io.natrium.websocket.WebsocketPlugin;
 import io.nats.client.AuthHandler;
 import io.nats.client.Connection;
@@ -217,8 +218,8 @@ class CalloutClientsTest {
 
   @Test
   void shouldEndTheTimeOfAClientThatSentNothingButAPing() throws Exception {
-    try (RawClient nobody = RawClient.open(server)) {
-      nobody.send("PING");
+    try (RawClient nobody = RawClient.greeted(server)) {
+      nobody.sendLines("PING");
       assertEquals("PONG", nobody.line());
       assertEquals("-ERR 'User Authentication Expired'", nobody.rest());
     }

@@ -9,6 +9,7 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.spi.nkey.PublicNkey;
 import io.natrium.verify.auth.CalloutService.Question;
 import io.natrium.verify.auth.CalloutService.UserPart;
+import io.natrium.verify.client.RawClient;
 import io.nats.client.NKey;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -69,7 +70,7 @@ class CalloutEncryptionTest {
   }
 
   private String enter(String password) throws IOException {
-    try (RawClient client = RawClient.open(server, "ann", password)) {
+    try (RawClient client = RawClient.login(server, "ann", password)) {
       return client.settle();
     }
   }

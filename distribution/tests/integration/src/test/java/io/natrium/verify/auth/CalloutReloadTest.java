@@ -8,6 +8,7 @@ import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.ReloadException;
 import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.RawClient;
 import io.nats.client.NKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,7 +100,7 @@ class CalloutReloadTest {
   }
 
   private String enter(String password) throws IOException {
-    try (RawClient client = RawClient.open(server, "ann", password)) {
+    try (RawClient client = RawClient.login(server, "ann", password)) {
       return client.settle();
     }
   }
@@ -129,8 +130,8 @@ class CalloutReloadTest {
     assertTrue(callout.starting.await(30, TimeUnit.SECONDS));
     List<RawClient> clients = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
-      RawClient client = RawClient.open(server, "ann", i % 2 == 0 ? "pwd" : "please");
-      client.send("PING");
+      RawClient client = RawClient.login(server, "ann", i % 2 == 0 ? "pwd" : "please");
+      client.sendLines("PING");
       clients.add(client);
     }
     awaitConnections(clients.size() + 1);
@@ -149,9 +150,9 @@ class CalloutReloadTest {
     start("");
     CompletableFuture<Void> reload = reloadAside(with);
     assertTrue(callout.starting.await(30, TimeUnit.SECONDS));
-    try (RawClient client = RawClient.open(server)) {
+    try (RawClient client = RawClient.greeted(server)) {
       assertTrue(client.info().contains("\"auth_required\":true"), client.info());
-      client.send("PING");
+      client.sendLines("PING");
       assertEquals(VIOLATION, client.rest());
     }
     callout.released.countDown();
@@ -163,7 +164,7 @@ class CalloutReloadTest {
     while (refused.get() < 50) {
       try {
         boolean after = reloaded;
-        RawClient client = RawClient.open(server, "ann", "pwd");
+        RawClient client = RawClient.login(server, "ann", "pwd");
         String answer = client.settle();
         if (!answer.isEmpty()) {
           client.close();
@@ -230,7 +231,7 @@ class CalloutReloadTest {
     callout.released.countDown();
     start(with);
     serve();
-    try (RawClient before = RawClient.open(server, "ann", "please")) {
+    try (RawClient before = RawClient.login(server, "ann", "please")) {
       assertEquals("", before.settle());
       server.pluginHost().fail("auth-callout", "the test says so").join();
       assertEquals(VIOLATION + "|EOF", enter("please"));

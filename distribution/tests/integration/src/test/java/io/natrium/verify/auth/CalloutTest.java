@@ -11,6 +11,7 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.verify.auth.CalloutService.Question;
 import io.natrium.verify.auth.CalloutService.UserPart;
 import io.natrium.verify.client.LogLines;
+import io.natrium.verify.client.RawClient;
 import io.nats.client.NKey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -94,7 +95,7 @@ class CalloutTest {
   }
 
   private String enter(String user, String password) throws IOException {
-    try (RawClient client = RawClient.open(server, user, password)) {
+    try (RawClient client = RawClient.login(server, user, password)) {
       return client.settle();
     }
   }
@@ -145,9 +146,9 @@ class CalloutTest {
     start("");
     for (String password : new String[] {"pwd", "auth"}) {
       try (RawClient client =
-          RawClient.open(server, password.equals("pwd") ? "auth" : "ann", password)) {
+          RawClient.login(server, password.equals("pwd") ? "auth" : "ann", password)) {
         client.settle();
-        client.send("PUB $SYS.REQ.USER.AUTH 2", "hi");
+        client.sendLines("PUB $SYS.REQ.USER.AUTH 2", "hi");
         assertEquals(
             "-ERR 'Permissions Violation for Publish to \"$SYS.REQ.USER.AUTH\"'", client.settle());
       }
@@ -157,7 +158,7 @@ class CalloutTest {
   @Test
   void shouldAskAboutThoseWhoShowNothing() throws Exception {
     start("no_auth_user: foo");
-    try (RawClient client = RawClient.open(server)) {
+    try (RawClient client = RawClient.greeted(server)) {
       assertEquals(VIOLATION + "|EOF", client.settle());
     }
     Question asked = service.asked().poll(10, TimeUnit.SECONDS);
@@ -167,8 +168,8 @@ class CalloutTest {
   @Test
   void shouldTellTheServiceWhatIsKnown() throws Exception {
     start("");
-    try (RawClient client = RawClient.open(server)) {
-      client.send(
+    try (RawClient client = RawClient.greeted(server)) {
+      client.sendLines(
           "CONNECT {\"verbose\":false,\"user\":\"ann\",\"pass\":\"foo\",\"name\":\"mine\","
               + "\"lang\":\"raw\",\"version\":\"1.2\",\"protocol\":1}");
       assertEquals("", client.settle().replaceAll("INFO .*", ""));
@@ -191,8 +192,8 @@ class CalloutTest {
   @Test
   void shouldKeepATokenFromTheUserName() throws Exception {
     start("");
-    try (RawClient client = RawClient.open(server)) {
-      client.send("CONNECT {\"verbose\":false,\"auth_token\":\"s3cret\"}");
+    try (RawClient client = RawClient.greeted(server)) {
+      client.sendLines("CONNECT {\"verbose\":false,\"auth_token\":\"s3cret\"}");
       assertEquals(VIOLATION + "|EOF", client.settle());
     }
     Question asked = service.asked().poll(10, TimeUnit.SECONDS);
@@ -203,15 +204,15 @@ class CalloutTest {
   @Test
   void shouldPutTheTokensRightsIntoEffect() throws Exception {
     start("");
-    try (RawClient client = RawClient.open(server, "ann", "rights")) {
-      client.send("PUB a.b 0", "", "PUB b 0", "", "SUB secret 1", "SUB other 2");
+    try (RawClient client = RawClient.login(server, "ann", "rights")) {
+      client.sendLines("PUB a.b 0", "", "PUB b 0", "", "SUB secret 1", "SUB other 2");
       assertEquals(
           "-ERR 'Permissions Violation for Publish to \"b\"'"
               + "|-ERR 'Permissions Violation for Subscription to \"secret\"'",
           client.settle());
     }
-    try (RawClient client = RawClient.open(server, "ann", "bar")) {
-      client.send("SUB open.x 1", "SUB shut 2");
+    try (RawClient client = RawClient.login(server, "ann", "bar")) {
+      client.sendLines("SUB open.x 1", "SUB shut 2");
       assertEquals("-ERR 'Permissions Violation for Subscription to \"shut\"'", client.settle());
     }
   }
@@ -219,14 +220,14 @@ class CalloutTest {
   @Test
   void shouldPutTheTokensLimitsIntoEffect() throws Exception {
     start("");
-    try (RawClient client = RawClient.open(server, "ann", "limited")) {
-      client.send("SUB a 1", "SUB b 2");
+    try (RawClient client = RawClient.login(server, "ann", "limited")) {
+      client.sendLines("SUB a 1", "SUB b 2");
       assertEquals("-ERR 'maximum subscriptions exceeded'", client.settle());
-      client.send("PUB a 5", "12345");
+      client.sendLines("PUB a 5", "12345");
       assertEquals("-ERR 'Maximum Payload Violation'", client.rest());
     }
-    try (RawClient client = RawClient.open(server, "ann", "bare")) {
-      client.send("SUB a 1", "SUB b 2", "PUB c 5", "12345");
+    try (RawClient client = RawClient.login(server, "ann", "bare")) {
+      client.sendLines("SUB a 1", "SUB b 2", "PUB c 5", "12345");
       assertEquals("", client.settle());
     }
   }
@@ -234,7 +235,7 @@ class CalloutTest {
   @Test
   void shouldDisconnectWhenTheTokenEnds() throws Exception {
     start("");
-    try (RawClient client = RawClient.open(server, "ann", "short")) {
+    try (RawClient client = RawClient.login(server, "ann", "short")) {
       assertEquals("", client.settle());
       assertEquals("-ERR 'User Authentication Expired'", client.rest());
     }
@@ -243,8 +244,8 @@ class CalloutTest {
   @Test
   void shouldTakeTheNameOfTheToken() throws Exception {
     start("");
-    try (RawClient client = RawClient.open(server, "ann", "named")) {
-      client.send("SUB me 1", "PUB $SYS.REQ.USER.INFO me 0", "");
+    try (RawClient client = RawClient.login(server, "ann", "named")) {
+      client.sendLines("SUB me 1", "PUB $SYS.REQ.USER.INFO me 0", "");
       String answer = client.line() + client.line();
       assertTrue(answer.contains("\"user\":\"new\",\"account\":\"FOO\""), answer);
     }
@@ -255,7 +256,7 @@ class CalloutTest {
     start("timeout: 2", "", "");
     long began = System.nanoTime();
     try (LogLines log = LogLines.withTrace(folder);
-        RawClient unanswered = RawClient.open(server, "ann", "silence")) {
+        RawClient unanswered = RawClient.login(server, "ann", "silence")) {
       assertNotNull(service.asked().poll(10, TimeUnit.SECONDS));
       service.close();
       service = null;
@@ -307,7 +308,7 @@ class CalloutTest {
   void shouldNotCountAPeerThatLeftBeforeItsVerdict() throws Exception {
     start("");
     for (int i = 0; i < 20; i++) {
-      try (RawClient client = RawClient.open(server, "ann", "foo")) {
+      try (RawClient client = RawClient.login(server, "ann", "foo")) {
         client.info(); // and goes away at once
       }
     }

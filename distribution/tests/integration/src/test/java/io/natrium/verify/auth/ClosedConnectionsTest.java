@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
 import io.natrium.verify.client.Await;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -52,8 +53,8 @@ class ClosedConnectionsTest {
   }
 
   private void connectAndLeave(String name, String... lines) throws IOException {
-    try (RawClient client = RawClient.open(server, name, name)) {
-      client.send(lines);
+    try (RawClient client = RawClient.login(server, name, name)) {
+      client.sendLines(lines);
       assertEquals("", client.settle());
     }
     Await.noClients(server);
@@ -88,8 +89,9 @@ class ClosedConnectionsTest {
 
   @Test
   void shouldShowWhoWasRefused() throws IOException {
-    try (RawClient client = RawClient.open(server)) {
-      client.send("CONNECT {\"user\":\"eve\",\"pass\":\"x\",\"name\":\"stranger\",\"lang\":\"c\"}");
+    try (RawClient client = RawClient.greeted(server)) {
+      client.sendLines(
+          "CONNECT {\"user\":\"eve\",\"pass\":\"x\",\"name\":\"stranger\",\"lang\":\"c\"}");
       assertEquals("-ERR 'Authorization Violation'", client.line());
     }
     shows("{\"state\":1}", "\"total\":1,");
@@ -113,7 +115,7 @@ class ClosedConnectionsTest {
     shows("{\"state\":1,\"acc\":\"A\"}", "\"total\":1,");
     shows("{\"state\":1,\"acc\":\"B\"}", "\"total\":0,");
     shows("{\"acc\":\"A\"}", "\"total\":0,");
-    try (RawClient open = RawClient.open(server, "a", "a")) {
+    try (RawClient open = RawClient.login(server, "a", "a")) {
       assertEquals("", open.settle());
       shows("{\"state\":2,\"acc\":\"A\"}", "\"total\":2,");
       shows("{\"acc\":\"A\"}", "\"total\":1,");

@@ -14,6 +14,7 @@ import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -106,16 +107,16 @@ class EmbeddedAuthenticatorTest {
   }
 
   private String enter(String user, String password) throws IOException {
-    try (RawClient client = RawClient.open(server, user, password)) {
+    try (RawClient client = RawClient.login(server, user, password)) {
       return client.settle();
     }
   }
 
   @Test
   void shouldLetInWhomTheApplicationKnows() throws Exception {
-    try (RawClient ann = RawClient.open(server, "ann", "secret")) {
+    try (RawClient ann = RawClient.login(server, "ann", "secret")) {
       assertTrue(ann.info().contains("\"auth_required\":true"), ann.info());
-      ann.send("SUB ann.a 1", "SUB bob.a 2", "PUB ann.a 1", "x", "PUB bob.a 1", "x");
+      ann.sendLines("SUB ann.a 1", "SUB bob.a 2", "PUB ann.a 1", "x", "PUB bob.a 1", "x");
       String seen = ann.settle();
       assertTrue(seen.contains("MSG ann.a 1 1|x"), seen);
       assertTrue(seen.contains("-ERR 'Permissions Violation for Subscription to \"bob.a\"'"), seen);
@@ -127,8 +128,8 @@ class EmbeddedAuthenticatorTest {
   void shouldRefuseEveryoneElse() throws Exception {
     assertEquals(VIOLATION, enter("ann", "wrong"));
     assertEquals(VIOLATION, enter("bob", "secret"));
-    try (RawClient nobody = RawClient.open(server)) {
-      nobody.send("SUB a 1");
+    try (RawClient nobody = RawClient.greeted(server)) {
+      nobody.sendLines("SUB a 1");
       assertEquals(VIOLATION.replace("|EOF", ""), nobody.rest());
     }
   }
@@ -155,8 +156,8 @@ class EmbeddedAuthenticatorTest {
                 .authenticator(new Tenants(tenants, Runnable::run))
                 .build()
                 .start();
-        RawClient ann = RawClient.open(other, "ann", "secret");
-        RawClient bob = RawClient.open(other, "bob", "secret")) {
+        RawClient ann = RawClient.login(other, "ann", "secret");
+        RawClient bob = RawClient.login(other, "bob", "secret")) {
       assertEquals("", ann.settle());
       assertEquals(VIOLATION, bob.settle());
     }

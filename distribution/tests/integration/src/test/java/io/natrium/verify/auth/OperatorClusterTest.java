@@ -8,6 +8,7 @@ import io.natrium.cluster.ClusterPlugin;
 import io.natrium.junit.ReservedPorts;
 import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,19 +83,19 @@ class OperatorClusterTest {
         RawClient subscriber = connect(one, LATE);
         RawClient witness = connect(one, EARLY);
         RawClient asking = connect(two, EARLY)) {
-      subscriber.send("SUB news 1");
+      subscriber.sendLines("SUB news 1");
       subscriber.settle();
       // A new route tells the existing interest in any order. The second mark comes after all of
       // it.
       for (String mark : List.of("linked", "ready")) {
-        witness.send("SUB " + mark + ' ' + mark);
+        witness.sendLines("SUB " + mark + ' ' + mark);
         while (!witness.settle().contains("MSG " + mark)) {
-          asking.send("PUB " + mark + " 0", "");
+          asking.sendLines("PUB " + mark + " 0", "");
         }
       }
       try (RawClient publisher = connect(two, LATE)) {
-        publisher.send("PUB news 2", "hi");
-        assertEquals("hi", subscriber.message("news"));
+        publisher.sendLines("PUB news 2", "hi");
+        assertEquals("hi", subscriber.payloadOn("news"));
       }
     }
   }

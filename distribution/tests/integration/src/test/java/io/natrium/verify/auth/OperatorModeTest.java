@@ -9,6 +9,7 @@ import io.natrium.auth.jwt.JwtAuthPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -59,7 +60,7 @@ class OperatorModeTest {
     TokenKey administrator = TokenKey.user();
     admin = administrator.connect(server, SYSTEM.userToken(administrator, ""));
     assertEquals("", admin.settle());
-    admin.send("SUB answers 1");
+    admin.sendLines("SUB answers 1");
   }
 
   @AfterAll
@@ -69,8 +70,8 @@ class OperatorModeTest {
   }
 
   private static String ask(String subject, String payload) throws IOException {
-    admin.send("PUB " + subject + " answers " + payload.getBytes(UTF_8).length, payload);
-    return admin.message("answers");
+    admin.sendLines("PUB " + subject + " answers " + payload.getBytes(UTF_8).length, payload);
+    return admin.payloadOn("answers");
   }
 
   private static void push(TokenKey pushed, String more) throws IOException {
@@ -102,7 +103,7 @@ class OperatorModeTest {
   void shouldHoldUsersToTheirPermissions() throws IOException {
     push(account, "");
     try (RawClient client = connected(",\"pub\":{\"allow\":[\"a\"]}")) {
-      client.send("PUB a 0", "", "PUB b 0", "");
+      client.sendLines("PUB a 0", "", "PUB b 0", "");
       assertEquals("-ERR 'Permissions Violation for Publish to \"b\"'", client.settle());
     }
   }
@@ -117,8 +118,8 @@ class OperatorModeTest {
         RawClient untouched = connected(other, neighbour, "")) {
       push(account, ",\"revocations\":{\"%s\":4000000000}".formatted(user.name()));
       assertEquals("-ERR 'User Authentication Revoked'", client.rest());
-      untouched.send("SUB a 1", "PUB a 2", "hi");
-      assertEquals("hi", untouched.message("a"));
+      untouched.sendLines("SUB a 1", "PUB a 2", "hi");
+      assertEquals("hi", untouched.payloadOn("a"));
     }
   }
 
@@ -128,7 +129,7 @@ class OperatorModeTest {
     try (RawClient client = connected("")) {
       assertTrue(ask("$SYS.REQ.CLAIMS.UPDATE", limited()).contains("jwt updated"));
       assertTrue(client.line().contains("\"max_payload\":100,"));
-      client.send("PUB a 101");
+      client.sendLines("PUB a 101");
       assertEquals("-ERR 'Maximum Payload Violation'", client.rest());
     }
   }
@@ -159,9 +160,9 @@ class OperatorModeTest {
     push(account, withoutToken.formatted(""));
     try (RawClient buyer = connected("");
         RawClient source = connected(exporter, seller, "")) {
-      buyer.send("SUB prices 1");
+      buyer.sendLines("SUB prices 1");
       assertEquals("", buyer.settle());
-      source.send("PUB prices 1", "1");
+      source.sendLines("PUB prices 1", "1");
       assertEquals("", source.settle());
       push(account, withoutToken.formatted(",\"token\":\"" + token + '"'));
       // The account changes at once, its clients follow one by one.
@@ -180,7 +181,7 @@ class OperatorModeTest {
 
   /** What a client gets of one more price. */
   private static String told(RawClient buyer, RawClient source) throws IOException {
-    source.send("PUB prices 1", "2");
+    source.sendLines("PUB prices 1", "2");
     assertEquals("", source.settle());
     return buyer.settle();
   }
@@ -211,14 +212,14 @@ class OperatorModeTest {
         "$SYS.REQ.CLAIMS.UPDATE",
         OPERATOR.token(account.name(), "", limits + ",\"type\":\"account\""));
     try (RawClient client = connected("")) {
-      client.send("SUB r 1", "PUB $JS.API.STREAM.CREATE.S r 12", "{\"name\":\"S\"}");
-      assertTrue(client.message("r").contains("\"created\""));
+      client.sendLines("SUB r 1", "PUB $JS.API.STREAM.CREATE.S r 12", "{\"name\":\"S\"}");
+      assertTrue(client.payloadOn("r").contains("\"created\""));
     }
     stop();
     start();
     try (RawClient client = connected("")) {
-      client.send("SUB r 1", "PUB S r 0", "");
-      assertTrue(client.message("r").contains("\"seq\":1"));
+      client.sendLines("SUB r 1", "PUB S r 0", "");
+      assertTrue(client.payloadOn("r").contains("\"seq\":1"));
     }
   }
 
@@ -239,7 +240,7 @@ class OperatorModeTest {
         ",\"authorization\":{\"auth_users\":[\"%s\"],\"allowed_accounts\":[\"%s\"]}"
             .formatted(service.name(), target.name()));
     try (RawClient answering = connected(account, service, "")) {
-      answering.send("SUB $SYS.REQ.USER.AUTH 1");
+      answering.sendLines("SUB $SYS.REQ.USER.AUTH 1");
       assertEquals("", answering.settle());
       try (RawClient client =
           user.connect(server, account.userToken(user, ",\"bearer_token\":true"))) {
@@ -260,8 +261,8 @@ class OperatorModeTest {
     String bearer = ",\"bearer_token\":true";
     try (RawClient slow = connected(account, service, "");
         RawClient quick = connected(other, service, "")) {
-      slow.send("SUB $SYS.REQ.USER.AUTH 1");
-      quick.send("SUB $SYS.REQ.USER.AUTH 1");
+      slow.sendLines("SUB $SYS.REQ.USER.AUTH 1");
+      quick.sendLines("SUB $SYS.REQ.USER.AUTH 1");
       assertEquals("", slow.settle());
       assertEquals("", quick.settle());
       try (RawClient first = user.connect(server, account.userToken(user, bearer))) {
@@ -298,6 +299,6 @@ class OperatorModeTest {
     String answer =
         account.token(
             key, serverId, "\"jwt\":\"" + placed + "\",\"type\":\"authorization_response\"");
-    answering.send("PUB " + reply + ' ' + answer.length(), answer);
+    answering.sendLines("PUB " + reply + ' ' + answer.length(), answer);
   }
 }

@@ -3,6 +3,7 @@ package io.natrium.verify.auth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.natrium.kernel.NatsServer;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,8 +41,8 @@ class PermissionsTest {
   }
 
   private static String answer(String user, String password, String... lines) throws IOException {
-    try (RawClient client = RawClient.open(server, user, password)) {
-      client.send(lines);
+    try (RawClient client = RawClient.login(server, user, password)) {
+      client.sendLines(lines);
       return client.settle();
     }
   }
@@ -93,11 +94,11 @@ class PermissionsTest {
 
   @Test
   void shouldFilterDeniedMessagesFromAWildcard() throws IOException {
-    try (RawClient ann = RawClient.open(server, "ann", "a");
-        RawClient bob = RawClient.open(server, "bob", "b")) {
-      ann.send("SUB wide.> 1", "SUB foo.* dq 2");
+    try (RawClient ann = RawClient.login(server, "ann", "a");
+        RawClient bob = RawClient.login(server, "bob", "b")) {
+      ann.sendLines("SUB wide.> 1", "SUB foo.* dq 2");
       assertEquals("", ann.settle());
-      bob.send("PUB wide.secret 1", "s", "PUB wide.open 1", "o", "PUB foo.x 1", "x");
+      bob.sendLines("PUB wide.secret 1", "s", "PUB wide.open 1", "o", "PUB foo.x 1", "x");
       assertEquals("", bob.settle());
       assertEquals("MSG wide.open 1 1|o", ann.settle());
     }
@@ -105,14 +106,14 @@ class PermissionsTest {
 
   @Test
   void shouldAllowAsManyAnswersAsTheRuleSays() throws IOException {
-    try (RawClient ann = RawClient.open(server, "ann", "a");
-        RawClient bob = RawClient.open(server, "bob", "b")) {
-      ann.send("SUB foo.req 1");
+    try (RawClient ann = RawClient.login(server, "ann", "a");
+        RawClient bob = RawClient.login(server, "bob", "b")) {
+      ann.sendLines("SUB foo.req 1");
       ann.settle();
-      bob.send("SUB inbox.* 1", "PUB foo.req inbox.1 1", "q");
+      bob.sendLines("SUB inbox.* 1", "PUB foo.req inbox.1 1", "q");
       assertEquals("", bob.settle());
       assertEquals("MSG foo.req 1 inbox.1 1|q", ann.settle());
-      ann.send("PUB inbox.1 1", "a", "PUB inbox.1 1", "b", "PUB inbox.2 1", "c");
+      ann.sendLines("PUB inbox.1 1", "a", "PUB inbox.1 1", "b", "PUB inbox.2 1", "c");
       assertEquals(
           "-ERR 'Permissions Violation for Publish to \"inbox.1\"'"
               + "|-ERR 'Permissions Violation for Publish to \"inbox.2\"'",

@@ -12,6 +12,7 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.verify.client.LogLines;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -76,8 +77,8 @@ class ResolversTest {
 
   private static String ask(NatsServer server, String subject, String body) throws IOException {
     try (RawClient admin = USER.connect(server, SYSTEM.userToken(USER, ""))) {
-      admin.send("SUB answer 1", "PUB $SYS.REQ." + subject + " answer " + body.length(), body);
-      return admin.message("answer");
+      admin.sendLines("SUB answer 1", "PUB $SYS.REQ." + subject + " answer " + body.length(), body);
+      return admin.payloadOn("answer");
     }
   }
 
@@ -141,13 +142,13 @@ class ResolversTest {
         NatsServer server = start("MEMORY", SYSTEM, ACCOUNT);
         RawClient events = USER.connect(server, SYSTEM.userToken(USER, ""))) {
       String subject = "$SYS.ACCOUNT." + ACCOUNT.name() + ".DISCONNECT";
-      events.send("SUB " + subject + " 1");
+      events.sendLines("SUB " + subject + " 1");
       events.settle();
       try (RawClient client = USER.connect(server, bearer)) {
         assertEquals("", client.settle());
       }
       String told =
-          events.message(subject)
+          events.payloadOn(subject)
               + ask(server, "SERVER.PING.VARZ", "")
               + ask(server, "SERVER.PING.CONNZ", "{\"auth\":true,\"state\":2}")
               + ask(server, "ACCOUNT." + ACCOUNT.name() + ".INFO", "");

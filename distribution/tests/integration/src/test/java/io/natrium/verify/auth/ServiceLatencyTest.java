@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
 import io.natrium.verify.client.Await;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -31,16 +32,16 @@ class ServiceLatencyTest {
     try (NatsServer server = TestServers.start(ACCOUNTS);
         RawClient service = late(server, "a");
         RawClient client = late(server, "b")) {
-      service.send("SUB s 1", "SUB measures 2");
+      service.sendLines("SUB s 1", "SUB measures 2");
       assertEquals("", service.settle());
-      client.send("SUB back 1");
+      client.sendLines("SUB back 1");
       long asked = System.nanoTime();
-      client.send("PUB s back 0", "");
+      client.sendLines("PUB s back 0", "");
       String reply = service.line().split(" ")[3];
       service.line();
       pass(SERVICE);
-      service.send("PUB " + reply + " 0", "");
-      String metric = service.message("measures");
+      service.sendLines("PUB " + reply + " 0", "");
+      String metric = service.payloadOn("measures");
       long most = System.nanoTime() - asked;
       assertTrue(number(metric, "service") >= SERVICE, metric);
       assertTrue(number(metric, "total") <= most, metric);
@@ -50,9 +51,9 @@ class ServiceLatencyTest {
 
   /** A user that thinks about its CONNECT, as one does whose server or own program is cold. */
   private static RawClient late(NatsServer server, String user) throws IOException {
-    RawClient client = RawClient.open(server);
+    RawClient client = RawClient.greeted(server);
     pass(INTRODUCTION);
-    client.send(
+    client.sendLines(
         "CONNECT {\"verbose\":false,\"user\":\"%s\",\"pass\":\"%s\"}".formatted(user, user));
     assertEquals("", client.settle());
     return client;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
 import io.natrium.verify.client.Await;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -90,7 +91,7 @@ class SharingTest {
 
   /** Answers the request that has come. */
   private static void answer(RawClient service) throws IOException {
-    service.send("PUB " + service.settle().split(" ")[3] + " 1", "y");
+    service.sendLines("PUB " + service.settle().split(" ")[3] + " 1", "y");
     service.settle();
   }
 
@@ -98,12 +99,12 @@ class SharingTest {
   void shouldCountImportedMessagesTowardsTheMaximumOfASubscription() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      b.send("SUB > 1", "UNSUB 1 3", "PUB own 1", "1");
+      b.sendLines("SUB > 1", "UNSUB 1 3", "PUB own 1", "1");
       assertEquals("MSG own 1 1|1", b.settle());
-      a.send("PUB news.a 1", "2", "PUB news.b 1", "3", "PUB news.c 1", "4");
+      a.sendLines("PUB news.a 1", "2", "PUB news.b 1", "3", "PUB news.c 1", "4");
       a.settle();
       assertEquals("MSG p.news.a 1 1|2|MSG p.news.b 1 1|3", b.settle());
-      b.send("PUB own 1", "5");
+      b.sendLines("PUB own 1", "5");
       assertEquals("", b.settle());
     }
   }
@@ -112,9 +113,9 @@ class SharingTest {
   void shouldNameTheLastAccountOfAChainBehindTheRequester() throws IOException {
     try (RawClient a = user("a");
         RawClient d = user("d")) {
-      a.send("SUB deep 1");
+      a.sendLines("SUB deep 1");
       a.settle();
-      d.send("PUB deep 1", "x");
+      d.sendLines("PUB deep 1", "x");
       d.settle();
       String seen = a.settle();
       assertTrue(seen.contains("{\"acc\":\"D\",\"svc\":\"B\""), seen);
@@ -125,9 +126,9 @@ class SharingTest {
   void shouldMapTheSubjectThatAnAnswerIsAwaitedOn() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      a.send("SUB deep 1");
+      a.sendLines("SUB deep 1");
       a.settle();
-      b.send("SUB box.* 1", "PUB deep box.one 1", "x");
+      b.sendLines("SUB box.* 1", "PUB deep box.one 1", "x");
       b.settle();
       answer(a);
       assertEquals("MSG box.two 1 1|y", b.settle());
@@ -138,11 +139,11 @@ class SharingTest {
   void shouldFillInTheHashesOfAccounts() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      b.send("SUB at.> 1", "PUB mine 1", "x");
+      b.sendLines("SUB at.> 1", "PUB mine 1", "x");
       assertEquals("MSG at.b2oh2L6w 1 1|x", b.settle());
-      a.send("SUB cell.* 1");
+      a.sendLines("SUB cell.* 1");
       a.settle();
-      b.send("PUB cell.b2oh2L6w 1", "x");
+      b.sendLines("PUB cell.b2oh2L6w 1", "x");
       b.settle();
       String asked = a.settle();
       assertTrue(asked.startsWith("HMSG cell.NUmM6cRx 1 "), asked);
@@ -153,9 +154,9 @@ class SharingTest {
   void shouldTellThatNobodyAnswersWhereAMappingDropsTheRequest() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      a.send("SUB dropped 1");
+      a.sendLines("SUB dropped 1");
       a.settle();
-      b.send("SUB box 1", "PUB dropped box 1", "x");
+      b.sendLines("SUB box 1", "PUB dropped box 1", "x");
       String told = b.settle();
       assertTrue(told.contains("NATS/1.0 503|"), told);
       assertEquals("", a.settle());
@@ -165,7 +166,7 @@ class SharingTest {
   @Test
   void shouldDeliverAnOwnStreamOnceMoreByItsImport() throws IOException {
     try (RawClient a = user("a")) {
-      a.send("SUB again.> 1", "PUB again.x 1", "x");
+      a.sendLines("SUB again.> 1", "PUB again.x 1", "x");
       assertEquals("MSG again.x 1 1|x|MSG again.x 1 1|x", a.settle());
     }
   }
@@ -174,9 +175,9 @@ class SharingTest {
   void shouldFollowImportsOfOwnServicesOneIntoTheOther() throws IOException {
     try (RawClient a = user("a");
         RawClient asking = user("a")) {
-      a.send("SUB near 1");
+      a.sendLines("SUB near 1");
       a.settle();
-      asking.send("SUB box 1", "PUB furthest box 1", "x");
+      asking.sendLines("SUB box 1", "PUB furthest box 1", "x");
       asking.settle();
       answer(a);
       assertEquals("MSG box 1 1|y", asking.settle());
@@ -187,11 +188,11 @@ class SharingTest {
   void shouldTellThatNobodyWaitsForAMeasuredAnswerAnyMore() throws IOException {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      a.send("SUB measured 1", "SUB measures 2");
+      a.sendLines("SUB measured 1", "SUB measures 2");
       a.settle();
-      b.send("SUB box 1", "PUB measured box 1", "x", "UNSUB 1");
+      b.sendLines("SUB box 1", "PUB measured box 1", "x", "UNSUB 1");
       b.settle();
-      String told = a.message("measures");
+      String told = a.payloadOn("measures");
       assertTrue(told.contains("\"status\":408,\"description\":\"Request Timeout\""), told);
       assertTrue(told.endsWith("\"service\":0,\"system\":0,\"total\":0}"), told);
     }
@@ -200,8 +201,8 @@ class SharingTest {
   @Test
   void shouldTellUsersOfTheSystemAccountWhoTheyAre() throws IOException {
     try (RawClient s = user("s")) {
-      s.send("SUB box 1", "PUB $SYS.REQ.USER.INFO box 0", "");
-      String told = s.message("box");
+      s.sendLines("SUB box 1", "PUB $SYS.REQ.USER.INFO box 0", "");
+      String told = s.payloadOn("box");
       assertTrue(told.contains("{\"user\":\"s\",\"account\":\"SYS\""), told);
     }
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.session.InternalClient;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +81,7 @@ class SystemServicesTest {
   }
 
   private RawClient user(String name) throws IOException {
-    RawClient client = RawClient.open(server, name, name);
+    RawClient client = RawClient.login(server, name, name);
     assertEquals("", client.settle());
     return client;
   }
@@ -105,7 +106,7 @@ class SystemServicesTest {
   void shouldListTheConnectionsOfAnAccountToItsUsers() throws Exception {
     try (RawClient a = user("a");
         RawClient b = user("b")) {
-      a.send("SUB hello 1", "SUB work workers 2");
+      a.sendLines("SUB hello 1", "SUB work workers 2");
       a.settle();
       String all = ask("$SYS.REQ.SERVER.PING.CONNZ", "{\"auth\":true}");
       contains(all, "\"authorized_user\":\"a\",\"account\":\"A\"");
@@ -140,7 +141,7 @@ class SystemServicesTest {
   @Test
   void shouldTellTheSubscriptionsAndStatisticsOfAnAccount() throws Exception {
     try (RawClient a = user("a")) {
-      a.send("SUB hello 1", "PUB hello 5", "12345");
+      a.sendLines("SUB hello 1", "PUB hello 5", "12345");
       a.settle();
       contains(
           ask("$SYS.REQ.ACCOUNT.A.SUBSZ", "{\"test\":\"hello\"}"),
@@ -169,19 +170,19 @@ class SystemServicesTest {
   @Test
   void shouldTellWhoComesAndGoes() throws Exception {
     try (RawClient sys = user("sys")) {
-      sys.send("SUB $SYS.ACCOUNT.A.* 1", "SUB $SYS.ACCOUNT.A.SERVER.CONNS 2");
+      sys.sendLines("SUB $SYS.ACCOUNT.A.* 1", "SUB $SYS.ACCOUNT.A.SERVER.CONNS 2");
       sys.settle();
       // It stays until both are told, because counts that change at once are told once.
       try (RawClient client = user("a")) {
-        String connections = sys.message("$SYS.ACCOUNT.A.SERVER.CONNS");
+        String connections = sys.payloadOn("$SYS.ACCOUNT.A.SERVER.CONNS");
         contains(connections, "\"type\":\"io.nats.server.advisory.v1.account_connections\"");
-        String connected = sys.message("$SYS.ACCOUNT.A.CONNECT");
+        String connected = sys.payloadOn("$SYS.ACCOUNT.A.CONNECT");
         contains(connected, "\"type\":\"io.nats.server.advisory.v1.client_connect\"");
         contains(connected, "\"acc\":\"A\",\"user\":\"a\"");
         assertEquals("", client.settle());
       }
-      contains(sys.message("$SYS.ACCOUNT.A.SERVER.CONNS"), "\"acc\":\"A\",\"name\":\"A\"");
-      String gone = sys.message("$SYS.ACCOUNT.A.DISCONNECT");
+      contains(sys.payloadOn("$SYS.ACCOUNT.A.SERVER.CONNS"), "\"acc\":\"A\",\"name\":\"A\"");
+      String gone = sys.payloadOn("$SYS.ACCOUNT.A.DISCONNECT");
       contains(gone, "\"reason\":\"Client Closed\"");
     }
   }
@@ -189,13 +190,13 @@ class SystemServicesTest {
   @Test
   void shouldTellOfThoseThatWereNotLetIn() throws Exception {
     try (RawClient sys = user("sys")) {
-      sys.send("SUB $SYS.ACCOUNT.*.DISCONNECT 1", "SUB $SYS.SERVER.*.CLIENT.AUTH.ERR 2");
+      sys.sendLines("SUB $SYS.ACCOUNT.*.DISCONNECT 1", "SUB $SYS.SERVER.*.CLIENT.AUTH.ERR 2");
       sys.settle();
-      try (RawClient client = RawClient.open(server)) {
-        client.send("CONNECT {\"user\":\"a\",\"pass\":\"wrong\",\"name\":\"stranger\"}");
+      try (RawClient client = RawClient.greeted(server)) {
+        client.sendLines("CONNECT {\"user\":\"a\",\"pass\":\"wrong\",\"name\":\"stranger\"}");
         assertEquals("-ERR 'Authorization Violation'", client.line());
       }
-      String gone = sys.message("$SYS.ACCOUNT.$G.DISCONNECT");
+      String gone = sys.payloadOn("$SYS.ACCOUNT.$G.DISCONNECT");
       contains(gone, "\"acc\":\"$G\",\"user\":\"a\",\"name\":\"stranger\"");
       contains(gone, "\"reason\":\"Authentication Failure\"");
     }
@@ -204,14 +205,14 @@ class SystemServicesTest {
   @Test
   void shouldTellThatAClientCameBeforeItIsClosedForWhatItAsks() throws Exception {
     try (RawClient sys = user("sys")) {
-      sys.send("SUB $SYS.ACCOUNT.A.* 1");
+      sys.sendLines("SUB $SYS.ACCOUNT.A.* 1");
       sys.settle();
-      try (RawClient client = RawClient.open(server)) {
-        client.send("CONNECT {\"user\":\"a\",\"pass\":\"a\",\"protocol\":7}");
+      try (RawClient client = RawClient.greeted(server)) {
+        client.sendLines("CONNECT {\"user\":\"a\",\"pass\":\"a\",\"protocol\":7}");
         assertEquals("-ERR 'invalid client protocol'", client.line());
       }
-      contains(sys.message("$SYS.ACCOUNT.A.CONNECT"), "\"user\":\"a\"");
-      contains(sys.message("$SYS.ACCOUNT.A.DISCONNECT"), "Bad Client Protocol Version");
+      contains(sys.payloadOn("$SYS.ACCOUNT.A.CONNECT"), "\"user\":\"a\"");
+      contains(sys.payloadOn("$SYS.ACCOUNT.A.DISCONNECT"), "Bad Client Protocol Version");
     }
   }
 
@@ -231,14 +232,14 @@ class SystemServicesTest {
   @Test
   void shouldCountTheSubscribersOfASubject() throws Exception {
     try (RawClient a = user("a")) {
-      a.send("SUB x.y 1", "SUB x.* 2", "SUB x.y crew 3", "SUB x.z crew 4", "SUB inbox 5");
+      a.sendLines("SUB x.y 1", "SUB x.* 2", "SUB x.y crew 3", "SUB x.z crew 4", "SUB inbox 5");
       a.settle();
       Map<String, String> counts =
           Map.of("x.y", "3", "x.*", "4", "x.y crew", "1", "> crew", "2", "x.y other", "0", "", "0");
       for (Map.Entry<String, String> count : counts.entrySet()) {
         String asked = count.getKey();
-        a.send("PUB subscribers inbox " + asked.length(), asked);
-        assertEquals(count.getValue(), a.message("inbox"), asked);
+        a.sendLines("PUB subscribers inbox " + asked.length(), asked);
+        assertEquals(count.getValue(), a.payloadOn("inbox"), asked);
       }
     }
     assertEquals("0", ask("$SYS.DEBUG.SUBSCRIBERS", "x.y"), "of the account that asks");
@@ -248,21 +249,21 @@ class SystemServicesTest {
   void shouldTellThatItIsAboutToStopAndThatItStops() throws Exception {
     String subject = "$SYS.SERVER." + server.identity().id() + '.';
     try (RawClient sys = user("sys")) {
-      sys.send("SUB " + subject + "* 1");
+      sys.sendLines("SUB " + subject + "* 1");
       sys.settle();
       server.lameDuck();
       contains(
-          sys.message(subject + "LAMEDUCK"), "{\"name\":\"one\",\"host\":\"127.0.0.1\",\"id\":");
+          sys.payloadOn(subject + "LAMEDUCK"), "{\"name\":\"one\",\"host\":\"127.0.0.1\",\"id\":");
       server.close();
       contains(
-          sys.message(subject + "SHUTDOWN"), "{\"name\":\"one\",\"host\":\"127.0.0.1\",\"id\":");
+          sys.payloadOn(subject + "SHUTDOWN"), "{\"name\":\"one\",\"host\":\"127.0.0.1\",\"id\":");
     }
   }
 
   @Test
   void shouldTellUsersOfItsOwnAccountWhoTheyAre() throws Exception {
     try (RawClient sys = user("sys")) {
-      sys.send("SUB inbox 1", "PUB $SYS.REQ.USER.INFO inbox 0", "");
+      sys.sendLines("SUB inbox 1", "PUB $SYS.REQ.USER.INFO inbox 0", "");
       String head = sys.line();
       assertTrue(head.startsWith("MSG inbox 1 "), head);
       contains(
@@ -276,7 +277,7 @@ class SystemServicesTest {
   @Test
   void shouldShowWhenASubscriptionEndsByItself() throws Exception {
     try (RawClient a = user("a")) {
-      a.send("SUB brief 1", "UNSUB 1 7", "SUB long 2");
+      a.sendLines("SUB brief 1", "UNSUB 1 7", "SUB long 2");
       a.settle();
       String subscriptions = ask("$SYS.REQ.ACCOUNT.A.SUBSZ", "");
       contains(subscriptions, "\"subject\":\"brief\",\"sid\":\"1\",\"msgs\":0,\"max\":7,");
@@ -359,8 +360,8 @@ class SystemServicesTest {
   @Test
   void shouldCountHeadersAndPayloadsAlone() throws Exception {
     try (RawClient a = user("a")) {
-      a.send("SUB counted 1", "UNSUB 1 4", "PUB counted 3", "abc", "PUB counted 3", "abc");
-      a.send("PUB counted 3", "abc", "HPUB counted 12 14", "NATS/1.0", "", "xy");
+      a.sendLines("SUB counted 1", "UNSUB 1 4", "PUB counted 3", "abc", "PUB counted 3", "abc");
+      a.sendLines("PUB counted 3", "abc", "HPUB counted 12 14", "NATS/1.0", "", "xy");
       a.settle();
       String connections = ask("$SYS.REQ.ACCOUNT.A.CONNZ", "");
       contains(connections, "\"in_msgs\":4,\"out_msgs\":4,\"in_bytes\":23,\"out_bytes\":23,");

@@ -6,6 +6,7 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.shared.jwt.ClaimsData;
 import io.natrium.shared.jwt.SignedToken;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.verify.client.RawClient;
 import io.nats.client.NKey;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -77,11 +78,11 @@ record TokenKey(NKey pair, String name) {
 
   /** Connects with a token for this key. */
   RawClient connect(NatsServer server, String token) throws IOException {
-    RawClient client = RawClient.open(server);
+    RawClient client = RawClient.greeted(server);
     String nonce = client.info().replaceAll(".*\"nonce\":\"([^\"]*)\".*", "$1");
     String signature =
         Base64.getUrlEncoder().withoutPadding().encodeToString(sign(nonce.getBytes(US_ASCII)));
-    client.send(
+    client.sendLines(
         "CONNECT {\"verbose\":false,\"protocol\":1,\"headers\":true,\"jwt\":\"%s\",\"sig\":\"%s\"}"
             .formatted(token, signature));
     return client;

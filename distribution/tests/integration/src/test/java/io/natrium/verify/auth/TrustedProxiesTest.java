@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.kernel.NatsServer;
+import io.natrium.verify.client.RawClient;
 import io.nats.client.NKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +56,7 @@ class TrustedProxiesTest {
   /** Connects with the signature of a proxy, of none with null. */
   private static RawClient open(NatsServer server, String user, String password, NKey proxy)
       throws Exception {
-    RawClient client = RawClient.open(server);
+    RawClient client = RawClient.greeted(server);
     Matcher nonce = Pattern.compile("\"nonce\":\"([^\"]+)\"").matcher(client.info());
     String signed = "";
     if (proxy != null) {
@@ -66,7 +67,7 @@ class TrustedProxiesTest {
               + Base64.getUrlEncoder().withoutPadding().encodeToString(signature)
               + '"';
     }
-    client.send(
+    client.sendLines(
         "CONNECT {\"verbose\":false,\"user\":\""
             + user
             + "\",\"pass\":\""

@@ -3,6 +3,7 @@ package io.natrium.verify.golden;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -22,7 +23,7 @@ final class ScenarioPlayer implements AutoCloseable {
   private final String file;
   private final Scenario scenario;
   private final InetSocketAddress address;
-  private final Map<String, WireConnection> connections = new HashMap<>();
+  private final Map<String, RawClient> connections = new HashMap<>();
 
   ScenarioPlayer(String file, Scenario scenario, GoldenServers servers) throws IOException {
     this.file = file;
@@ -45,13 +46,13 @@ final class ScenarioPlayer implements AutoCloseable {
   }
 
   private void open(Step.Open step) throws IOException {
-    WireConnection connection = new WireConnection(address);
+    RawClient connection = RawClient.open(address.getAddress(), address.getPort(), 0);
     connections.put(step.connection(), connection);
     if (step.raw()) {
       return;
     }
     byte[] first = frame(connection, step, List.of());
-    if (first == null || !WireConnection.startsWith(first, "INFO ")) {
+    if (first == null || !startsWith(first, "INFO ")) {
       fail(where(step) + " no INFO but " + (first == null ? "EOF" : WireText.encode(first)));
     }
     if (!step.connect().isEmpty()) {
@@ -63,19 +64,19 @@ final class ScenarioPlayer implements AutoCloseable {
     writeAll(connections.get(step.connection()), step.text(), step.byByte());
   }
 
-  private static void writeAll(WireConnection connection, String text, boolean byByte) {
+  private static void writeAll(RawClient connection, String text, boolean byByte) {
     for (byte[] chunk : WireText.decode(text)) {
       int size = byByte ? 1 : chunk.length;
       for (int i = 0; i < chunk.length; i += size) {
-        connection.write(chunk, i, size);
+        send(connection, chunk, i, size);
       }
     }
   }
 
   private void read(Step.Read step) throws IOException {
-    WireConnection connection = connections.get(step.connection());
+    RawClient connection = connections.get(step.connection());
     if (step.barrier()) {
-      connection.write(PING, 0, PING.length);
+      send(connection, PING, 0, PING.length);
     }
     int wanted = Character.isDigit(step.until().charAt(0)) ? Integer.parseInt(step.until()) : -1;
     List<String> seen = new ArrayList<>();
@@ -86,7 +87,7 @@ final class ScenarioPlayer implements AutoCloseable {
       if (frame != null && isLeftOut(step, frame)) {
         continue;
       }
-      if (frame != null && scenario.has("unordered") && WireConnection.isMessage(frame)) {
+      if (frame != null && scenario.has("unordered") && isMessage(frame)) {
         messages.add(masked(frame));
         continue;
       }
@@ -101,7 +102,7 @@ final class ScenarioPlayer implements AutoCloseable {
 
   private boolean isLeftOut(Step.Read step, byte[] frame) {
     return (Arrays.equals(frame, PING) && !scenario.has("keep-ping"))
-        || (!step.messages() && (WireConnection.isMessage(frame) || isCutVerb(frame)));
+        || (!step.messages() && (isMessage(frame) || isCutVerb(frame)));
   }
 
   /** The stream of a slow consumer may end at any byte. */
@@ -110,10 +111,10 @@ final class ScenarioPlayer implements AutoCloseable {
   }
 
   private byte[] masked(byte[] frame) {
-    if (WireConnection.startsWith(frame, "INFO {")) {
+    if (startsWith(frame, "INFO {")) {
       return Masks.info(frame);
     }
-    return scenario.has("mask-sid") && WireConnection.isMessage(frame) ? Masks.sid(frame) : frame;
+    return scenario.has("mask-sid") && isMessage(frame) ? Masks.sid(frame) : frame;
   }
 
   private static void addSorted(List<byte[]> messages, List<String> seen) {
@@ -122,9 +123,27 @@ final class ScenarioPlayer implements AutoCloseable {
     messages.clear();
   }
 
-  private byte[] frame(WireConnection connection, Step step, List<String> seen) throws IOException {
+  private static void send(RawClient connection, byte[] bytes, int offset, int length) {
     try {
-      return connection.frame();
+      connection.send(bytes, offset, length);
+    } catch (IOException closedByServer) {
+      // What the server said before it closed is still to be read, and tells whether it should.
+    }
+  }
+
+  private static boolean isMessage(byte[] frame) {
+    return startsWith(frame, "MSG ") || startsWith(frame, "HMSG ");
+  }
+
+  private static boolean startsWith(byte[] frame, String prefix) {
+    byte[] head = prefix.getBytes(StandardCharsets.ISO_8859_1);
+    return frame.length >= head.length
+        && Arrays.equals(frame, 0, head.length, head, 0, head.length);
+  }
+
+  private byte[] frame(RawClient connection, Step step, List<String> seen) throws IOException {
+    try {
+      return connection.frameBytes();
     } catch (SocketTimeoutException silence) {
       return fail(where(step) + " the server fell silent after " + seen, silence);
     }
@@ -136,7 +155,7 @@ final class ScenarioPlayer implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    for (WireConnection connection : connections.values()) {
+    for (RawClient connection : connections.values()) {
       connection.close();
     }
   }

@@ -8,6 +8,7 @@ import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class AuthReloadTest {
   }
 
   private static String connect(String url, String password) throws Exception {
-    try (WireClient client = WireClient.connect(url)) {
+    try (RawClient client = RawClient.connect(url)) {
       String info = client.line();
       if (!info.contains("\"auth_required\":true")) {
         return "no credentials were asked for: " + info;

@@ -169,11 +169,11 @@ class HeldLoopTest {
   void shouldServeNewClientsInsideTheJvmWhileTheirLoopIsHeld() throws Exception {
     try (NatsServer server = start(1);
         var connection = server.connect()) {
-      WireClient holding = new WireClient(connection);
+      RawClient holding = new RawClient(connection);
       holding.send("CONNECT {\"verbose\":false}\r\nPUB endless 0\r\n\r\n");
       Await.until("the loop is held", () -> endless.entered.get() == 1);
       try (var late = server.connect()) {
-        WireClient wire = new WireClient(late);
+        RawClient wire = new RawClient(late);
         assertTrue(wire.line().startsWith("INFO "));
         wire.send("CONNECT {\"verbose\":false}\r\nPING\r\n");
         assertEquals("PONG", wire.line());

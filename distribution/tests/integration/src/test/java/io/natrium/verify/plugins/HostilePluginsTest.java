@@ -14,6 +14,7 @@ import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.verify.client.LogLines;
+import io.natrium.verify.client.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -160,7 +161,7 @@ class HostilePluginsTest {
     BlockingQueue<Message> got = new LinkedBlockingQueue<>();
     client.subscribe(">", null, Runnable::run, got::add);
     try (var connection = server.connect()) {
-      WireClient wire = new WireClient(connection);
+      RawClient wire = new RawClient(connection);
       wire.send("CONNECT {\"verbose\":false}\r\n");
       for (String subject : new String[] {"closed.true", "closed.false", "open.true"}) {
         wire.send("PUB " + subject + " 2\r\nhi\r\n");
@@ -190,7 +191,7 @@ class HostilePluginsTest {
         });
         """);
     try (var connection = server.connect()) {
-      WireClient wire = new WireClient(connection);
+      RawClient wire = new RawClient(connection);
       assertTrue(wire.line().contains("\"auth_required\":true"));
       wire.send("CONNECT {\"verbose\":false,\"user\":\"a\",\"pass\":\"b\"}\r\nPING\r\n");
       assertEquals("-ERR 'Authorization Violation'", wire.line());
@@ -220,7 +221,7 @@ class HostilePluginsTest {
         """);
     Thread[] loop = new Thread[1];
     try (var connection = server.connect()) {
-      WireClient wire = new WireClient(connection);
+      RawClient wire = new RawClient(connection);
       wire.send("CONNECT {\"verbose\":false}\r\nPUB slow 2\r\nhi\r\n");
       awaitFailed("blocks");
       PluginHandle plugin = plugin("blocks");
@@ -295,7 +296,7 @@ class HostilePluginsTest {
     BlockingQueue<Message> got = new LinkedBlockingQueue<>();
     client.subscribe("open", null, Runnable::run, got::add);
     try (var connection = server.connect()) {
-      WireClient wire = new WireClient(connection);
+      RawClient wire = new RawClient(connection);
       wire.line();
       wire.send("CONNECT {\"verbose\":false}\r\n" + "PUB open 2\r\nhi\r\n".repeat(messages));
       for (int i = 0; i < messages; i++) {
@@ -328,7 +329,7 @@ class HostilePluginsTest {
           }
         });
         """);
-    try (WireClient wire = new WireClient(server.connect())) {
+    try (RawClient wire = new RawClient(server.connect())) {
       wire.line();
       wire.send("CONNECT {\"verbose\":false,\"user\":\"ann\"}\r\n");
       assertEquals("-ERR 'Authorization Violation'", wire.line());

@@ -7,6 +7,7 @@ import io.natrium.kernel.plugin.PluginResult.Outcome;
 import io.natrium.kernel.plugin.PluginState;
 import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.RawClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,7 +36,7 @@ class InterceptorSlotTest {
   @TempDir Path directory;
 
   private NatsServer server;
-  private WireClient client;
+  private RawClient client;
 
   @BeforeEach
   void start() throws Exception {
@@ -58,8 +59,8 @@ class InterceptorSlotTest {
     server.close();
   }
 
-  private WireClient connect() throws Exception {
-    WireClient connected = WireClient.connect(server.ports().nats().get(0));
+  private RawClient connect() throws Exception {
+    RawClient connected = RawClient.connect(server.ports().nats().get(0));
     connected.line();
     connected.send("CONNECT {\"verbose\":false}\r\n");
     return connected;
@@ -89,7 +90,7 @@ class InterceptorSlotTest {
   @Test
   void shouldHoldMessagesDuringAReloadAndLoseNone() throws Exception {
     AtomicBoolean over = new AtomicBoolean();
-    try (WireClient publisher = connect()) {
+    try (RawClient publisher = connect()) {
       Thread reloads =
           new Thread(
               () -> {

@@ -11,6 +11,7 @@ import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.RawClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.WeakReference;
@@ -65,8 +66,8 @@ class LeavingTransportTest {
         .start();
   }
 
-  private static WireClient connect(String url) throws Exception {
-    WireClient client = WireClient.connect(url);
+  private static RawClient connect(String url) throws Exception {
+    RawClient client = RawClient.connect(url);
     assertTrue(client.line().startsWith("INFO "));
     if (url.startsWith("tls:")) {
       client.encrypt();
@@ -78,7 +79,7 @@ class LeavingTransportTest {
   }
 
   /** Listeners open again on the conductor, shortly after the transport is back. */
-  private static WireClient reconnect(String url) throws Exception {
+  private static RawClient reconnect(String url) throws Exception {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     while (true) {
       try {
@@ -92,15 +93,15 @@ class LeavingTransportTest {
     }
   }
 
-  private static List<WireClient> connectAll(String url) throws Exception {
-    List<WireClient> clients = new ArrayList<>();
+  private static List<RawClient> connectAll(String url) throws Exception {
+    List<RawClient> clients = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       clients.add(connect(url));
     }
     return clients;
   }
 
-  private static void assertWarnedThenClosed(WireClient client) throws Exception {
+  private static void assertWarnedThenClosed(RawClient client) throws Exception {
     String warning = client.line();
     assertNotNull(warning, "closed without a warning");
     assertTrue(warning.startsWith("INFO ") && warning.contains("\"ldm\":true"), warning);
@@ -110,18 +111,18 @@ class LeavingTransportTest {
 
   private void replaceTransport(NatsServer server) throws Exception {
     String url = server.ports().nats().get(0);
-    List<WireClient> clients = connectAll(url);
+    List<RawClient> clients = connectAll(url);
     WeakReference<ClassLoader> loader = Loaders.of("tcp");
     Set<String> libraries = new HashSet<>(Footprint.mapped("netty"));
     libraries.removeAll(permanent);
     CompletableFuture<PluginResult> reload = server.reloadPlugin("tcp", GRACE);
-    for (WireClient client : clients) {
+    for (RawClient client : clients) {
       assertWarnedThenClosed(client);
     }
     PluginResult result = reload.join();
     assertEquals(PluginResult.Outcome.DONE, result.outcome(), result.reason());
     assertEquals(url, server.ports().nats().get(0));
-    try (WireClient back = reconnect(url)) {
+    try (RawClient back = reconnect(url)) {
       back.send("SUB a 1\r\nPUB a 2\r\nhi\r\n");
       assertEquals("MSG a 1 2", back.line());
     }
@@ -170,11 +171,11 @@ class LeavingTransportTest {
   @Test
   void shouldCloseItsListenerAndKeepServingThoseInside() throws Exception {
     try (NatsServer server = start("");
-        WireClient inside = new WireClient(server.connect())) {
+        RawClient inside = new RawClient(server.connect())) {
       String url = server.ports().nats().get(0);
-      List<WireClient> clients = connectAll(url);
+      List<RawClient> clients = connectAll(url);
       CompletableFuture<PluginResult> unload = server.unloadPlugin("tcp", Duration.ZERO);
-      for (WireClient client : clients) {
+      for (RawClient client : clients) {
         assertWarnedThenClosed(client);
       }
       assertEquals(PluginResult.Outcome.DONE, unload.join().outcome());
@@ -189,7 +190,7 @@ class LeavingTransportTest {
   }
 
   private static boolean canConnect(String url) {
-    try (WireClient client = WireClient.connect(url)) {
+    try (RawClient client = RawClient.connect(url)) {
       return client.line() != null;
     } catch (Exception e) {
       return false;

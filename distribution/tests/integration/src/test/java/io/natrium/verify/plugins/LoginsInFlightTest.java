@@ -6,6 +6,7 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.RawClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,22 +64,22 @@ class LoginsInFlightTest {
   }
 
   private List<String> reloadDuringLogins(NatsServer server) throws Exception {
-    List<WireClient> clients = new ArrayList<>();
+    List<RawClient> clients = new ArrayList<>();
     List<String> answers = new ArrayList<>();
     try {
       for (int i = 0; i < LOGINS; i++) {
-        WireClient client = WireClient.connect(server.ports().nats().get(0));
+        RawClient client = RawClient.connect(server.ports().nats().get(0));
         clients.add(client);
         client.line();
         client.send("CONNECT {\"verbose\":false,\"user\":\"bob\"}\r\nPING\r\n");
       }
       PluginResult result = server.reloadPlugin("door", GRACE).join();
       assertEquals(PluginResult.Outcome.DONE, result.outcome(), result.reason());
-      for (WireClient client : clients) {
+      for (RawClient client : clients) {
         answers.add(client.line());
       }
     } finally {
-      for (WireClient client : clients) {
+      for (RawClient client : clients) {
         client.close();
       }
     }

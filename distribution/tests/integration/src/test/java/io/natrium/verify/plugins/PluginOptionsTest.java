@@ -22,6 +22,7 @@ import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.verify.client.Await;
+import io.natrium.verify.client.RawClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -150,7 +151,7 @@ class PluginOptionsTest {
   }
 
   private static String login(NatsServer server, String user) throws Exception {
-    try (WireClient client = WireClient.connect(server.ports().nats().get(0))) {
+    try (RawClient client = RawClient.connect(server.ports().nats().get(0))) {
       client.line();
       client.send(
           "CONNECT {\"verbose\":false,\"user\":\"" + user + "\",\"pass\":\"b\"}\r\nPING\r\n");

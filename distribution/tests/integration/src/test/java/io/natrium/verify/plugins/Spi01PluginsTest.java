@@ -13,6 +13,7 @@ import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.tcp.TcpPlugin;
+import io.natrium.verify.client.RawClient;
 import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
@@ -127,7 +128,7 @@ class Spi01PluginsTest {
 
   private static void assertProbe(NatsServer server) throws Exception {
     try (InternalClient system = server.client("SYS");
-        WireClient peer = WireClient.connect(server.ports().of("probe").get(0))) {
+        RawClient peer = RawClient.connect(server.ports().of("probe").get(0))) {
       CompletableFuture<String> event = new CompletableFuture<>();
       system.subscribe(
           "$SYS.SERVER.*.PROBE", null, told -> event.complete(new String(told.payload(), UTF_8)));
@@ -160,7 +161,7 @@ class Spi01PluginsTest {
       assertFalse(varz.has("silent"));
 
       peer.encrypt();
-      assertEquals("ADMITTED", peer.line());
+      assertEquals("ADMITTED", peer.frame().line());
     }
   }
 

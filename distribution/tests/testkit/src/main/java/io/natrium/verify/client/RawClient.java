@@ -1,7 +1,12 @@
 package io.natrium.verify.client;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.natrium.kernel.NatsServer;
+import io.natrium.kernel.inproc.InProcessConnection;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -12,12 +17,18 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.URI;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.StringJoiner;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 
 /**
- * A client that writes the bytes it is told and reads frame by frame. Writing and reading may be
+ * A client that writes the bytes it is told and reads frames or lines. Writing and reading may be
  * done by a thread each.
  */
 public final class RawClient implements Closeable {
@@ -27,17 +38,36 @@ public final class RawClient implements Closeable {
 
   private static final byte[] NONE = {};
 
-  private final Socket socket;
-  private final OutputStream out;
-  private final InputStream in;
   private final byte[] buffer = new byte[1 << 14];
+  private Closeable connection;
+  private OutputStream out;
+  private InputStream in;
   private int position;
   private int limit;
+  private String info;
+
+  /** How the stream has ended, if not in order. */
+  private SocketException resetByServer;
 
   private RawClient(Socket socket) throws IOException {
-    this.socket = socket;
-    this.out = socket.getOutputStream();
-    this.in = socket.getInputStream();
+    use(socket);
+  }
+
+  /** A client inside the server's JVM. */
+  public RawClient(InProcessConnection inProcess) {
+    connection = inProcess::close;
+    out = inProcess.output();
+    in = inProcess.input();
+  }
+
+  private void use(Socket socket) throws IOException {
+    connection = socket;
+    out = socket.getOutputStream();
+    in = socket.getInputStream();
+  }
+
+  private Socket socket() {
+    return (Socket) connection;
   }
 
   /**
@@ -56,6 +86,36 @@ public final class RawClient implements Closeable {
     return new RawClient(socket);
   }
 
+  /** Connects to a URL, and reads nothing. */
+  public static RawClient connect(String url) throws IOException {
+    URI at = URI.create(url);
+    return open(InetAddress.getByName(at.getHost()), at.getPort(), 0);
+  }
+
+  /** Connects and reads {@link #info}. */
+  public static RawClient greeted(NatsServer server) throws IOException {
+    RawClient client = connect(server.ports().nats().get(0));
+    client.info = client.line();
+    return client;
+  }
+
+  /** Sends CONNECT as a user, and does not wait for the verdict. */
+  public static RawClient login(NatsServer server, String user, String password)
+      throws IOException {
+    RawClient client = greeted(server);
+    client.sendLines(
+        "CONNECT {\"verbose\":false,\"pedantic\":false,\"headers\":true,\"no_responders\":true,"
+            + "\"user\":\"%s\",\"pass\":\"%s\"}".formatted(user, password));
+    return client;
+  }
+
+  /** Connects as a user whose password is its name, and who is let in. */
+  public static RawClient user(NatsServer server, String name) throws IOException {
+    RawClient client = login(server, name, name);
+    assertEquals("", client.settle());
+    return client;
+  }
+
   /** Takes the next connection that a server opens. */
   public static RawClient accept(ServerSocket listener) throws IOException {
     listener.setSoTimeout(LIMIT_MILLIS);
@@ -63,6 +123,21 @@ public final class RawClient implements Closeable {
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(LIMIT_MILLIS);
     return new RawClient(socket);
+  }
+
+  /** The line that {@link #greeted} has read. */
+  public String info() {
+    return info;
+  }
+
+  /** Goes on encrypted, trusting anybody. Nothing may have been read ahead. */
+  public void encrypt() throws IOException, GeneralSecurityException {
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, new TrustManager[] {new TrustingAnybody()}, null);
+    SSLSocket secure =
+        (SSLSocket) context.getSocketFactory().createSocket(socket(), "localhost", 0, true);
+    secure.startHandshake();
+    use(secure);
   }
 
   /** Takes INFO, sends CONNECT and PING, and reads up to the PONG. */
@@ -79,12 +154,18 @@ public final class RawClient implements Closeable {
 
   /** Writes bytes as they are. */
   public void send(byte[] bytes) throws IOException {
-    out.write(bytes);
+    send(bytes, 0, bytes.length);
   }
 
   /** Writes a part of an array. */
   public void send(byte[] bytes, int offset, int length) throws IOException {
     out.write(bytes, offset, length);
+    out.flush();
+  }
+
+  /** Writes lines in UTF-8, each with its line end. */
+  public void sendLines(String... lines) throws IOException {
+    send((String.join("\r\n", lines) + "\r\n").getBytes(UTF_8));
   }
 
   /** Subscribes without waiting. */
@@ -153,6 +234,83 @@ public final class RawClient implements Closeable {
     return frame;
   }
 
+  /**
+   * The next line other than PING, in UTF-8 and without its end; a payload counts as lines. Null
+   * when the server closed the connection in order.
+   */
+  public String line() throws IOException {
+    String line;
+    do {
+      line = throughLineEnd().toString(UTF_8);
+    } while (line.equals("PING\r\n"));
+    if (line.endsWith("\r\n")) {
+      return line.substring(0, line.length() - 2);
+    }
+    if (resetByServer != null) {
+      throw resetByServer;
+    }
+    return line.isEmpty() ? null : line;
+  }
+
+  /** Pings, and returns the lines before the answer, parted by bars; the last may be "EOF". */
+  public String settle() throws IOException {
+    sendLines("PING");
+    StringJoiner lines = new StringJoiner("|");
+    for (String line = line(); !"PONG".equals(line); line = line()) {
+      if (line == null) {
+        return lines.add("EOF").toString();
+      }
+      lines.add(line);
+    }
+    return lines.toString();
+  }
+
+  /** The lines up to the end of the connection, parted by bars. */
+  public String rest() throws IOException {
+    StringJoiner lines = new StringJoiner("|");
+    for (String line = line(); line != null; line = line()) {
+      lines.add(line);
+    }
+    return lines.toString();
+  }
+
+  /** The payload of the next MSG on a subject; what comes before is dropped. */
+  public String payloadOn(String subject) throws IOException {
+    for (String head = line(); head != null; head = line()) {
+      if (head.startsWith("MSG ")) {
+        String payload = line();
+        if (head.startsWith("MSG " + subject + ' ')) {
+          return payload;
+        }
+      }
+    }
+    throw new EOFException("the connection ended before a message on " + subject);
+  }
+
+  /** Every byte of the next frame, what is left of one at the end of the stream, or then null. */
+  public byte[] frameBytes() throws IOException {
+    ByteArrayOutputStream frame = throughLineEnd();
+    String line = frame.toString(ISO_8859_1);
+    if (line.endsWith("\r\n") && hasBody(line)) {
+      frame.writeBytes(upTo(bodySize(line.stripTrailing()) + 2));
+    }
+    return frame.size() == 0 ? null : frame.toByteArray();
+  }
+
+  private ByteArrayOutputStream throughLineEnd() throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    byte last = 0;
+    while (position < limit || fill()) {
+      byte next = buffer[position++];
+      line.write(next);
+      if (last == '\r' && next == '\n') {
+        break;
+      }
+      last = next;
+    }
+    return line;
+  }
+
   private static Frame present(Frame frame) throws EOFException {
     if (frame == null) {
       throw new EOFException("the server closed the connection");
@@ -167,22 +325,36 @@ public final class RawClient implements Closeable {
     }
     String line = new String(buffer, position, end - position, ISO_8859_1).stripTrailing();
     position = end + 1;
-    if (!line.startsWith("MSG ") && !line.startsWith("HMSG ") && !line.startsWith("LMSG ")) {
+    if (!hasBody(line)) {
       return new Frame(line, NONE);
     }
-    int size = Integer.parseInt(line.substring(line.lastIndexOf(' ') + 1));
-    byte[] body = new byte[size + 2];
+    int size = bodySize(line);
+    byte[] body = upTo(size + 2);
+    return body.length < size + 2 ? null : new Frame(line, Arrays.copyOf(body, size));
+  }
+
+  private static boolean hasBody(String line) {
+    return line.startsWith("MSG ") || line.startsWith("HMSG ") || line.startsWith("LMSG ");
+  }
+
+  private static int bodySize(String line) {
+    return Integer.parseInt(line.substring(line.lastIndexOf(' ') + 1));
+  }
+
+  /** So many bytes, or fewer at the end of the stream. */
+  private byte[] upTo(int count) throws IOException {
+    byte[] bytes = new byte[count];
     int at = 0;
-    while (at < body.length) {
+    while (at < count) {
       if (position == limit && !fill()) {
-        return null;
+        return Arrays.copyOf(bytes, at);
       }
-      int length = Math.min(body.length - at, limit - position);
-      System.arraycopy(buffer, position, body, at, length);
+      int length = Math.min(count - at, limit - position);
+      System.arraycopy(buffer, position, bytes, at, length);
       position += length;
       at += length;
     }
-    return new Frame(line, Arrays.copyOf(body, size));
+    return bytes;
   }
 
   private int lineEnd() throws IOException {
@@ -220,7 +392,8 @@ public final class RawClient implements Closeable {
       limit += Math.max(length, 0);
       return length > 0;
     } catch (SocketException reset) {
-      return false; // the server closed while bytes of ours were unread
+      resetByServer = reset; // it closed while bytes of ours were unread
+      return false;
     }
   }
 
@@ -246,17 +419,17 @@ public final class RawClient implements Closeable {
 
   /** Ends the sending side only. */
   public void endOutput() throws IOException {
-    socket.shutdownOutput();
+    socket().shutdownOutput();
   }
 
   /** Closes with a reset instead of a proper end. */
   public void reset() throws IOException {
-    socket.setSoLinger(true, 0);
-    socket.close();
+    socket().setSoLinger(true, 0);
+    connection.close();
   }
 
   @Override
   public void close() throws IOException {
-    socket.close();
+    connection.close();
   }
 }
