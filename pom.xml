@@ -32,16 +32,19 @@
   <modules>
     <module>spi</module>
     <module>kernel</module>
+    <module>kernel/server-tests</module>
     <module>kernel/config</module>
     <module>kernel/s2</module>
     <module>kernel/system</module>
     <module>plugins/tcp</module>
+    <module>plugins/tcp/server-tests</module>
     <module>plugins/websocket</module>
     <module>plugins/monitoring</module>
     <module>plugins/cluster</module>
     <module>plugins/gateway</module>
     <module>plugins/leafnode</module>
     <module>plugins/jetstream</module>
+    <module>plugins/jetstream/server-tests</module>
     <module>plugins/mqtt</module>
     <module>plugins/store-chronicle</module>
     <module>plugins/shared/jwt-codec</module>
@@ -50,6 +53,7 @@
     <module>plugins/shared/raft</module>
     <module>plugins/shared/transport</module>
     <module>plugins/auth-basic</module>
+    <module>plugins/auth-basic/server-tests</module>
     <module>plugins/auth-callout</module>
     <module>plugins/auth-jwt</module>
     <module>plugins/auth-oidc</module>

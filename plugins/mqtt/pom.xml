@@ -31,12 +31,6 @@
       <artifactId>natrium-kernel</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
-      <version>${slf4j.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -93,4 +87,55 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Who builds a server without its tests does not have to build what they stand on. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-junit</artifactId>
+          <scope>test</scope>
+          <exclusions>
+            <!-- The same classes as in the plugins that the test kit brings. -->
+            <exclusion>
+              <groupId>io.natrium</groupId>
+              <artifactId>natrium-embedded</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-plugin-jetstream</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-plugin-websocket</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-plugin-auth-callout</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.pf4j</groupId>
+          <artifactId>pf4j</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -18,7 +18,6 @@
     <natrium.fuzz.seconds>10</natrium.fuzz.seconds>
     <natrium.fuzz.seed>20240229</natrium.fuzz.seed>
     <natrium.soak.seconds>15</natrium.soak.seconds>
-    <natrium.stress.seconds>2</natrium.stress.seconds>
     <natrium.soak.seed>4711</natrium.soak.seed>
   </properties>
 
@@ -235,7 +234,6 @@
             <natrium.fuzz.seconds>${natrium.fuzz.seconds}</natrium.fuzz.seconds>
             <natrium.fuzz.seed>${natrium.fuzz.seed}</natrium.fuzz.seed>
             <natrium.soak.seconds>${natrium.soak.seconds}</natrium.soak.seconds>
-            <natrium.stress.seconds>${natrium.stress.seconds}</natrium.stress.seconds>
             <natrium.soak.seed>${natrium.soak.seed}</natrium.soak.seed>
           </systemPropertyVariables>
         </configuration>
@@ -312,7 +310,6 @@
       <properties>
         <natrium.fuzz.seconds>600</natrium.fuzz.seconds>
         <natrium.soak.seconds>600</natrium.soak.seconds>
-        <natrium.stress.seconds>60</natrium.stress.seconds>
       </properties>
     </profile>
   </profiles>

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.natrium.verify.client.Await;
-import io.natrium.verify.client.EmbeddedServer;
-import io.natrium.verify.client.Frame;
-import io.natrium.verify.client.RawClient;
+import io.natrium.testkit.Await;
+import io.natrium.testkit.EmbeddedServer;
+import io.natrium.testkit.Frame;
+import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;

@@ -1,8 +1,8 @@
 package io.natrium.verify.advisories;
 
-import io.natrium.verify.client.EmbeddedServer;
-import io.natrium.verify.client.Frame;
-import io.natrium.verify.client.RawClient;
+import io.natrium.testkit.EmbeddedServer;
+import io.natrium.testkit.Frame;
+import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.util.List;
 

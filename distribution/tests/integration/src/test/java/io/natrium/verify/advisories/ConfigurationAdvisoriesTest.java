@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.session.InternalClient;
-import io.natrium.verify.client.EmbeddedServer;
-import io.natrium.verify.client.LogLines;
-import io.natrium.verify.client.RawClient;
+import io.natrium.testkit.EmbeddedServer;
+import io.natrium.testkit.LogLines;
+import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

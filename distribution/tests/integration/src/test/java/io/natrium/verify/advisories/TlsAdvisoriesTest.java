@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.natrium.kernel.config.Overlay;
-import io.natrium.verify.client.Certificates;
-import io.natrium.verify.client.EmbeddedServer;
+import io.natrium.testkit.Certificates;
+import io.natrium.testkit.EmbeddedServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

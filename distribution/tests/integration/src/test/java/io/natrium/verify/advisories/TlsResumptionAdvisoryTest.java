@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
-import io.natrium.verify.client.Authority;
+import io.natrium.testkit.Authority;
 import io.natrium.websocket.WebsocketPlugin;
 import java.io.IOException;
 import java.io.InputStream;

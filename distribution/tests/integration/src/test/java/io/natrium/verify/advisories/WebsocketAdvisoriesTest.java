@@ -3,8 +3,8 @@ package io.natrium.verify.advisories;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.natrium.verify.client.EmbeddedServer;
-import io.natrium.verify.client.RawWebsocket;
+import io.natrium.testkit.EmbeddedServer;
+import io.natrium.testkit.RawWebsocket;
 import io.natrium.websocket.WebsocketPlugin;
 import java.io.IOException;
 import java.net.URI;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.cluster.ClusterPlugin;
 import io.natrium.spi.session.InternalClient;
-import io.natrium.verify.client.Await;
-import io.natrium.verify.client.EmbeddedServer;
-import io.natrium.verify.client.RawClient;
+import io.natrium.testkit.Await;
+import io.natrium.testkit.EmbeddedServer;
+import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

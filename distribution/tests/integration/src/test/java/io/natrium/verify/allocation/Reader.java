@@ -1,7 +1,7 @@
 package io.natrium.verify.allocation;
 
-import io.natrium.verify.client.RawClient;
-import io.natrium.verify.client.Task;
+import io.natrium.testkit.RawClient;
+import io.natrium.testkit.Task;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -10,6 +10,7 @@ public final class ShippedCode implements ImportOption {
   public boolean includes(Location location) {
     return !location.contains("/test-classes/")
         && !location.contains("-tests.jar")
+        && !location.contains("/io/natrium/testkit/")
         && !location.contains("/io/natrium/verify/");
   }
 }

@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.cluster.ClusterPlugin;
 import io.natrium.junit.ReservedPorts;
-import io.natrium.verify.client.Await;
-import io.natrium.verify.client.EmbeddedServer;
-import io.natrium.verify.client.LogLines;
+import io.natrium.testkit.Await;
+import io.natrium.testkit.EmbeddedServer;
+import io.natrium.testkit.LogLines;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Nats;

@@ -7,7 +7,7 @@ import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.tcp.TcpPlugin;
-import io.natrium.verify.client.RawClient;
+import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;

@@ -9,7 +9,7 @@ import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.inproc.InProcessConnection;
 import io.natrium.opentelemetry.OpenTelemetryPlugin;
-import io.natrium.verify.client.TestCollector;
+import io.natrium.testkit.TestCollector;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

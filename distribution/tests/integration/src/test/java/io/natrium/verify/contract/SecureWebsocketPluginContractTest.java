@@ -1,6 +1,6 @@
 package io.natrium.verify.contract;
 
-import io.natrium.verify.client.JdkSocket;
+import io.natrium.testkit.JdkSocket;
 import java.net.http.HttpClient;
 import java.util.List;
 

@@ -7,7 +7,7 @@ import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
-import io.natrium.verify.client.JdkSocket;
+import io.natrium.testkit.JdkSocket;
 import io.natrium.websocket.WebsocketPlugin;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,12 +3,12 @@ package io.natrium.verify.fuzz;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.natrium.verify.client.Await;
-import io.natrium.verify.client.EmbeddedServer;
-import io.natrium.verify.client.Footprint;
-import io.natrium.verify.client.LogLines;
-import io.natrium.verify.client.RawClient;
-import io.natrium.verify.client.Task;
+import io.natrium.testkit.Await;
+import io.natrium.testkit.EmbeddedServer;
+import io.natrium.testkit.Footprint;
+import io.natrium.testkit.LogLines;
+import io.natrium.testkit.RawClient;
+import io.natrium.testkit.Task;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import com.example.unixsocket.UnixSocketPlugin;
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
-import io.natrium.verify.client.Certificates;
+import io.natrium.testkit.Certificates;
 import io.natrium.websocket.WebsocketPlugin;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.natrium.kernel.session.PendingLogins;
-import io.natrium.verify.client.Await;
-import io.natrium.verify.client.EmbeddedServer;
+import io.natrium.testkit.Await;
+import io.natrium.testkit.EmbeddedServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

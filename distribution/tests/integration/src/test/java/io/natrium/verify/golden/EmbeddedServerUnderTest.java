@@ -3,7 +3,7 @@ package io.natrium.verify.golden;
 import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.tcp.TcpPlugin;
-import io.natrium.verify.client.Await;
+import io.natrium.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

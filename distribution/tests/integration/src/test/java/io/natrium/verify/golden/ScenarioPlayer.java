@@ -3,7 +3,7 @@ package io.natrium.verify.golden;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.natrium.verify.client.RawClient;
+import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;

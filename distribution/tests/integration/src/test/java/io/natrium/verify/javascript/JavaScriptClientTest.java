@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.natrium.junit.ReservedPorts;
 import io.natrium.kernel.plugin.PluginResult;
-import io.natrium.verify.client.EmbeddedServer;
+import io.natrium.testkit.EmbeddedServer;
 import io.natrium.websocket.WebsocketPlugin;
 import java.io.IOException;
 import java.net.URLEncoder;

@@ -11,7 +11,7 @@ import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;
-import io.natrium.verify.client.EmbeddedServer;
+import io.natrium.testkit.EmbeddedServer;
 import io.natrium.verify.plugins.ScriptedEndpoint;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -8,7 +8,7 @@ import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.tcp.TcpPlugin;
-import io.natrium.verify.client.RawClient;
+import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.natrium.launcher.plugins.MonitoredServer;
 import io.natrium.launcher.plugins.PluginChanges;
 import io.natrium.monitoring.MonitoringPlugin;
 import io.natrium.system.operations.PluginDirectoryWatcher;
-import io.natrium.verify.client.EmbeddedServer;
+import io.natrium.testkit.EmbeddedServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigInteger;

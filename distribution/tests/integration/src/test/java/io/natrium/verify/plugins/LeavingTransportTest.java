@@ -11,7 +11,7 @@ import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.tcp.TcpPlugin;
-import io.natrium.verify.client.RawClient;
+import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.WeakReference;

@@ -8,7 +8,7 @@ import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.ServerStartException;
 import io.natrium.tcp.TcpPlugin;
-import io.natrium.verify.client.Authority;
+import io.natrium.testkit.Authority;
 import io.netty.util.Version;
 import java.io.File;
 import java.io.IOException;

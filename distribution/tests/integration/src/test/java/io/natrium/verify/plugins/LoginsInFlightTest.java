@@ -6,7 +6,7 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
 import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.tcp.TcpPlugin;
-import io.natrium.verify.client.RawClient;
+import io.natrium.testkit.RawClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

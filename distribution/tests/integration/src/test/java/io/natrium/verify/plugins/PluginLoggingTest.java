@@ -7,7 +7,7 @@ import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult.Outcome;
 import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.launcher.logging.UtilLogging;
-import io.natrium.verify.client.LogLines;
+import io.natrium.testkit.LogLines;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -13,7 +13,7 @@ import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.tcp.TcpPlugin;
-import io.natrium.verify.client.RawClient;
+import io.natrium.testkit.RawClient;
 import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
 import io.nats.client.Nats;

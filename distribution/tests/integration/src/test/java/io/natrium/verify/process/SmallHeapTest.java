@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.natrium.verify.client.Frame;
-import io.natrium.verify.client.RawClient;
+import io.natrium.testkit.Frame;
+import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

@@ -3,9 +3,9 @@ package io.natrium.verify.soak;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.natrium.verify.client.EmbeddedServer;
-import io.natrium.verify.client.Frame;
-import io.natrium.verify.client.RawClient;
+import io.natrium.testkit.EmbeddedServer;
+import io.natrium.testkit.Frame;
+import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,2 +1,0 @@
-/** Streams with old messages in an archive. */
-package io.natrium.verify.archive;

@@ -1,2 +1,0 @@
-/** The server through the official Java client: what an application sees. */
-package io.natrium.verify.core;

@@ -1,2 +1,0 @@
-/** JetStream in clusters of embedded servers: the API, placement, and changes of servers. */
-package io.natrium.verify.meta;

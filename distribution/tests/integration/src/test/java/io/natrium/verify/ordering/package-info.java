@@ -1,2 +1,0 @@
-/** The promises of docs/reference/ordering.md under load. */
-package io.natrium.verify.ordering;

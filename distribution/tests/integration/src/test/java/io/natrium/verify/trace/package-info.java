@@ -1,2 +1,0 @@
-/** Traces of messages: what they ask for, and the documents that tell of them. */
-package io.natrium.verify.trace;

@@ -1,0 +1,2 @@
+/** The promises of docs/reference/ordering.md under load. */
+package io.natrium.kernel.server.ordering;

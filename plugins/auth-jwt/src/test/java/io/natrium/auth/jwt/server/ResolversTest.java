@@ -1,0 +1,257 @@
+package io.natrium.auth.jwt.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import io.natrium.auth.basic.BasicAuthPlugin;
+import io.natrium.auth.jwt.JwtAuthPlugin;
+import io.natrium.kernel.NatsServer;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.tcp.TcpPlugin;
+import io.natrium.testkit.LogLines;
+import io.natrium.testkit.RawClient;
+import io.natrium.testkit.TestServers;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Resolvers after restarts and reloads, with damaged files and with web servers that fail. */
+@Timeout(60)
+class ResolversTest {
+  private static final TokenKey OPERATOR = TokenKey.operator();
+  private static final TokenKey SYSTEM = TokenKey.account();
+  private static final TokenKey ACCOUNT = TokenKey.account();
+  private static final TokenKey USER = TokenKey.user();
+  private static final String OPERATOR_TOKEN = OPERATOR.operatorToken(SYSTEM);
+  private static final String REFUSED = "-ERR 'Authorization Violation'|EOF";
+
+  @TempDir private Path folder;
+
+  private Path write(String resolver, TokenKey... preloaded) throws IOException {
+    String tokens =
+        Stream.of(preloaded)
+            .map(one -> one.name() + ": " + OPERATOR.accountToken(one, ""))
+            .collect(Collectors.joining("\n"));
+    return Files.writeString(
+        folder.resolve("server.conf"),
+        TestServers.LISTEN
+            + """
+        operator: %s
+        authorization { timeout: 30 }
+        resolver: %s
+        resolver_preload { %s }
+        """
+                .formatted(OPERATOR_TOKEN, resolver, tokens));
+  }
+
+  private NatsServer start(String resolver, TokenKey... preloaded) throws IOException {
+    return NatsServer.builder()
+        .configFile(write(resolver, preloaded))
+        .plugin("tcp", new TcpPlugin())
+        .plugin("auth-basic", new BasicAuthPlugin())
+        .plugin("auth-jwt", new JwtAuthPlugin())
+        .build()
+        .start();
+  }
+
+  private String directory(String type) {
+    return "{ type: " + type + ", dir: '" + folder + "' }";
+  }
+
+  private static String login(NatsServer server, TokenKey account) throws IOException {
+    try (RawClient client = USER.connect(server, account.userToken(USER, ""))) {
+      return client.settle();
+    }
+  }
+
+  private static String ask(NatsServer server, String subject, String body) throws IOException {
+    try (RawClient admin = USER.connect(server, SYSTEM.userToken(USER, ""))) {
+      admin.sendLines("SUB answer 1", "PUB $SYS.REQ." + subject + " answer " + body.length(), body);
+      return admin.payloadOn("answer");
+    }
+  }
+
+  @Test
+  void shouldStartBesideADamagedFileAndMendItByAPush() throws IOException {
+    Files.write(folder.resolve(ACCOUNT.name() + ".jwt"), new byte[] {-1, -2, 0});
+    try (NatsServer server = start(directory("full"), SYSTEM)) {
+      assertEquals(REFUSED, login(server, ACCOUNT));
+      ask(server, "CLAIMS.UPDATE", OPERATOR.accountToken(ACCOUNT, ""));
+      assertEquals("", login(server, ACCOUNT));
+    }
+  }
+
+  @Test
+  void shouldFindAFileThatSomebodyCopiedIn() throws IOException {
+    try (NatsServer server = start(directory("full"), SYSTEM)) {
+      Files.writeString(
+          folder.resolve(ACCOUNT.name() + ".jwt"), OPERATOR.accountToken(ACCOUNT, "") + '\n');
+      assertEquals("", login(server, ACCOUNT));
+    }
+  }
+
+  @Test
+  void shouldTakeTheTokensThatAReloadBrings() throws Exception {
+    try (NatsServer server = start(directory("full"), SYSTEM)) {
+      write(directory("full"), SYSTEM, ACCOUNT);
+      server.reload();
+      while (!login(server, ACCOUNT).isEmpty()) {
+        Thread.onSpinWait(); // the plugin writes the file after the reload
+      }
+    }
+  }
+
+  @Test
+  void shouldUpdateACachedTokenThatNobodyHasUsedSinceTheStart() throws IOException {
+    start(directory("cache"), SYSTEM, ACCOUNT).close();
+    try (NatsServer server = start(directory("cache"), SYSTEM)) {
+      String newer = OPERATOR.accountToken(ACCOUNT, ",\"tags\":[\"newer\"]");
+      ask(server, "CLAIMS.UPDATE", newer);
+      assertEquals(newer, Files.readString(folder.resolve(ACCOUNT.name() + ".jwt")));
+    }
+  }
+
+  @Test
+  void shouldAnswerAnUpdateThatItRefuses() throws IOException {
+    try (NatsServer server = start("MEMORY", SYSTEM, ACCOUNT)) {
+      assertEquals("", login(server, ACCOUNT));
+      String answer =
+          ask(
+              server,
+              "ACCOUNT." + ACCOUNT.name() + ".CLAIMS.UPDATE",
+              TokenKey.operator().accountToken(ACCOUNT, ""));
+      assertTrue(answer.contains("no trusted operator"), answer);
+    }
+  }
+
+  @Test
+  void shouldShowClaimsAndNoBearerToken() throws IOException {
+    String bearer = ACCOUNT.userToken(USER, ",\"bearer_token\":true");
+    try (LogLines log = LogLines.withTrace(folder);
+        NatsServer server = start("MEMORY", SYSTEM, ACCOUNT);
+        RawClient events = USER.connect(server, SYSTEM.userToken(USER, ""))) {
+      String subject = "$SYS.ACCOUNT." + ACCOUNT.name() + ".DISCONNECT";
+      events.sendLines("SUB " + subject + " 1");
+      events.settle();
+      try (RawClient client = USER.connect(server, bearer)) {
+        assertEquals("", client.settle());
+      }
+      String told =
+          events.payloadOn(subject)
+              + ask(server, "SERVER.PING.VARZ", "")
+              + ask(server, "SERVER.PING.CONNZ", "{\"auth\":true,\"state\":2}")
+              + ask(server, "ACCOUNT." + ACCOUNT.name() + ".INFO", "");
+      assertTrue(
+          told.contains("\"decoded_jwt\":{") && told.contains("\"trusted_operators_claim\":[{"),
+          told);
+      assertFalse((told + log.lines()).contains(bearer.substring(bearer.lastIndexOf('.'))));
+    }
+  }
+
+  @Test
+  void shouldLogInAtAWebServerAndBoundItsAnswers() throws IOException {
+    TokenKey padded = TokenKey.account();
+    Map<String, String> pages =
+        Map.of(
+            "/" + ACCOUNT.name(),
+            OPERATOR.accountToken(ACCOUNT, ""),
+            "/" + padded.name(),
+            OPERATOR.accountToken(padded, "") + " ".repeat(2 << 20));
+    HttpServer web = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    web.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            boolean known =
+                "Basic YTpi".equals(exchange.getRequestHeaders().getFirst("Authorization"));
+            exchange.sendResponseHeaders(known ? 200 : 403, 0);
+            exchange
+                .getResponseBody()
+                .write(pages.getOrDefault(exchange.getRequestURI().getPath(), "").getBytes(UTF_8));
+          }
+        });
+    web.start();
+    try (NatsServer server =
+        start("'URL(http://a:b@127.0.0.1:" + web.getAddress().getPort() + ")'")) {
+      assertEquals("", login(server, ACCOUNT));
+      assertEquals(REFUSED, login(server, padded));
+    } finally {
+      web.stop(0);
+    }
+  }
+
+  @Test
+  void shouldStopAskingForAnAddressThatNamesUnknownAccounts() throws Exception {
+    AtomicInteger asked = new AtomicInteger();
+    byte[] token = OPERATOR.accountToken(ACCOUNT, "").getBytes(UTF_8);
+    HttpServer web = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    web.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            String path = exchange.getRequestURI().getPath();
+            asked.incrementAndGet();
+            exchange.sendResponseHeaders(
+                path.equals("/") || path.endsWith(ACCOUNT.name()) ? 200 : 404, 0);
+            exchange.getResponseBody().write(token);
+          }
+        });
+    web.start();
+    String resolver = "'URL(http://127.0.0.1:" + web.getAddress().getPort() + ")'";
+    try (NatsServer server = start(resolver + "\nfailed_login_rate_limit: 1")) {
+      TokenKey stranger = TokenKey.account();
+      int before;
+      do {
+        before = asked.get();
+        assertEquals(REFUSED, login(server, stranger));
+      } while (asked.get() > before);
+      assertEquals("", login(server, ACCOUNT));
+    } finally {
+      web.stop(0);
+    }
+  }
+
+  @Test
+  void shouldKeepClientsInsideTheServerWhenADeletedAccountComesBack() throws IOException {
+    try (NatsServer server = start(directory("full, allow_delete: true"), SYSTEM, ACCOUNT)) {
+      assertEquals("", login(server, ACCOUNT));
+      try (InternalClient stream = server.client(ACCOUNT.name())) {
+        stream.subscribe("orders", null, message -> {});
+        ask(
+            server,
+            "CLAIMS.DELETE",
+            OPERATOR.token(OPERATOR.name(), "", "\"accounts\":[\"" + ACCOUNT.name() + "\"]"));
+        assertEquals(REFUSED, login(server, ACCOUNT));
+        ask(server, "CLAIMS.UPDATE", OPERATOR.accountToken(ACCOUNT, ""));
+        assertEquals("", login(server, ACCOUNT));
+        assertTrue(ask(server, "ACCOUNT." + ACCOUNT.name() + ".SUBSZ", "").contains("\"orders\""));
+      }
+    }
+  }
+
+  @Test
+  void shouldRevokeAUserWhoConnectedBeforeAReloadOfThePlugin() throws IOException {
+    try (NatsServer server = start(directory("full"), SYSTEM, ACCOUNT);
+        RawClient client = USER.connect(server, ACCOUNT.userToken(USER, ""))) {
+      assertEquals("", client.settle());
+      server.reloadPlugin("auth-jwt", Duration.ofSeconds(5)).join();
+      ask(
+          server,
+          "CLAIMS.UPDATE",
+          OPERATOR.accountToken(ACCOUNT, ",\"revocations\":{\"*\":4000000000}"));
+      assertTrue(client.rest().endsWith("-ERR 'User Authentication Revoked'"));
+    }
+  }
+}

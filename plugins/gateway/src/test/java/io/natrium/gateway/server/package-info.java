@@ -1,0 +1,2 @@
+/** Gateways, and all kinds of links together. */
+package io.natrium.gateway.server;

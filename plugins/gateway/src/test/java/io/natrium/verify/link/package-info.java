@@ -1,2 +1,0 @@
-/** Gateways, and all kinds of links together. */
-package io.natrium.verify.link;

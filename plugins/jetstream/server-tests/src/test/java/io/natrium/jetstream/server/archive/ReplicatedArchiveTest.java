@@ -1,0 +1,180 @@
+package io.natrium.jetstream.server.archive;
+
+import static io.natrium.jetstream.server.archive.ArchivedStream.EVERYTHING;
+import static io.natrium.jetstream.server.archive.ArchivedStream.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.natrium.jetstream.server.archive.MemoryArchive.Fate;
+import io.natrium.junit.ClusterUnderTest;
+import io.natrium.spi.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Streams with an archive in a cluster. */
+@Timeout(600)
+class ReplicatedArchiveTest {
+  private static final String R3 = ",'num_replicas':3";
+
+  private final MemoryArchive cold = new MemoryArchive();
+  private ClusterUnderTest cluster;
+  private ArchivedStream stream;
+
+  /** Each server has a key of its own. */
+  @BeforeEach
+  void start() throws Exception {
+    cluster = ClusterUnderTest.of(3, at -> "jetstream { key: \"key-" + at + "\" }");
+    for (int at = 0; at < 3; at++) {
+      cluster.server(at).withJetStream().plugin("cold", cold::plugin);
+    }
+    cluster.start();
+    stream = new ArchivedStream(cluster.urls().toArray(String[]::new));
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    stream.close();
+    cluster.close();
+  }
+
+  private int leader() throws Exception {
+    String[] name = {""};
+    await(
+        "a leader",
+        () -> {
+          name[0] = stream.api("STREAM.INFO.S", "").object("cluster").text("leader");
+          return !name[0].isEmpty();
+        });
+    return Integer.parseInt(name[0].substring("test-".length()));
+  }
+
+  private void awaitReplicas(int count) throws Exception {
+    await(
+        count + " replicas",
+        () -> {
+          JsonObject group = stream.api("STREAM.INFO.S", "").object("cluster");
+          return !group.has("desired")
+              && group.objects("replicas").size() == count - 1
+              && group.objects("replicas").stream().allMatch(peer -> peer.flag("current"));
+        });
+  }
+
+  private void lead(int server) throws Exception {
+    await(
+        "a transfer",
+        () ->
+            leader() == server
+                || stream
+                        .api(
+                            "STREAM.LEADER.STEPDOWN.S",
+                            "{'placement':{'preferred':'test-" + server + "'}}")
+                        .flag("success")
+                    && leader() == server);
+  }
+
+  private void wipe(int server) throws IOException {
+    try (Stream<Path> all = Files.walk(cluster.server(server).directory().resolve("jetstream"))) {
+      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(path);
+      }
+    }
+  }
+
+  private void assertEachReplicaIsWhole() throws Exception {
+    for (int server = 0; server < 3; server++) {
+      awaitReplicas(3);
+      lead(server);
+      stream.awaitArchived(cold);
+      stream.assertWhole();
+    }
+  }
+
+  @Test
+  void givesNewReplicasFootersAndKeepsTheObjectsOfThoseThatLeave() throws Exception {
+    cold.chunkSize = 256 << 10;
+    stream.create("", "");
+    stream.publish(3000, 200);
+    stream.update(EVERYTHING, "");
+    stream.awaitArchived(cold);
+    stream.delete(1234, false);
+    stream.update(EVERYTHING, R3);
+    awaitReplicas(3);
+    assertEquals(0, cold.gets.get());
+    stream.publish(1000, 200);
+    assertEachReplicaIsWhole();
+    assertFalse(cold.contains("<77>xxxxxx") || cold.contains("allow_direct"));
+    stream.update(EVERYTHING, "");
+    awaitReplicas(1);
+    stream.awaitArchived(cold);
+    stream.assertWhole();
+    stream.api("STREAM.DELETE.S", "");
+    await("the deletion", cold.objects::isEmpty);
+  }
+
+  @Test
+  @Tag("long")
+  void collectsWhatAFormerLeaderUploadsLate() throws Exception {
+    stream.create(EVERYTHING, R3);
+    cold.fates = (verb, name) -> name.contains("chunk") ? Fate.HANGS : Fate.SUCCEEDS;
+    stream.publish(1000, 200);
+    await("an upload", () -> !cold.hanging.isEmpty());
+    lead((leader() + 1) % 3);
+    cold.resume();
+    stream.awaitArchived(cold);
+    stream.assertWhole();
+  }
+
+  @Test
+  @Tag("long")
+  void agreesWithAModelThroughRandomFaults() throws Exception {
+    long seed = Long.getLong("natrium.test.seed", 1);
+    Random random = new Random(seed);
+    Random faults = new Random(seed);
+    cold.chunkSize = 200_000;
+    cold.fates =
+        (verb, name) ->
+            faults.nextInt(10) > 0 ? Fate.SUCCEEDS : Fate.values()[1 + faults.nextInt(2)];
+    stream.create(EVERYTHING, R3);
+    for (int round = 0; round < 12; round++) {
+      int server = random.nextInt(3);
+      cluster.server(server).stop();
+      change(random);
+      if (random.nextInt(3) == 0) {
+        wipe(server);
+      }
+      cluster.server(server).start();
+      change(random);
+      awaitReplicas(3);
+      lead(server);
+    }
+    cold.resume();
+    assertEachReplicaIsWhole();
+  }
+
+  private void change(Random random) throws Exception {
+    for (int step = 0; step < 8; step++) {
+      stream.publish(1 + random.nextInt(random.nextBoolean() ? 10 : 2000), random.nextInt(400));
+      List<Long> all = List.copyOf(stream.model.keySet());
+      switch (random.nextInt(8)) {
+        case 0 -> stream.purgeBefore(all.get(random.nextInt(1 + all.size() / 10)) + 1);
+        case 1 -> {
+          String subject = "s." + random.nextInt(5);
+          long before = all.get(random.nextInt(all.size())) + 1;
+          stream.api("STREAM.PURGE.S", "{'filter':'" + subject + "','seq':" + before + "}");
+          stream.model.headMap(before).values().removeIf(text -> text.startsWith(subject));
+        }
+        default -> stream.delete(all.get(random.nextInt(all.size())), random.nextBoolean());
+      }
+    }
+  }
+}

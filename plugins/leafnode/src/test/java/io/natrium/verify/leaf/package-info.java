@@ -1,2 +1,0 @@
-/** Leaf nodes: the protocol beside recordings of nats-server, and servers connected as leaves. */
-package io.natrium.verify.leaf;

@@ -1,0 +1,100 @@
+package io.natrium.mqtt.server;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.testkit.Await;
+import io.natrium.testkit.MqttPeer;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Devices with stored sessions that come back after something has changed at the server. */
+@Timeout(60)
+class ReturningDevicesTest {
+
+  private static final int NOT_AUTHORIZED = 5;
+
+  @TempDir private Path store;
+
+  private static String users(String one, String other) {
+    return "authorization { timeout: 30, users: [{user: %s, password: p}, {user: %s, password: p}] }"
+        .formatted(one, other);
+  }
+
+  private static MqttPeer.Connect as(MqttServer server, String user) {
+    return server.connect(4).as(user, "p");
+  }
+
+  private static void leaveWithAMessage(MqttPeer device) throws IOException {
+    device.subscribe("cmnd", 1);
+    device.publish("cmnd", "on", 1, false);
+    device.look();
+    device.leave();
+  }
+
+  @Test
+  void shouldResumeAfterPasswordsAreSwitchedOnAndAfterARename() throws Exception {
+    try (MqttServer server = MqttServer.start(store, "", "")) {
+      leaveWithAMessage(server.connect(4).keep(1).open("nameless"));
+      leaveWithAMessage(as(server, "unproven").keep(1).open("pump"));
+      server.reload("", users("ann", "bob"));
+      assertTrue(as(server, "bob").keep(1).open("nameless").hasSession());
+      MqttPeer ann = as(server, "ann").keep(1).open("pump");
+      assertEquals("on", ann.look().payload());
+      ann.leave();
+      assertEquals(NOT_AUTHORIZED, as(server, "bob").keep(1).open("pump").connack().last());
+      server.reload("", users("anna", "bob"));
+      assertEquals("on", as(server, "anna").keep(1).open("pump").look().payload());
+    }
+  }
+
+  @Test
+  void shouldLetACleanStartReplaceASessionThatIsNotConnected() throws Exception {
+    try (MqttServer server =
+        MqttServer.start(store, "strict_session_owner: true", users("ann", "bob"))) {
+      leaveWithAMessage(as(server, "ann").keep(1).open("pump"));
+      assertEquals(NOT_AUTHORIZED, as(server, "bob").open("pump").connack().last());
+      server.reload("", users("ann", "bob"));
+      try (MqttPeer bob = as(server, "bob").open("pump")) {
+        assertEquals(0, bob.connack().last());
+        assertFalse(bob.hasSession());
+        assertTrue(bob.hasNothing());
+      }
+      assertEquals(0, server.state("$MQTT_msgs").number("consumer_count"));
+    }
+  }
+
+  @Test
+  void shouldDrainTheSessionThatHasFilledItsAccount() throws Exception {
+    String limited =
+        "accounts { A { jetstream { max_file: 20KB }, users: [{user: ann, password: p}] } }";
+    try (MqttServer server = MqttServer.start(store, "", limited)) {
+      MqttPeer away = as(server, "ann").keep(1).open("away");
+      away.subscribe("data", 2);
+      away.leave();
+      int stored = fill(server, 4000) + fill(server, 100) + fill(server, 1);
+      try (MqttPeer back = as(server, "ann").keep(1).will("gone", "x").open("away")) {
+        assertTrue(back.hasSession());
+        assertEquals(2, back.subscribe("data", 2));
+        assertEquals(stored, back.receive(stored).size());
+        Await.until("there is room again", () -> assertDoesNotThrow(() -> fill(server, 4000)) > 0);
+      }
+    }
+  }
+
+  /** Publishes until the server refuses; gives how many it has stored. */
+  private static int fill(MqttServer server, int size) throws IOException {
+    try (MqttPeer device = as(server, "ann").open("")) {
+      int stored = 0;
+      while (device.publish("data", "x".repeat(size), 1, false) != null) {
+        stored++;
+      }
+      return stored;
+    }
+  }
+}

@@ -1,0 +1,235 @@
+package io.natrium.quotas.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.jetstream.JetStreamPlugin;
+import io.natrium.junit.FakeClock;
+import io.natrium.monitoring.MonitoringPlugin;
+import io.natrium.quotas.QuotasPlugin;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.InternalClient;
+import io.natrium.spi.session.Message;
+import io.natrium.testkit.Await;
+import io.natrium.testkit.EmbeddedServer;
+import io.natrium.testkit.Frame;
+import io.natrium.testkit.RawClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The clock of the plugin stands still, so a budget has exactly the tokens of one second. */
+class QuotasTest {
+
+  private static final String REFUSE = "slow_for: \"0s\"";
+
+  private final FakeClock clock = new FakeClock(Instant.EPOCH);
+  private final List<RawClient> clients = new ArrayList<>();
+  @TempDir private Path folder;
+  private EmbeddedServer server;
+  private String more = "";
+
+  private Path write(String options, String limits) throws IOException {
+    return Files.writeString(
+        folder.resolve("server.conf"),
+        """
+        listen: "127.0.0.1:-1", system_account: SYS, authorization { timeout: 30 }
+        accounts {
+          A { users: [{user: ann, password: x}, {user: al, password: x}], jetstream: enabled }
+          B { users: [{user: bob, password: x}] }
+          SYS { users: [{user: sys, password: x}] }
+        }
+        plugins { quotas { %s, limits: [%s] } }
+        %s
+        """
+            .formatted(options, limits, more));
+  }
+
+  private void start(String options, String limits) throws IOException {
+    Path file = write(options, limits);
+    server =
+        EmbeddedServer.start(
+            "",
+            builder ->
+                builder
+                    .configFile(file)
+                    .pluginWhenConfigured("jetstream", new JetStreamPlugin())
+                    .pluginWhenConfigured("monitoring", new MonitoringPlugin())
+                    .plugin("quotas", clock.drives(new QuotasPlugin())));
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    for (RawClient client : clients) {
+      client.close();
+    }
+    server.close();
+  }
+
+  private RawClient connect(String user) throws IOException {
+    RawClient client = server.open();
+    clients.add(client);
+    client.handshake("{\"verbose\":false,\"user\":\"" + user + "\",\"pass\":\"x\"}");
+    return client;
+  }
+
+  /** Sends equal messages of 10 bytes in one write; gives how many were not refused. */
+  private static int passed(RawClient client, String subject, int count) throws IOException {
+    client.send(("PUB " + subject + " 10\r\n0123456789\r\n").repeat(count));
+    return count - client.flush().size();
+  }
+
+  private JsonObject ask(String account, String subject, String body) {
+    try (InternalClient client = server.server().client(account)) {
+      Message answer =
+          client
+              .request(subject, body.replace('\'', '"').getBytes(UTF_8), Duration.ofSeconds(30))
+              .toCompletableFuture()
+              .join();
+      return JsonObject.read(new String(answer.payload(), UTF_8));
+    }
+  }
+
+  private List<JsonObject> tenants() {
+    return ask("SYS", "$SYS.REQ.SERVER.PING.QUOTAZ", "").object("data").objects("tenants");
+  }
+
+  @Test
+  void slowsAPublisherInOrderAndThenTellsIt() throws IOException {
+    start("slow_for: \"30ms\"", "{user: ann, messages_per_second: 100}");
+    RawClient ann = connect("ann");
+    ann.subscribe("a", "1");
+    long began = System.nanoTime();
+    for (int i = 0; i < 104; i++) {
+      ann.publish("a", "" + i);
+    }
+    List<Frame> frames = ann.flush();
+    assertTrue(System.nanoTime() - began >= Duration.ofMillis(10 + 20 + 30).toNanos());
+    for (int i = 0; i < 103; i++) {
+      assertEquals("" + i, frames.get(i).text());
+    }
+    assertEquals(
+        "-ERR 'Permissions Violation for Publish to \"a\": user quota exceeded (messages_per_second)'",
+        frames.get(103).line());
+    assertEquals(3, tenants().get(0).number("slowed"));
+    clock.advance(Duration.ofSeconds(2));
+    assertEquals(103, passed(ann, "b", 200), "a calm client is slowed again first");
+  }
+
+  @Test
+  void deliversWhatASlowedPublisherSentBeforeItsEnd() throws IOException {
+    start("slow_for: \"1m\"", "{user: ann, messages_per_second: 100}");
+    RawClient ann = connect("ann");
+    ann.send("SUB a 1\r\n" + "PUB a 0\r\n\r\n".repeat(104));
+    ann.endOutput();
+    assertEquals(104, ann.untilEnd().stream().filter(Frame::isMessage).count());
+  }
+
+  @Test
+  void givesEachAccountOneBudgetButLeavesTheSystemAccountAlone() throws IOException {
+    start(REFUSE + ", exempt: \"free.>\"", "{account: \"*\", bytes_per_second: 100}");
+    assertEquals(6, passed(connect("ann"), "a", 6));
+    assertEquals(4, passed(connect("al"), "a", 50));
+    assertEquals(50, passed(connect("al"), "free.a", 50));
+    assertEquals(10, passed(connect("bob"), "a", 50));
+    assertEquals(50, passed(connect("sys"), "a", 50));
+    clock.advance(Duration.ofMillis(500));
+    assertEquals(5, passed(connect("ann"), "a", 50));
+  }
+
+  @Test
+  void appliesTheFirstLimitOfEachKindAndChargesNoRefusedMessage() throws IOException {
+    start(
+        REFUSE,
+        """
+        {user: bob}, {user: "*", messages_per_second: 2}
+        {address: "10.0.0.0/8", messages_per_second: 1}
+        {address: "127.0.0.0/8", messages_per_second: 10}
+        """);
+    assertEquals(2, passed(connect("ann"), "a", 50));
+    assertEquals(8, passed(connect("bob"), "a", 50));
+  }
+
+  @Test
+  void letsLaterMessagesPayForOneThatIsLargerThanTheRate() throws IOException {
+    start(REFUSE, "{user: \"*\", shared: true, bytes_per_second: 2}");
+    assertEquals(1, passed(connect("ann"), "a", 2));
+    clock.advance(Duration.ofSeconds(4));
+    assertEquals(0, passed(connect("bob"), "a", 2));
+    clock.advance(Duration.ofSeconds(1));
+    assertEquals(1, passed(connect("bob"), "a", 2));
+  }
+
+  @Test
+  void appliesAReloadAndAnUnloadToConnectedClients() throws Exception {
+    start(REFUSE, "{user: bob, messages_per_second: 1}");
+    RawClient ann = connect("ann");
+    assertEquals(50, passed(ann, "a", 50));
+    write(REFUSE, "{user: ann, messages_per_second: 5}");
+    server.server().reload();
+    assertEquals(5, passed(ann, "a", 50));
+    server.server().unloadPlugin("quotas", Duration.ofSeconds(5)).join();
+    assertEquals(50, passed(ann, "a", 50));
+  }
+
+  @Test
+  void showsTenantsAsMetricsUntilTheyAreIdle() throws IOException {
+    more = "http: \"127.0.0.1:-1\"";
+    start(REFUSE, "{user: ann, messages_per_second: 5}");
+    passed(connect("ann"), "a", 7);
+    try (InputStream page =
+        URI.create(server.server().ports().of("monitoring").get(0) + "/metrics")
+            .toURL()
+            .openStream()) {
+      String series = "natrium_quota_refused{account=\"A\",kind=\"user\",name=\"ann\",";
+      assertTrue(
+          new String(page.readAllBytes(), UTF_8)
+              .lines()
+              .anyMatch(line -> line.startsWith(series) && line.endsWith(" 2.0")));
+    }
+    clock.advance(Duration.ofMinutes(11));
+    assertEquals(List.of(), tenants());
+  }
+
+  @Test
+  void refusesWhatFullStreamsWouldStoreUntilThereIsRoom() throws IOException {
+    more = "jetstream { store_dir: \"" + folder + "\" }";
+    start(REFUSE, "{user: \"*\", streams: \"OF_{{name}}\", stored_messages: 3}");
+    ask(
+        "A",
+        "$JS.API.STREAM.CREATE.OF_ann",
+        "{'name':'OF_ann','subjects':['in.*'],'storage':'memory'}");
+    RawClient ann = connect("ann");
+    assertEquals(3, passed(ann, "in.1", 3));
+    awaitStored(3);
+    assertEquals(0, passed(ann, "in.1", 3));
+    assertEquals(3, passed(ann, "other", 3));
+    assertTrue(
+        server.server().reloadPlugin("quotas", Duration.ofSeconds(5)).join().reason().isEmpty());
+    passed(ann, "other", 1);
+    awaitStored(3);
+    assertEquals(0, passed(ann, "in.1", 3));
+    ask("A", "$JS.API.STREAM.PURGE.OF_ann", "");
+    awaitStored(0);
+    assertEquals(1, passed(ann, "in.1", 1));
+  }
+
+  private void awaitStored(long messages) {
+    Await.until(
+        "the streams are measured",
+        () -> {
+          clock.advance(Duration.ofMillis(20));
+          return tenants().get(0).number("stored_messages", -1) == messages;
+        });
+  }
+}

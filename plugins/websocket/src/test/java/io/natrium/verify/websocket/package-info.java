@@ -1,2 +1,0 @@
-/** NATS over WebSocket, with the Java client, the JDK's WebSocket client and a raw one. */
-package io.natrium.verify.websocket;
