@@ -1,6 +1,6 @@
 package io.natrium.kernel.interest;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_ACK;
 
 import io.natrium.spi.link.LinkRole;
 import java.util.Arrays;
@@ -27,7 +27,6 @@ public final class MatchCache {
   private static final int LARGEST_OF_REPLIES = 1 << 11;
   private static final int LATEST = 1 << 6;
   private static final MatchResult NOBODY = MatchResult.only(null);
-  private static final byte[] ACKNOWLEDGEMENT = "$JS.ACK.".getBytes(US_ASCII);
 
   private final SubscriptionIndex index;
   private final LinkRole from;
@@ -181,11 +180,11 @@ public final class MatchCache {
    */
   private static boolean isReply(byte[] bytes, int offset, int length) {
     byte first = length == 0 ? 0 : bytes[offset];
-    int end = offset + ACKNOWLEDGEMENT.length;
+    int end = offset + JS_ACK.length;
     return first == '_'
         || (first == '$'
-            && length > ACKNOWLEDGEMENT.length
-            && Arrays.equals(bytes, offset, end, ACKNOWLEDGEMENT, 0, ACKNOWLEDGEMENT.length));
+            && length > JS_ACK.length
+            && Arrays.equals(bytes, offset, end, JS_ACK, 0, JS_ACK.length));
   }
 
   /**

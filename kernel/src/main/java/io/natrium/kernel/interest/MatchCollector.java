@@ -1,6 +1,6 @@
 package io.natrium.kernel.interest;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_PRIVATE_SOURCE;
 
 import io.natrium.spi.link.LinkRole;
 import java.util.Arrays;
@@ -8,12 +8,6 @@ import java.util.function.Predicate;
 
 /** Gathers the subscriptions of one match. Owned by one loop and used again. */
 final class MatchCollector {
-
-  /**
-   * Deliveries to a source that the server has set up for itself. They show the subject of the
-   * original, so a subscriber of {@code >} would see each message twice.
-   */
-  private static final byte[] PRIVATE_SOURCE = "$JS.S._".getBytes(US_ASCII);
 
   private final ByteKey probe = ByteKey.probe();
   private SubscriptionEntry[] entries = new SubscriptionEntry[32];
@@ -64,7 +58,7 @@ final class MatchCollector {
   void keepThoseThatTake(byte[] subject, LinkRole from, boolean denied) {
     boolean isServed = returned || from == LinkRole.ROUTE || from == LinkRole.GATEWAY;
     SubscriptionEntry wayBack = isServed || from == LinkRole.HUB ? null : wayBack();
-    boolean literalOnly = Arrays.mismatch(subject, PRIVATE_SOURCE) == PRIVATE_SOURCE.length;
+    boolean literalOnly = Arrays.mismatch(subject, JS_PRIVATE_SOURCE) == JS_PRIVATE_SOURCE.length;
     int kept = 0;
     for (int i = 0; i < count; i++) {
       LinkReceiver link = entries[i].link();

@@ -1,6 +1,6 @@
 package io.natrium.kernel.link;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_ACK;
 
 import io.natrium.kernel.route.Publication;
 import io.natrium.spi.session.Message;
@@ -13,8 +13,6 @@ import java.util.Arrays;
  * that of the acknowledgement. Owned by the loop of a link.
  */
 final class StreamDelivery {
-
-  private static final byte[] ACKNOWLEDGEMENT = "$JS.ACK.".getBytes(US_ASCII);
 
   /**
    * Dots before which the names of stream and consumer, which may have an {@code @}, have ended.
@@ -36,9 +34,8 @@ final class StreamDelivery {
 
   /** The offset of the {@code @} before the subject to show in a reply subject, -1 for none. */
   static int separator(byte[] buffer, int start, int end) {
-    int prefix = ACKNOWLEDGEMENT.length;
-    if (end - start <= prefix
-        || !Arrays.equals(buffer, start, start + prefix, ACKNOWLEDGEMENT, 0, prefix)) {
+    int prefix = JS_ACK.length;
+    if (end - start <= prefix || !Arrays.equals(buffer, start, start + prefix, JS_ACK, 0, prefix)) {
       return -1;
     }
     int dots = 0;

@@ -1,5 +1,11 @@
 package io.natrium.kernel.permission;
 
+import static io.natrium.kernel.subject.WellKnownSubjects.JS;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_ACK;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_API_OF_ANY_DOMAIN;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_MIRROR;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_SOURCE;
+import static io.natrium.kernel.subject.WellKnownSubjects.MQTT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -18,20 +24,11 @@ import java.util.regex.Pattern;
  */
 public final class LimitedReads {
 
-  private static final byte[] JETSTREAM = "$JS.".getBytes(US_ASCII);
-  private static final byte[] ACK = "$JS.ACK.".getBytes(US_ASCII);
-  private static final byte[] SOURCE = "$JS.S.".getBytes(US_ASCII);
-  private static final byte[] MIRROR = "$JS.M.".getBytes(US_ASCII);
   private static final byte[] GATEWAY_REPLY = "_GR_.".getBytes(US_ASCII);
-  private static final byte[] MQTT = "$MQTT.".getBytes(US_ASCII);
   private static final byte[] NEXT = "+NXT".getBytes(US_ASCII);
   private static final byte[] INCREMENT = "Nats-Incr".getBytes(US_ASCII);
   private static final byte[] BATCH = "Nats-Batch-Id".getBytes(US_ASCII);
   private static final byte[] SCHEDULE_SOURCE = "Nats-Schedule-Source".getBytes(US_ASCII);
-
-  /** A domain's prefix may also stand before the subjects of buckets, which are no requests. */
-  private static final Pattern API =
-      Pattern.compile("\\$JS\\.(API\\.|[^.]+\\.API\\.(?!\\$KV\\.|\\$OBJ\\.))");
 
   private static final Pattern SOURCE_HEADER =
       Pattern.compile("Nats-Schedule-Source[ \t]*:[ \t]*(.*?)(\r\n|\\z)", Pattern.DOTALL);
@@ -54,12 +51,12 @@ public final class LimitedReads {
       return null;
     }
     if (isApi(bytes, subject, length)
-        || (names(bytes, subject, length, ACK)
+        || (names(bytes, subject, length, JS_ACK)
             && begins(bytes, message.payloadOffset(), message.payloadLength(), NEXT))) {
       return with(message, limit.addTo(HeaderBlock.of(message)).getBytes(ISO_8859_1), maxPayload);
     }
     boolean isCopy =
-        begins(bytes, subject, length, SOURCE) || begins(bytes, subject, length, MIRROR);
+        begins(bytes, subject, length, JS_SOURCE) || begins(bytes, subject, length, JS_MIRROR);
     String unreadable = message.headerLength() == 0 || isCopy ? null : unreadable(limit, message);
     if (unreadable == null) {
       return message;
@@ -73,13 +70,13 @@ public final class LimitedReads {
 
   /** Whether a subject is that of a request to JetStream, in any domain. */
   private static boolean isApi(byte[] bytes, int offset, int length) {
-    return names(bytes, offset, length, JETSTREAM)
-        && !begins(bytes, offset, length, ACK)
-        && API.matcher(new String(bytes, offset, length, ISO_8859_1)).find();
+    return names(bytes, offset, length, JS)
+        && !begins(bytes, offset, length, JS_ACK)
+        && JS_API_OF_ANY_DOMAIN.matcher(new String(bytes, offset, length, ISO_8859_1)).find();
   }
 
   private static boolean isDelivery(Message message) {
-    return names(message.buffer(), message.replyOffset(), message.replyLength(), ACK);
+    return names(message.buffer(), message.replyOffset(), message.replyLength(), JS_ACK);
   }
 
   /** A subject beyond the limit that the headers of a publish would read, or null. */

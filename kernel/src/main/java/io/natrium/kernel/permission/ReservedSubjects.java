@@ -1,5 +1,9 @@
 package io.natrium.kernel.permission;
 
+import static io.natrium.kernel.subject.WellKnownSubjects.JS;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_RAFT;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_REPLICATION;
+import static io.natrium.kernel.subject.WellKnownSubjects.MQTT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.Arrays;
@@ -9,11 +13,7 @@ public final class ReservedSubjects {
 
   private static final byte[] GATEWAY_REPLY = "_GR_.".getBytes(US_ASCII);
   private static final byte[] OLD_GATEWAY_REPLY = "$GR.".getBytes(US_ASCII);
-  private static final byte[] RAFT = "$NRG.".getBytes(US_ASCII);
-  private static final byte[] REPLICATION = "$JSC.NATRIUM.".getBytes(US_ASCII);
   private static final byte[] SERVICE_REPLY = "_R_.".getBytes(US_ASCII);
-  private static final byte[] STREAMS = "$JS.".getBytes(US_ASCII);
-  private static final byte[] MQTT = "$MQTT.".getBytes(US_ASCII);
   private static final byte[] SYSTEM_QUEUE = "_sys_".getBytes(US_ASCII);
 
   private ReservedSubjects() {}
@@ -26,16 +26,16 @@ public final class ReservedSubjects {
     return (first == '_' && startsWith(bytes, offset, length, GATEWAY_REPLY))
         || (first == '$'
             && (startsWith(bytes, offset, length, OLD_GATEWAY_REPLY)
-                || startsWith(bytes, offset, length, REPLICATION)
-                || (!system && startsWith(bytes, offset, length, RAFT))));
+                || startsWith(bytes, offset, length, JS_REPLICATION)
+                || (!system && startsWith(bytes, offset, length, JS_RAFT))));
   }
 
   /** True if a client may not use a reply subject. */
   public static boolean refusesReply(byte[] bytes, int offset, int length) {
     byte first = length == 0 ? 0 : bytes[offset];
     if (first == '$') {
-      return startsWith(bytes, offset, length, STREAMS)
-          || startsWith(bytes, offset, length, REPLICATION)
+      return startsWith(bytes, offset, length, JS)
+          || startsWith(bytes, offset, length, JS_REPLICATION)
           || startsWith(bytes, offset, length, OLD_GATEWAY_REPLY);
     }
     return first == '_'

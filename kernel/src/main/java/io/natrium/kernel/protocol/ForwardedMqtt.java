@@ -1,5 +1,6 @@
 package io.natrium.kernel.protocol;
 
+import static io.natrium.kernel.subject.WellKnownSubjects.MQTT;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.spi.session.Message;
@@ -14,7 +15,6 @@ final class ForwardedMqtt {
 
   private static final byte[] PUBLISHED = "NATS/1.0\r\nNmqtt-Pub:".getBytes(US_ASCII);
   private static final byte[] FORWARDED = "NATS/1.0\r\nNmqtt-Fwd:".getBytes(US_ASCII);
-  private static final byte[] STREAMS = "$MQTT.".getBytes(US_ASCII);
 
   private ForwardedMqtt() {}
 
@@ -25,7 +25,7 @@ final class ForwardedMqtt {
     }
     byte[] buffer = first.buffer();
     for (int i = 0, at = first.headerOffset(); i < times; i++, at += stride) {
-      if (has(buffer, at, PUBLISHED) && !has(buffer, first.subjectOffset(), STREAMS)) {
+      if (has(buffer, at, PUBLISHED) && !has(buffer, first.subjectOffset(), MQTT)) {
         System.arraycopy(FORWARDED, 0, buffer, at, FORWARDED.length);
       }
     }

@@ -1,5 +1,9 @@
 package io.natrium.kernel.route;
 
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_ACK;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_API;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_CLUSTER;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_FLOW_CONTROL;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.kernel.interest.MatchResult.Target;
@@ -20,11 +24,7 @@ final class SinkCalls {
 
   /** The services on these subjects act on the subject of a request. */
   private static final byte[][] SERVICES = {
-    "$SYS.".getBytes(US_ASCII),
-    "$JS.API.".getBytes(US_ASCII),
-    "$JS.ACK.".getBytes(US_ASCII),
-    "$JS.FC.".getBytes(US_ASCII),
-    "$JSC.".getBytes(US_ASCII)
+    "$SYS.".getBytes(US_ASCII), JS_API, JS_ACK, JS_FLOW_CONTROL, JS_CLUSTER
   };
 
   private MessageSink[] reached = new MessageSink[4];

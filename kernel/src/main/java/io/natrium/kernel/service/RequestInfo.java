@@ -1,5 +1,7 @@
 package io.natrium.kernel.service;
 
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_ACK;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_PULL;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.spi.account.ReadLimit;
@@ -18,8 +20,6 @@ final class RequestInfo {
 
   private static final byte[] FAST_BATCH = ".$FI".getBytes(US_ASCII);
   private static final int FAST_BATCH_TOKENS = 5;
-  private static final byte[] PULL = "$JS.API.CONSUMER.MSG.NEXT.".getBytes(US_ASCII);
-  private static final byte[] ACK = "$JS.ACK.".getBytes(US_ASCII);
   private static final byte[] NEXT = "+NXT".getBytes(US_ASCII);
 
   private RequestInfo() {}
@@ -36,8 +36,8 @@ final class RequestInfo {
     int suffix = Math.min(length, FAST_BATCH.length);
     return length > 0
         && (begins(bytes, request.replyOffset() + length - suffix, suffix, FAST_BATCH)
-            || begins(subject, 0, subject.length, PULL)
-            || begins(subject, 0, subject.length, ACK)
+            || begins(subject, 0, subject.length, JS_PULL)
+            || begins(subject, 0, subject.length, JS_ACK)
                 && begins(bytes, request.payloadOffset(), request.payloadLength(), NEXT));
   }
 

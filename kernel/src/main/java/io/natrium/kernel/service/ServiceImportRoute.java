@@ -1,6 +1,6 @@
 package io.natrium.kernel.service;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static io.natrium.kernel.subject.WellKnownSubjects.JS_ACK;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.account.Account;
@@ -24,7 +24,6 @@ import java.util.Arrays;
 /** Takes requests into the account that exports the service, with a reply subject of its own. */
 final class ServiceImportRoute extends ImportRoute {
 
-  private static final byte[] ACKNOWLEDGEMENT = "$JS.ACK.".getBytes(US_ASCII);
   private static final byte[] NO_REPLY = {};
 
   private final Account from;
@@ -159,7 +158,7 @@ final class ServiceImportRoute extends ImportRoute {
 
   /** Such a reply subject crosses accounts unchanged, because clients read it (JS-030). */
   static boolean isAcknowledgement(byte[] reply) {
-    return Arrays.mismatch(reply, ACKNOWLEDGEMENT) == ACKNOWLEDGEMENT.length;
+    return Arrays.mismatch(reply, JS_ACK) == JS_ACK.length;
   }
 
   private byte[] headers(FanOut via, Publisher publisher, Message message, byte[] subject) {

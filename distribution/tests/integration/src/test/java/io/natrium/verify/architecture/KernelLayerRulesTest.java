@@ -40,7 +40,8 @@ class KernelLayerRulesTest {
           List.of("outbound"));
 
   /** Known by anyone, know no other package of the kernel. */
-  private static final List<String> LEAVES = List.of("config", "json", "options", "trace");
+  private static final List<String> LEAVES =
+      List.of("config", "json", "options", "subject", "trace");
 
   /**
    * The packages of the plugin host, each of which knows those below it; the root is known by all.
