@@ -20,24 +20,18 @@ import contextlib
 import json
 import multiprocessing
 import os
-import random
 import selectors
-import socket
 import statistics
-import subprocess
+import sys
 import tempfile
 import time
 
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'tests', 'scripts'))
+import cluster_rig
+from rig import Connection, Delivery, publication
+
 HOST = '127.0.0.1'
 RECORD_HEADER = 40  # with subject and padding
-
-
-def free_ports():
-    """Ports below the ephemeral ones, so that no connection takes that of a server that is down."""
-    for port in range(random.randrange(10000, 30000), 32768):
-        with contextlib.suppress(OSError):
-            socket.create_server((HOST, port)).close()
-            yield port
 
 
 def until(what, attempt):
@@ -47,7 +41,7 @@ def until(what, attempt):
         try:
             if result := attempt():
                 return result
-        except (OSError, ValueError, KeyError) as e:
+        except (OSError, EOFError, ValueError, KeyError) as e:
             problem = e
         time.sleep(0.02)
     raise SystemExit(f'waited in vain for {what}: {problem!r}')
@@ -55,29 +49,24 @@ def until(what, attempt):
 
 def connect(port, timeout):
     """Returns a connection, and an inbox to which it has subscribed."""
-    inbox = b'_INBOX.' + os.urandom(11).hex().encode()
-    link = socket.create_connection((HOST, port), timeout)
-    link.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-    link.recv(65536)
-    link.sendall(b'CONNECT {"verbose":false,"headers":true,"no_responders":true}\r\nSUB %s 1\r\n' % inbox)
+    inbox = '_INBOX.' + os.urandom(11).hex()
+    link = Connection(port, timeout=timeout)
+    link.frame()
+    link.hello({'verbose': False, 'headers': True, 'no_responders': True})
+    link.sub(inbox, 1)
     return link, inbox
-
-
-def publish(subject, inbox, body):
-    return b'PUB %s %s %d\r\n%s\r\n' % (subject.encode(), inbox, len(body), body)
 
 
 def request(port, subject, body=None, timeout=5):
     link, inbox = connect(port, timeout)
-    with link, link.makefile('rb') as lines:
-        link.sendall(publish(subject, inbox, json.dumps(body or {}).encode()))
-        for line in lines:
-            if line.startswith((b'MSG', b'HMSG')):
-                answer = json.loads(lines.read(int(line.split()[-1])))
-                if 'error' in answer:
-                    raise ValueError(answer['error'])
-                return answer
-    raise ConnectionError('closed by the server')
+    with contextlib.closing(link):
+        link.pub(subject, json.dumps(body or {}), inbox)
+        while not isinstance(frame := link.receive(), Delivery):
+            pass
+    answer = json.loads(frame.data)
+    if 'error' in answer:
+        raise ValueError(answer['error'])
+    return answer
 
 
 def relay(ports, delay):
@@ -101,45 +90,33 @@ def relay(ports, delay):
     asyncio.run(serve_all())
 
 
-class Cluster:
-    def __init__(self, label, program, folder, rtt, free):
-        self.label, self.program, self.folder = label, program, folder
-        self.servers, self.streams = {}, 0
-        ports = [next(free) for _ in range(9)]
-        self.ports, listen = ports[:3], ports[3:6]
-        routes = ports[6:] if rtt else listen
+class Cluster(cluster_rig.Cluster):
+    def __init__(self, label, program, folder, rtt):
+        super().__init__(program, ('s0', 's1', 's2'), jetstream='sync_interval: always' if label == 'always' else '', folder=folder)
+        self.label, self.streams = label, 0
+        self.ports = [place['port'] for place in self.places.values()]
+        self.advertised = {name: cluster_rig.lasting_port() if rtt else place['route'] for name, place in self.places.items()}
         if rtt:
-            multiprocessing.Process(target=relay, args=(list(zip(routes, listen)), rtt / 2000), daemon=True).start()
-        sync = 'sync_interval: always' if label == 'always' else ''
-        for n in range(3):
-            others = json.dumps([f'nats://{HOST}:{port}' for port in routes if port != routes[n]])
-            with open(f'{folder}/{n}.conf', 'w') as out:
-                out.write(f'server_name: s{n}\nlisten: "{HOST}:{self.ports[n]}"\n'
-                          f'jetstream {{ store_dir: "{folder}/{n}"\n{sync}\n}}\n'
-                          f'cluster {{ name: C, listen: "{HOST}:{listen[n]}", advertise: "{HOST}:{routes[n]}"\n'
-                          f'routes: {others} }}\n')
-            self.start(n)
+            pairs = [(self.advertised[name], place['route']) for name, place in self.places.items()]
+            multiprocessing.Process(target=relay, args=(pairs, rtt / 2000), daemon=True).start()
+        for name in self.places:
+            self.launch(name)
 
-    def start(self, n):
-        with open(f'{self.folder}/{n}.log', 'a') as log:
-            self.servers[n] = subprocess.Popen([self.program, '-c', f'{self.folder}/{n}.conf'], stderr=log)
-
-    def kill(self, n):
-        self.servers[n].kill()
-        self.servers[n].wait()
+    def routing(self, name):
+        others = [port for other, port in self.advertised.items() if other != name]
+        return cluster_rig.cluster_block(self.name, self.places[name]['route'], others, f'advertise: "{HOST}:{self.advertised[name]}"')
 
     def close(self):
-        for n, server in self.servers.items():
-            if server.poll() not in (None, -9):
-                with open(f'{self.folder}/{n}.log') as log:
-                    print(f'server {n} of {self.label} has ended by itself:', *log.readlines()[-3:])
-            self.kill(n)
+        for name, server in self.running.items():
+            if not server.is_running():
+                print(f'server {name} of {self.label} has ended by itself:', *server.log().splitlines()[-3:], sep='\n')
+        self.end()
 
     def seconds(self):
         """The processor time of all servers until now."""
         ticks = 0
-        for server in self.servers.values():
-            with open(f'/proc/{server.pid}/stat') as stat:
+        for server in self.running.values():
+            with open(f'/proc/{server.process.pid}/stat') as stat:
                 ticks += sum(map(int, stat.read().rsplit(')', 1)[1].split()[11:13]))
         return ticks / os.sysconf('SC_CLK_TCK')
 
@@ -165,9 +142,9 @@ def load(cluster, connections, window, options):
     used, began = cluster.seconds(), time.monotonic()
     for _ in range(connections):
         link, inbox = connect(cluster.ports[leader], 20)
-        frame = publish('S0', inbox, os.urandom(options.size))
-        selector.register(link, selectors.EVENT_READ, frame)
-        link.sendall(frame * window)
+        frame = publication('S0', os.urandom(options.size), inbox)
+        selector.register(link.sock, selectors.EVENT_READ, frame)
+        link.send(frame * window)
     sent, answered = connections * window, 0
     while answered < sent and (ready := selector.select(10)):
         for key, _ in ready:
@@ -220,10 +197,10 @@ def failover(cluster):
     port = cluster.ports[leader - 1]
     until('an acknowledgement', lambda: request(port, 'S0'))
     began = time.monotonic()
-    cluster.kill(leader)
+    cluster.kill(f's{leader}')
     until('an acknowledgement', lambda: request(port, 'S0', timeout=0.2))
     elapsed = time.monotonic() - began
-    cluster.start(leader)
+    cluster.launch(f's{leader}')
     return {'s': elapsed}
 
 
@@ -250,10 +227,10 @@ def main():
     parser.add_argument('servers', nargs='+')
     options = parser.parse_args()
     with contextlib.ExitStack() as stack:
-        clusters, free = [], free_ports()
+        clusters = []
         for server in options.servers:
             folder = stack.enter_context(tempfile.TemporaryDirectory())
-            clusters.append(Cluster(*server.split('=', 1), folder, options.rtt, free))
+            clusters.append(Cluster(*server.split('=', 1), folder, options.rtt))
             stack.callback(clusters[-1].close)
         modes = options.modes.split(',')
         for cluster in clusters + clusters[-1:] * options.warmup:

@@ -1,19 +1,16 @@
 """What the cases cluster_* share: servers of one cluster on 127.0.0.1, and a client that waits for leaders. Not a case."""
 
 import atexit
-import http.client
 import json
 import os
-import random
 import select
-import shutil
 import signal
-import socket
 import sys
-import tempfile
 import time
 
 import peer
+import cluster_rig  # peer has put it on the path
+from cluster_rig import lasting_port as port  # noqa: F401 (the cases take it from here)
 from parity_lib import NUMBERS, SECOND, Js, status, until  # noqa: F401 (the cases take them from here)
 
 ACCOUNTS = """accounts {
@@ -23,23 +20,7 @@ ACCOUNTS = """accounts {
 system_account: SYS
 """
 LOGINS = {name: {"user": name, "pass": "p"} for name in ("app", "sys")}
-TAKEN = set()
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-
-
-def port():
-    """A port below those that the system gives to outgoing connections, so that it is still free after a restart."""
-    for _ in range(200):
-        number = random.randrange(12000, 30000)
-        with socket.socket() as probe:
-            try:
-                probe.bind(("127.0.0.1", number))
-            except OSError:
-                continue
-        if number not in TAKEN:
-            TAKEN.add(number)
-            return number
-    raise RuntimeError("no free port")
 
 
 def problem(answer):
@@ -214,82 +195,18 @@ def sequences(messages):
     return [each["seq"] for each in messages]
 
 
-class Cluster:
-    """Servers a, b and c. Each has its name as a tag. A server that is added later has routes to three that run."""
+class Cluster(cluster_rig.Cluster):
+    """Servers a, b and c of the executable in argv[1], which end with the case."""
 
     def __init__(self, accounts=ACCOUNTS % "enabled", jetstream="", logins=LOGINS, names="abc", start=True):
-        self.accounts, self.jetstream, self.logins, self.name = accounts, jetstream, logins, "east"
-        self.places, self.running, self.first = {}, {}, list(names)
+        super().__init__(sys.argv[1], names, accounts=accounts, jetstream=jetstream)
+        self.logins = logins
         atexit.register(self.end)
-        for name in names:
-            self.place(name)
         if start:
             self.start(*names)
 
-    def place(self, name):
-        if name not in self.places:
-            self.places[name] = {"dir": tempfile.mkdtemp(prefix=name + "-"), "port": port(), "route": port(), "http": port()}
-        return self.places[name]
-
-    def launch(self, name, called=None, clustered=True):
-        """Starts a server and does not wait. called: another server_name for the same ports and store."""
-        place = self.place(name)
-        others = self.first if name in self.first else list(self.running)[-3:]
-        routes = ", ".join(f'"nats://127.0.0.1:{self.places[each]["route"]}"' for each in others)
-        cluster = f'cluster {{ name: {self.name}, listen: "127.0.0.1:{place["route"]}", routes: [{routes}] }}' if clustered else ""
-        self.running[name] = peer.Server(
-            f'server_name: "{called or name}"\nserver_tags: ["{name}"]\nlisten: "127.0.0.1:@PORT@"\nhttp: "127.0.0.1:{place["http"]}"\n'
-            f'lame_duck_grace_period: "1s"\njetstream {{\nstore_dir: "@DIR@/store"\n{self.jetstream}\n}}\n{cluster}\n{self.accounts}',
-            folder=place["dir"], port=place["port"], ready=False)
-
-    def start(self, *names):
-        for name in names:
-            self.launch(name)
-        for name in names:
-            if not self.healthy(name, 90):
-                raise RuntimeError(f"{name} is not healthy: {self.health(name)}")
-
-    def http(self, name, path):
-        connection = http.client.HTTPConnection("127.0.0.1", self.places[name]["http"], timeout=10)
-        try:
-            connection.request("GET", path)
-            return json.loads(connection.getresponse().read())
-        except (OSError, ValueError, http.client.HTTPException):
-            return {"error": "no answer"}
-        finally:
-            connection.close()
-
-    def health(self, name, query=""):
-        answer = self.http(name, "/healthz" + query)
-        return answer.get("error") or answer.get("status")
-
-    def healthy(self, name, seconds=40, query=""):
-        end = time.time() + seconds
-        while self.health(name, query) != "ok":
-            if time.time() > end or self.running[name].process.poll() is not None:
-                return False
-            time.sleep(0.3)
-        return True
-
-    def stop(self, *names, how=signal.SIGTERM):
-        servers = [self.running.pop(name) for name in names]
-        for server in servers:
-            server.process.send_signal(how)
-        for server in servers:
-            server.stop(0)
-
-    def kill(self, *names):
-        self.stop(*names, how=signal.SIGKILL)
-
-    def restart(self, *names):
-        self.stop(*names)
-        self.start(*names)
-
-    def wipe(self, name):
-        shutil.rmtree(os.path.join(self.places[name]["dir"], "store"))
-
-    def other(self, *names):
-        return next(each for each in self.running if each not in names)
+    def spawn(self, place, config):
+        return peer.Server(config, folder=place["dir"], port=place["port"], ready=False)
 
     def client(self, name=None, user="app"):
         return Worker(self.running[name or self.other()], self.logins[user])
@@ -302,13 +219,6 @@ class Cluster:
     def counts(self, stream):
         """The number of messages on each server that runs."""
         return [self.replica(name, stream).get("state", {}).get("messages") for name in self.running]
-
-    def end(self):
-        self.kill(*self.running)
-        if os.environ.get("KEEP_LOGS"):
-            for name, place in self.places.items():
-                if os.path.exists(log := os.path.join(place["dir"], "log")):
-                    shutil.copy(log, f"{os.environ['KEEP_LOGS']}.{name}.log")
 
 
 def operator(limits):

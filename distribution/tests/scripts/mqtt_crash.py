@@ -22,6 +22,7 @@ import paho.mqtt.client as mqtt
 from paho.mqtt.packettypes import PacketTypes
 from paho.mqtt.properties import Properties
 
+from cluster_rig import cluster_block
 from rig import ServerProcess, free_port
 
 WINDOW = 10
@@ -40,8 +41,7 @@ class Server(ServerProcess):
         super().__init__(f"{folder}/{number}.log")
         self.port = free_port()
         config = folder / f"{number}.conf"
-        urls = ", ".join(f'"nats://127.0.0.1:{port}"' for port in routes)
-        cluster = f'cluster {{ name: c, listen: "127.0.0.1:{routes[number]}", routes: [{urls}] }}'
+        cluster = cluster_block("c", routes[number], routes)
         config.write_text(f"""
             server_name: s{number}, listen: "127.0.0.1:-1"
             jetstream {{ store_dir: "{folder}/{number}" }}

@@ -12,12 +12,11 @@ import unittest.mock
 import checks
 import leaves
 from checks import ACCOUNTS, JETSTREAM, connected
-from lab import Cable, background, free_port, main, same, settle, until
+from lab import Cable, background, cluster_block, free_port, main, same, settle, until
 
 
 def block(server, routes, more='', host='127.0.0.1'):
-    urls = ', '.join(f'"nats://{host}:{port}"' for port in routes)
-    return f'{ACCOUNTS}cluster {{ name: C, listen: "127.0.0.1:{server.route}", routes: [{urls}]\n{more}\n}}\n'
+    return ACCOUNTS + cluster_block('C', server.route, routes, more, host)
 
 
 def cluster(lab, kinds, *more, host='127.0.0.1'):

@@ -11,15 +11,14 @@ import time
 import checks
 import leaves
 from checks import ACCOUNTS, JETSTREAM, connected
-from lab import Cable, background, free_port, main, same, settle, until
+from lab import Cable, background, cluster_block, free_port, main, same, settle, until
 
 
 def block(server, cluster, remotes, more='', host='127.0.0.1'):
     """The first letter of a server's name is that of its cluster; `remotes` has ports by those letters."""
     listed = ', '.join(f'{{name: {name}, url: "nats://{host}:{port}"}}' for name, port in remotes.items())
-    routes = ', '.join(f'"nats://127.0.0.1:{other.route}"' for other in cluster)
     return (f'{ACCOUNTS}gateway {{ name: {server.name[0]}, listen: "127.0.0.1:{server.gateway}", gateways: [{listed}]\n{more}\n}}\n'
-            + f'cluster {{ name: {server.name[0]}, listen: "127.0.0.1:{server.route}", routes: [{routes}] }}\n' * (len(cluster) > 1))
+            + cluster_block(server.name[0], server.route, (other.route for other in cluster)) * (len(cluster) > 1))
 
 
 def plan(lab, kinds):

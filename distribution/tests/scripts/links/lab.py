@@ -16,18 +16,11 @@ import traceback
 import urllib.request
 
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), '..'))
+from cluster_rig import cluster_block, lasting_port as free_port
 from rig import READY, Connection, Delivery, ServerProcess, publication
 
 Message = collections.namedtuple('Message', 'subject reply headers data')
 numbers = itertools.count(1)
-ports = itertools.count(10000 + os.getpid() % 20 * 1000)  # below those that the system gives to clients
-
-
-def free_port():
-    for port in ports:
-        with socket.socket() as probe, contextlib.suppress(OSError):
-            probe.bind(('127.0.0.1', port))
-            return port
 
 
 def until(condition, what, seconds=30):

@@ -20,7 +20,7 @@ import time
 import urllib.error
 
 import checks
-from lab import Cable, background, free_port, hang_up, main, numbers, same, settle, until
+from lab import Cable, background, cluster_block, free_port, hang_up, main, numbers, same, settle, until
 
 USERS = '''accounts { A { users: [{user: a, password: a} %s], %s }, B { users: [{user: b, password: b}], %s }
   SYS { users: [{user: sys, password: sys}] } }
@@ -44,8 +44,7 @@ def leafnodes(block='', *remotes):
 
 
 def cluster(name, own, *members):
-    routes = ', '.join(f'"nats://127.0.0.1:{one.route}"' for one in members if one is not own)
-    return f'\ncluster {{ name: {name}, listen: 127.0.0.1:{own.route}, routes: [{routes}] }}\n'
+    return '\n' + cluster_block(name, own.route, (one.route for one in members if one is not own))
 
 
 def linked(server, count=1):

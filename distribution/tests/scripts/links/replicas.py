@@ -5,7 +5,7 @@ import pathlib
 import signal
 import time
 
-from lab import background, main, same, until
+from lab import background, cluster_block, main, same, until
 
 ACCOUNTS = '''accounts { A { jetstream: true, users: [{user: a, password: a}] }
                          $SYS { users: [{user: s, password: s}] } }'''
@@ -21,10 +21,9 @@ def is_healthy(server):
 
 def cluster(lab, kinds, more=ACCOUNTS, jetstream=''):
     servers = [lab.server(kind, f's{n}') for n, kind in enumerate(kinds)]
-    routes = [f'nats://127.0.0.1:{server.route}' for server in servers]
+    routes = [server.route for server in servers]
     for server in servers:
-        server.start(f'cluster {{ name: C, listen: 127.0.0.1:{server.route}, routes: {routes} }}\n'
-                     f'jetstream {{ store_dir: STORE, {jetstream} }}\n{more}')
+        server.start(cluster_block('C', server.route, routes) + f'jetstream {{ store_dir: STORE, {jetstream} }}\n{more}')
     until(lambda: all(map(is_healthy, servers)), 'a healthy cluster', 90)
     return servers
 

@@ -11,7 +11,7 @@ import subprocess
 import sys
 import urllib.request
 
-from lab import free_port, until
+from lab import cluster_block, free_port, until
 
 
 def is_healthy(config):
@@ -31,13 +31,13 @@ def pass_log(lines, configs):
 
 def join_cluster(program, file):
     """Starts the others, and gives the file of the first server."""
-    routes = [f'127.0.0.1:{free_port()}' for _ in range(3)]
+    routes = [free_port() for _ in range(3)]
     files, configs = [file.with_suffix(f'.{n}.conf') for n in range(3)], [file.read_text()]
     for n in (1, 2):
         moved = re.sub(r'127\.0\.0\.1:\d+', lambda _: f'127.0.0.1:{free_port()}', configs[0])
         configs.append(re.sub(r'(server_name: \S+|store_dir: "[^"]*)', rf'\1-{n}', moved))
     for own, config, route in zip(files, [f'include "{file.name}"', *configs[1:]], routes):
-        own.write_text(f'{config}\ncluster {{ name: C, listen: "{route}", routes: {["nats://" + each for each in routes]} }}\n')
+        own.write_text(f'{config}\n' + cluster_block('C', route, routes))
     log, writer = os.pipe()
     if os.fork() == 0:
         os.close(writer)
