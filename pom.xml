@@ -81,6 +81,9 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <tests.excluded>long</tests.excluded>
+    <!-- Most tests end before the optimizing compiler would pay for its CPU time. -->
+    <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
+    <argLine>${tests.jit}</argLine>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- The plugins of this build need the current SPI, which is Version.SPI of the kernel. -->
     <plugin.requires>&gt;=1.1.0 &amp; &lt;1.2.0</plugin.requires>
@@ -867,6 +870,7 @@
       <id>long</id>
       <properties>
         <tests.excluded/>
+        <tests.jit>-XX:TieredStopAtLevel=4</tests.jit>
       </properties>
     </profile>
     <!--

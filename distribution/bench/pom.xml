@@ -127,6 +127,7 @@
       <properties>
         <tests.groups>soak</tests.groups>
         <tests.excluded/>
+        <tests.jit>-XX:TieredStopAtLevel=4</tests.jit>
       </properties>
     </profile>
   </profiles>

@@ -116,10 +116,6 @@
           </exclusions>
         </dependency>
       </dependencies>
-      <properties>
-        <!-- These tests mostly wait, and end before the optimizing compiler would pay. -->
-        <argLine>-XX:TieredStopAtLevel=1</argLine>
-      </properties>
     </profile>
   </profiles>
 </project>

@@ -12,7 +12,7 @@
   <name>Natrium plugin: journals on Chronicle Queue</name>
   <properties>
     <!-- As in src/assembly/store-chronicle.jvmargs. -->
-    <argLine>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</argLine>
+    <argLine>${tests.jit} --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</argLine>
   </properties>
   <dependencies>
     <dependency>

@@ -12,8 +12,6 @@
   <name>Natrium verification</name>
 
   <properties>
-    <!-- These tests mostly wait, and end before the optimizing compiler would pay. -->
-    <argLine>-XX:TieredStopAtLevel=1</argLine>
     <!-- How long the random tests run; the same seed sends the same. -->
     <natrium.fuzz.seconds>10</natrium.fuzz.seconds>
     <natrium.fuzz.seed>20240229</natrium.fuzz.seed>
