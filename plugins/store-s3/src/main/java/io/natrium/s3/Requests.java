@@ -30,6 +30,7 @@ final class Requests {
     this.timer = timer;
   }
 
+  @SuppressWarnings("UndefinedEquals") // A CompletableFuture equals only itself, as the set needs.
   <T> CompletionStage<T> run(Callable<T> request) {
     CompletableFuture<T> result = new CompletableFuture<>();
     pending.add(result);
