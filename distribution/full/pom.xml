@@ -217,4 +217,51 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Runs the seeded testers against this build, with seeds that they have not had before. Needs Go. -->
+      <id>new-seeds</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>3.1.0</version>
+            <executions>
+              <execution>
+                <id>churn</id>
+                <phase>integration-test</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <exec executable="${project.basedir}/../tests/churn/run.sh" failonerror="true">
+                      <arg file="${project.build.directory}/natrium-${project.version}/bin/nats-server"/>
+                      <arg value="new"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+              <execution>
+                <id>differential</id>
+                <phase>integration-test</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <exec executable="${project.basedir}/../tests/differential/run.sh" failonerror="true">
+                      <arg file="${project.build.directory}/natrium-${project.version}/bin/nats-server"/>
+                      <arg value="new"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
