@@ -82,10 +82,14 @@ if [ ${#javascript[@]} -gt 0 ]; then
 fi
 
 # A file of a Go module is vetted with its package, any other by itself.
+declare -A vetted
 for file in "${go[@]}"; do
   target=$(basename "$file")
   [ "$(go -C "$(dirname "$file")" env GOMOD)" = /dev/null ] || target=.
-  run "go vet($file)" go -C "$(dirname "$file")" vet "$target"
+  unit=$(dirname "$file")/$target
+  [ -z "${vetted[$unit]:-}" ] || continue
+  vetted[$unit]=1
+  run "go vet($unit)" go -C "$(dirname "$file")" vet "$target"
 done
 
 echo "lint: ${#python[@]} Python (${#typed[@]} typed), ${#shell[@]} shell, ${#javascript[@]} JavaScript, ${#go[@]} Go files"

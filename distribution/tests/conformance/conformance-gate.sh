@@ -4,8 +4,8 @@
 #   GATE_SECONDS=0 conformance-gate.sh SUITES_FOLDER [EXECUTABLE]   all of them
 # SUITES_FOLDER holds run-nats-java.sh, run-nats-py.sh, run-nats-js.sh, smoke-cli.sh and lib.sh.
 # distribution/tests/conformance/SUITE.txt lists one test per line, named as in the suite's results.tsv; only the
-# classes, files or sections (of nats-py: tests) that occur in the list are run. A suite without a list, or whose needs
-# are not installed, is left out with a word why.
+# classes, files or sections (of nats-py: tests) that occur in the list are run. A suite whose git sources are absent
+# is left out with a word why. Anything else that is missing fails the run.
 # A slice takes two suites, and of each what there is time for. Which, depends on the commit alone.
 # Fails when a picked test fails, or is missing from a suite that ran to its end. A test that was not reached within the
 # time is reported only: a slow machine is no fault of the server. So is a test that passed only on a retry.
@@ -146,12 +146,16 @@ repeat_for_header_order() { # results
 
 run_suite() { # suite seconds
   local suite=$1 limit=$2 names=$WORK/log/$1.names filter rc missing results=$WORK/out/$1/results.tsv
-  [ -f "$HERE/$suite.txt" ] || { say "$suite: no list"; return; }
+  [ -f "$HERE/$suite.txt" ] || { say "$suite: no list"; FAILED=1; return; }
   # find_cli sets NATS_CLI, so not in a subshell.
   missing_needs "$suite" >"$WORK/log/missing"
   missing=$(<"$WORK/log/missing")
-  [ -z "$missing" ] || { say "$suite: left out, not here: $missing"; return; }
-  prepare "$suite" || { say "$suite: left out: $(tail -1 "$WORK/log/$suite.prepare.log")"; return; }
+  case $missing in
+    '') ;;
+    sources*) say "$suite: left out, not here: $missing"; return ;;
+    *) say "$suite: needs $missing"; FAILED=1; return ;;
+  esac
+  prepare "$suite" || { say "$suite: cannot be prepared: $(tail -1 "$WORK/log/$suite.prepare.log")"; FAILED=1; return; }
   RAN=$((RAN + 1))
   python3 "$HERE/conformance-slice.py" "$HERE/$suite.txt" $((limit * 4 / 5)) "$SEED" | sort -u >"$names"
   rm -f "$results"

@@ -31,29 +31,23 @@ run() { # name command...
   fi
 }
 
-can_run_fault_table() {
-  command -v go >/dev/null && command -v ip >/dev/null && unshare --net --mount --pid --fork true 2>/dev/null
-}
+for tool in go ip strace unshare; do
+  command -v $tool >/dev/null || { echo "fault-slice.sh needs $tool" >&2 && exit 2; }
+done
 
 echo "the slice of FAULT_SEED=$seed"
 for crash in $(choose crash storage_one_server storage_three_servers); do
   if [ "$crash" = crash ]; then
     run crash python3 store/crash.py "$work/crash" "$server" --rounds 6
-  elif command -v strace >/dev/null; then
-    CASE_SECONDS=270 run "$crash" ../cases/run.sh "$server" "$crash"
   else
-    echo "$crash: left out, it needs strace"
+    CASE_SECONDS=270 run "$crash" ../cases/run.sh "$server" "$crash"
   fi
 done
 for link in $(choose {clusters:NNN,gateways:NN-NN-N,leaves:NN}:{killed,paused,partitioned} replicas:NNN:planned_stops); do
   IFS=: read -r script kinds scenario <<<"$link"
   run "$script $scenario" python3 "links/$script.py" "$server" "$server" "$scenario" --kinds "$kinds"
 done
-if can_run_fault_table; then
-  for row in $(choose 1 2 5 6 7 19 21); do
-    run "fault table, row $row" ../faults/faults.sh -server "$server" "$row"
-  done
-else
-  echo "fault table: left out, it needs root, Go and iproute2"
-fi
+for row in $(choose 1 2 5 6 7 19 21); do
+  run "fault table, row $row" ../faults/faults.sh -server "$server" "$row"
+done
 exit $status
