@@ -121,11 +121,13 @@ func (t turn) restore() error {
 const (
 	// uploadTimeout is a little less than the server waits for the next chunk.
 	uploadTimeout = 4 * time.Second
+	// After interestTimeout, a server names the subject for an upload though it has no route to it yet.
+	interestTimeout = 500 * time.Millisecond
 	// After deletionTimeout, a cluster confirms a deletion though slow replicas may still take publishes.
 	deletionTimeout = time.Second
 )
 
-var errStalled = errors.New("the tester stalled during the upload")
+var errStalled = errors.New("the machine stalled during the upload")
 
 func (t turn) mayFailRestore(err error, during period) bool {
 	return errors.Is(err, errStalled) || t.hadOutage(t.admin.account, during) || isCluster() && isIndefinite(err)
@@ -165,7 +167,8 @@ func (t turn) uploadAmidClients(b backup) error {
 		t.beginRemoval("request during a restore", everything)
 	}
 	switch {
-	case err != nil && begin.age() > uploadTimeout:
+	case err != nil && begin.age() > uploadTimeout,
+		isCluster() && errors.Is(err, nats.ErrNoResponders) && begin.age() > interestTimeout:
 		return errors.Join(err, errStalled)
 	case wasAccepted:
 		return fmt.Errorf("an application could change the half-restored stream, and the upload ended with: %v", err)

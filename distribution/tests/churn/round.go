@@ -165,20 +165,17 @@ func (r *round) createStreams() {
 // churn runs the operators amid light traffic, and then waits for the streams to come to rest.
 func (r *round) churn() {
 	pace := time.Duration(1+*serverCount) * 75 * time.Millisecond
-	var publishers, workers []task
+	var publishers []task
 	for _, s := range r.streams {
 		if s.isPublishedTo() {
 			publishers = append(publishers, every(pace, func() { s.publish(anyBurst) }))
-		}
-		for _, c := range s.consumers {
-			workers = append(workers, every(0, c.work))
 		}
 	}
 	if r.session != nil {
 		publishers = append(publishers, every(pace, r.session.step))
 	}
 	defer r.stragglers.Wait()
-	defer inBackground(r.ctx, workers...)()
+	defer r.startWorkers()()
 	stopPublishers := inBackground(r.ctx, publishers...)
 	sleep(r.ctx, pace)
 	var operators sync.WaitGroup
@@ -189,6 +186,16 @@ func (r *round) churn() {
 	stopPublishers()
 	r.note("the operators have ended")
 	r.verifyAtRest()
+}
+
+func (r *round) startWorkers() (stop func()) {
+	var workers []task
+	for _, s := range r.streams {
+		for _, c := range s.consumers {
+			workers = append(workers, every(0, c.work))
+		}
+	}
+	return inBackground(r.ctx, workers...)
 }
 
 func (r *round) verifyAtRest() {
@@ -221,6 +228,9 @@ func (r *round) verifyRestart() {
 	inParallel(r.servers, func(s *server) { r.require("start "+s.tag, s.start()) })
 	r.awaitHealth()
 	endOutage()
+	if isCluster() { // its last unconfirmed acks may not have reached a majority
+		defer r.startWorkers()()
+	}
 	inParallel(r.streams, func(s *stream) {
 		if s.isInMemory() {
 			return

@@ -135,7 +135,7 @@ func (s *server) log() (string, error) {
 var (
 	// The watchdog of the event loops prints stacks on a busy machine.
 	watchdogReport = regexp.MustCompile(`holds thread .*(\n\s+at .*)+`)
-	trouble        = regexp.MustCompile(`(?m)^.*(\n\s+at \S+\(|(?i:shard.* stopped)|still holds its classes|\[ERR\].* java\.lang\.).*$`)
+	trouble        = regexp.MustCompile(`(?m)^.*(\n\s+at \S+\(|still holds its classes|\[ERR\].* (java\.lang\.|JetStream|lost|corrupt)).*$`)
 )
 
 func (s *server) checkLog() error {
