@@ -168,9 +168,7 @@ public final class MatchResult {
       if (mayRepeat && links == null) {
         links = Collections.newSetFromMap(new IdentityHashMap<>(found.count()));
       }
-      if (entry.feedsStream()
-          && !entries.isEmpty()
-          && entries.stream().anyMatch(other -> entry.feedsSameStream(other, subject))) {
+      if (entry.feedsStream() && hasStreamOf(entries, entry, subject)) {
         continue;
       }
       if (entry.queueBytes() == null && (!mayRepeat || links.add(entry.outbound()))) {
@@ -178,6 +176,16 @@ public final class MatchResult {
       }
     }
     return entries;
+  }
+
+  private static boolean hasStreamOf(
+      List<SubscriptionEntry> entries, SubscriptionEntry entry, byte[] subject) {
+    for (int i = 0; i < entries.size(); i++) {
+      if (entry.feedsSameStream(entries.get(i), subject)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static Target[] plainTargets(byte[] subject, List<SubscriptionEntry> entries) {
