@@ -238,9 +238,15 @@ final class LocalStreams implements AccountStreams {
     return place.ask(() -> body.apply(place));
   }
 
-  /** Does something with a stream, also an offline one, on the thread of its shard. */
+  /**
+   * Does something with a stream, also an offline one, on the thread of its shard. A replica does
+   * not wait for its publishes in flight: their quorum may have been deleted already.
+   */
   <T> CompletionStage<T> onShard(String name, BiFunction<Shard, Stream, CompletionStage<T>> body) {
-    return evenOffline(name, place -> body.apply(place.shard(), place.stream()));
+    StreamPlace known = place(name);
+    return known != null && known.stream().replica() != null
+        ? known.peek(() -> body.apply(known.shard(), known.stream()))
+        : evenOffline(name, place -> body.apply(place.shard(), place.stream()));
   }
 
   @Override

@@ -145,7 +145,7 @@ class ChangesInFlightTest {
     found(3, SimulatedCluster.stream());
     hang(true);
     assertEquals(List.of(), ask("s.a", ""));
-    server.onShard(any -> server.shard().delete(server.stream().orElseThrow()));
+    server.ask(server.streams.delete("S"));
     assertEquals(List.of("error 10059"), release());
   }
 
