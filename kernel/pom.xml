@@ -51,7 +51,7 @@
     <plugins>
       <!--
         Sets natrium.commit, unless the command line has. It is empty without git or its history.
-        GIT_DIR keeps git from taking the commit of another repository around the source tree.
+        Another repository around the source tree does not count.
       -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -65,9 +65,9 @@
             </goals>
             <configuration>
               <exportAntProperties>true</exportAntProperties>
-              <target>
-                <exec executable="git" outputproperty="natrium.commit" errorproperty="git.error" failifexecutionfails="false">
-                  <env key="GIT_DIR" file="${project.basedir}/../.git"/>
+              <target xmlns:if="ant:if">
+                <available file="${project.basedir}/../.git" property="git.present"/>
+                <exec if:set="git.present" executable="git" outputproperty="natrium.commit" logError="true" failifexecutionfails="false">
                   <arg line="rev-parse --verify --short=8 HEAD"/>
                 </exec>
                 <property name="natrium.commit" value=""/>
