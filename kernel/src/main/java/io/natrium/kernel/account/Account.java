@@ -20,6 +20,7 @@ public final class Account {
 
   private final String name;
   private final SubscriptionIndex index = new SubscriptionIndex();
+  private final DrainedSubjects drained = new DrainedSubjects();
   private final AtomicInteger connections = new AtomicInteger();
   private final AtomicInteger leafNodes = new AtomicInteger();
   private final Map<String, Connected> elsewhere;
@@ -56,6 +57,10 @@ public final class Account {
 
   public SubscriptionIndex index() {
     return index;
+  }
+
+  public DrainedSubjects drained() {
+    return drained;
   }
 
   /** The number of connected clients. */

@@ -1,5 +1,7 @@
 package io.natrium.kernel.link;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.LeafOrigin;
 import io.natrium.kernel.interest.LinkReceiver;
@@ -42,6 +44,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
   private static final int SHORTEST_ROW = 1 << 10;
 
   private static final byte[] NO_PREFIX = {};
+  private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\n\r\n".getBytes(US_ASCII);
 
   private final LinkSession link;
   private final String name;
@@ -208,7 +211,24 @@ final class LinkedAccount implements LinkAccount, Publisher {
         isReturnedReply(message)
             ? prefixed().deliverReply(publication)
             : route(publication, queues, receivers, mapped);
+    if (!delivered
+        && receivers == null
+        && message.replyLength() > 0
+        && account.drained().matches(message)) {
+      tellNoResponders(message);
+    }
     return delivered ? PublishResult.DELIVERED : PublishResult.NO_INTEREST;
+  }
+
+  private void tellNoResponders(Message request) {
+    if (StreamDelivery.is(request) || !Subjects.isValidLiteral(request.reply())) {
+      return; // a consumer would take any answer for an acknowledgement
+    }
+    Publication status = new Publication();
+    status.encode(Message.of(request.reply(), null, NO_RESPONDERS, new byte[0]));
+    FanOut fanOut = link.context().fanOut();
+    fanOut.endRun();
+    fanOut.deliverIn(account, Publisher.SERVER, status);
   }
 
   private boolean isReturnedReply(Message message) {

@@ -173,6 +173,9 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
 
   @Override
   public void drain(Subscription subscription) {
+    if (subscription instanceof SubscriptionEntry entry && subscriptions.contains(entry)) {
+      account.drained().add(entry.subjectBytes());
+    }
     remove(subscription, SubscriptionEntry::disown);
   }
 

@@ -60,8 +60,9 @@ public interface InternalClient extends AutoCloseable {
 
   /**
    * Ends a subscription, but still passes the messages that have matched it already; they may
-   * arrive after the call has returned. So each request either reaches the sink or gets "no
-   * responders".
+   * arrive after the call has returned. For two seconds, a request that another server has sent for
+   * it and that nobody here takes is answered too. So each request either reaches the sink or gets
+   * "no responders".
    */
   default void drain(Subscription subscription) {
     unsubscribe(subscription);

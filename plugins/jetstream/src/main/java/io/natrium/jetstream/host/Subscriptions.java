@@ -129,8 +129,22 @@ final class Subscriptions implements StreamTable.Listener {
                         subject, sink == interest.publishes() ? null : READERS, sink)));
     for (String subject : List.copyOf(present.keySet())) {
       if (!wanted.containsKey(subject)) {
-        client.drain(present.remove(subject));
+        end(client, stream, present.remove(subject));
       }
+    }
+  }
+
+  /**
+   * A publish that comes after a change of leader gets no answer: the next leader may have it too.
+   */
+  private static void end(InternalClient client, Stream stream, Subscription subscription) {
+    boolean keepsLeading =
+        stream.lifecycle().isOpen()
+            && (stream.replica() == null || stream.replica().takesPublishes());
+    if (keepsLeading || stream.lifecycle().isEnding() || READERS.equals(subscription.queue())) {
+      client.drain(subscription);
+    } else {
+      client.unsubscribe(subscription);
     }
   }
 
