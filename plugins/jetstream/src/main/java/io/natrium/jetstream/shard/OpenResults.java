@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The results that a shard or the API still owes. They fail when it ends. Thread: any. */
+@SuppressWarnings("UndefinedEquals") // A CompletableFuture equals only itself, as the set needs.
 public final class OpenResults {
 
   private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
