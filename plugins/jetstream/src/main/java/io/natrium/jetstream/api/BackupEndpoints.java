@@ -166,8 +166,7 @@ final class BackupEndpoints {
   private CompletionStage<Consumer<JsonOut>> restore(ApiCall call) {
     StreamConfig wanted = wanted(call);
     RestoredStreams.requireFreeName(call);
-    StreamConfig config =
-        rules.apply(call).restore(wanted.toBuilder().sealed(false).build(), false);
+    StreamConfig config = rules.apply(call).restore(wanted.withoutSeal(), false);
     ConsumerRules consumers =
         new ConsumerRules(call.options().limits(), call.served().limits(), config);
     StreamRestore restore =
@@ -179,7 +178,7 @@ final class BackupEndpoints {
             bounds(call, config));
     String subject = "$JS.SNAPSHOT.RESTORE." + call.stream() + '.' + id();
     RestoreSession session = new RestoreSession(call.account().client(), subject, room, restore);
-    StreamConfig restored = config.toBuilder().sealed(wanted.sealed()).build();
+    StreamConfig restored = wanted.sealed() ? config.withSeal() : config;
     Instant start = Instant.now();
     tell(call, "restore_create", out -> {});
     CompletableFuture<StreamInfo> created = restores.create(call, config);

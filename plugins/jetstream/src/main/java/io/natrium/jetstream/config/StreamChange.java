@@ -48,7 +48,7 @@ final class StreamChange {
   }
 
   /** Nothing comes into a sealed stream, and nothing goes. */
-  private static StreamConfig seal(StreamConfig config) {
+  static StreamConfig seal(StreamConfig config) {
     return config.toBuilder()
         .maxAge(Duration.ZERO)
         .discard(Discard.NEW)

@@ -120,6 +120,17 @@ public record StreamConfig(
     return retention == Retention.INTEREST && !isRestoring();
   }
 
+  /** The same stream, sealed. */
+  public StreamConfig withSeal() {
+    return StreamChange.seal(toBuilder().sealed(true).build());
+  }
+
+  /** The same stream without its seal, whose {@code discard: new} counters and schedules forbid. */
+  public StreamConfig withoutSeal() {
+    boolean needsDiscardOld = sealed && (allowMsgCounter || allowMsgSchedules);
+    return toBuilder().sealed(false).discard(needsDiscardOld ? Discard.OLD : discard).build();
+  }
+
   /** Rejects a purge that the configuration forbids. */
   public void requirePurgeable() {
     ErrorCode.STREAM_SEALED.when(sealed);

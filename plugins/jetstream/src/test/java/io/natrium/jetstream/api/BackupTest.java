@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Streams come back from their backups as they were. */
 class BackupTest {
@@ -200,5 +204,22 @@ class BackupTest {
     ask(API + "DELETE.S", "");
     assertTrue(ask(beginRestore("S", "{}"), "").has("error"));
     assertEquals(1, send(backup, beginRestore("S", "{}")).object("state").number("messages"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"allow_msg_counter, Nats-Incr: 1", "allow_msg_schedules, Mine: 1"})
+  void shouldRestoreASealedStreamWhoseFeatureForbidsDiscardNew(String feature, String header)
+      throws Exception {
+    String config = "{\"name\":\"S\",\"" + feature + "\":true";
+    ask(API + "CREATE.S", config + "}");
+    ask(Message.of("S", null, ("NATS/1.0\r\n" + header + "\r\n\r\n").getBytes(UTF_8), new byte[0]));
+    Map<String, Object> sealed =
+        ask(API + "UPDATE.S", config + ",\"sealed\":true}").object("config").members();
+    List<byte[]> backup = backup("S");
+    ask(API + "DELETE.S", "");
+
+    JsonObject restored = send(backup, beginRestore("S", new JsonOut().tree(sealed).text()));
+    assertEquals(sealed, restored.object("config").members());
+    assertEquals(1, restored.object("state").number("messages"));
   }
 }
