@@ -6,19 +6,20 @@ import (
 	"io/fs"
 	"log"
 	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 
 	"github.com/nats-io/nats.go"
+	"natrium.io/rig"
 )
 
 // A deployment is a directory with a copy of the installation, and the servers that run from it.
 type deployment struct {
 	directory   string
 	diary       *os.File
+	ports       *rig.Ports
 	servers     []*server
 	idleClients []*nats.Conn
 }
@@ -44,15 +45,16 @@ func newDeployment(executable string) (*deployment, error) {
 	if d.diary, err = os.Create(d.path("diary")); err != nil {
 		return nil, err
 	}
-	const addressesPerServer = 4
-	addresses, err := freeAddresses(addressesPerServer * *serverCount)
-	if err != nil {
+	if d.ports, err = rig.ReservePorts(); err != nil {
 		return nil, err
 	}
 	for i := range *serverCount {
-		tag, own := fmt.Sprint("s", i), addresses[addressesPerServer*i:]
-		d.servers = append(d.servers,
-			&server{deployment: d, tag: tag, name: tag, client: own[0], monitor: own[1], route: own[2], mqtt: own[3]})
+		tag := fmt.Sprint("s", i)
+		s := &server{deployment: d, tag: tag, name: tag}
+		if err := d.ports.Assign(&s.client, &s.monitor, &s.route, &s.mqtt); err != nil {
+			return nil, err
+		}
+		d.servers = append(d.servers, s)
 	}
 	return d, errors.Join(os.Mkdir(d.path("archive"), 0o755), d.install(home))
 }
@@ -69,21 +71,6 @@ func (d *deployment) install(home string) error {
 		return errors.Join(fmt.Errorf("%s lacks the optional plugin store-s3", home), err)
 	}
 	return os.Rename(jars[0], d.path("natrium/plugins/"+filepath.Base(jars[0])))
-}
-
-// freeAddresses stays below the ephemeral ports, which an outgoing connection could take while a server restarts.
-func freeAddresses(count int) (addresses []string, err error) {
-	for range 1000 {
-		var listener net.Listener
-		if listener, err = net.Listen("tcp", fmt.Sprint("127.0.0.1:", 20000+rand.IntN(10000))); err != nil {
-			continue
-		}
-		defer listener.Close()
-		if addresses = append(addresses, listener.Addr().String()); len(addresses) == count {
-			return addresses, nil
-		}
-	}
-	return nil, fmt.Errorf("no free port: %w", err)
 }
 
 func (d *deployment) anyServer() *server { return d.servers[rand.IntN(len(d.servers))] }
@@ -131,7 +118,7 @@ func (d *deployment) close(keepEvidence bool) {
 		unwanted = d.path("natrium")
 		fmt.Println("the logs, the stores and the diary are in", d.directory)
 	}
-	if err = errors.Join(err, d.diary.Close(), os.RemoveAll(unwanted)); err != nil {
+	if err = errors.Join(err, d.diary.Close(), d.ports.Close(), os.RemoveAll(unwanted)); err != nil {
 		log.Print("cleaning up: ", err)
 	}
 }

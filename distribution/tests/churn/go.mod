@@ -16,4 +16,7 @@ require (
 	golang.org/x/net v0.58.0 // indirect
 	golang.org/x/sync v0.19.0 // indirect
 	golang.org/x/sys v0.48.0 // indirect
+	natrium.io/rig v0.0.0
 )
+
+replace natrium.io/rig => ../rig

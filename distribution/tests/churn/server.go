@@ -3,14 +3,14 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"os/exec"
 	"regexp"
 	"strings"
 	"syscall"
 	"time"
+
+	"natrium.io/rig"
 )
 
 // A server is one process. A replacement has another name and store, but the same tag, addresses and log.
@@ -19,8 +19,7 @@ type server struct {
 	tag, name                    string
 	client, monitor, route, mqtt string
 
-	process           *os.Process
-	exited            chan struct{}
+	process           *rig.Process
 	firstPluginReload instant
 }
 
@@ -41,8 +40,8 @@ func (s *server) config() []byte {
 	text := fmt.Appendf(nil, serverConfig, s.name, s.tag, s.client, s.monitor,
 		d.path(s.name+".store"), *fileShards, s.mqtt, *serverCount, d.path("archive"))
 	if isCluster() {
-		text = fmt.Appendf(text, "cluster { name: churn, listen: %s, routes: [nats://%s, nats://%s, nats://%s] }\n",
-			s.route, d.servers[0].route, d.servers[1].route, d.servers[2].route)
+		routes := []string{d.servers[0].route, d.servers[1].route, d.servers[2].route}
+		text = append(text, rig.ClusterBlock("churn", s.route, routes)...)
 	}
 	return text
 }
@@ -52,56 +51,24 @@ func (s *server) start() error {
 	if err := os.WriteFile(d.path(s.tag+".conf"), s.config(), 0o644); err != nil {
 		return err
 	}
-	output, err := os.OpenFile(d.path(s.tag+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
-	if err != nil {
-		return err
-	}
-	defer output.Close()
 	before, err := s.log()
-	if err != nil {
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
 	command := exec.Command(d.path("natrium/bin/nats-server"), "-c", d.path(s.tag+".conf"))
 	command.Env = append(os.Environ(), "NATRIUM_CACHE=off", "TMPDIR="+d.directory,
 		"NATRIUM_JAVA_OPTS="+javaOptions+os.Getenv("NATRIUM_JAVA_OPTS"))
-	command.Stdout, command.Stderr = output, output
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	if err := command.Start(); err != nil {
+	if s.process, err = rig.Start(command, d.path(s.tag+".log")); err != nil {
 		return err
 	}
-	exited := make(chan struct{})
-	s.process, s.exited, s.firstPluginReload = command.Process, exited, never
-	go func() {
-		defer close(exited)
-		err := command.Wait()
-		fmt.Fprintln(d.diary, now(), s.tag, "has exited:", err)
-	}()
+	s.firstPluginReload = never
 	return s.awaitLog(len(before), "Server is ready", max(*patience, startTimeout))
 }
 
-func (s *server) isRunning() bool {
-	select {
-	case <-s.exited:
-		return false
-	default:
-		return s.process != nil
-	}
-}
-
-func (s *server) stop() error { return s.endWith(syscall.SIGTERM) }
-func (s *server) kill() error { return s.endWith(syscall.SIGKILL) }
-
-func (s *server) endWith(signal syscall.Signal) error {
-	if err := s.process.Signal(signal); err != nil {
-		return err
-	}
-	select {
-	case <-s.exited:
-		return nil
-	case <-time.After(*patience):
-		return fmt.Errorf("%s still runs after signal %d", s.tag, signal)
-	}
-}
+func (s *server) isRunning() bool { return s.process.IsRunning() }
+func (s *server) stop() error     { return s.process.Stop(syscall.SIGTERM, *patience) }
+func (s *server) kill() error     { return s.process.Stop(syscall.SIGKILL, *patience) }
 
 // signalAndAwait sends a signal, and waits until the log has the text once more.
 func (s *server) signalAndAwait(signal syscall.Signal, text string) error {
@@ -147,14 +114,5 @@ func (s *server) checkLog() error {
 }
 
 func (s *server) checkHealth() error {
-	answer, err := (&http.Client{Timeout: *patience}).Get("http://" + s.monitor + "/healthz?archives=true")
-	if err != nil {
-		return err
-	}
-	defer answer.Body.Close()
-	body, err := io.ReadAll(answer.Body)
-	if answer.StatusCode != http.StatusOK {
-		return errors.New(strings.Join(strings.Fields(string(body)), " "))
-	}
-	return err
+	return rig.Health(s.monitor, "archives=true", *patience)
 }

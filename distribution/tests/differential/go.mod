@@ -10,4 +10,7 @@ require (
 	github.com/nats-io/nuid v1.0.1 // indirect
 	golang.org/x/crypto v0.57.0 // indirect
 	golang.org/x/sys v0.48.0 // indirect
+	natrium.io/rig v0.0.0
 )
+
+replace natrium.io/rig => ../rig

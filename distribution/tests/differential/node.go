@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,20 +10,20 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"natrium.io/rig"
 )
 
 // A node is a server process with its directory.
 type node struct {
 	name, executable, dir        string
-	port, routePort, monitorPort int
+	client, route, monitor       string
 	jetStreamConfig, otherConfig string
-	process                      *os.Process // nil while it is stopped
-	ended                        chan error
+	process                      *rig.Process // nil while it is stopped
 }
 
 func (r *run) newNode(name, executable string) *node {
 	n := &node{name: name, executable: executable, dir: filepath.Join(r.dir, name)}
-	n.port, n.routePort, n.monitorPort = r.ports.take(), r.ports.take(), r.ports.take()
+	must(r.ports.Assign(&n.client, &n.route, &n.monitor))
 	must(os.MkdirAll(n.store(), 0o755))
 	must(os.WriteFile(n.logFile(), nil, 0o644))
 	if *mount {
@@ -50,25 +49,15 @@ store_dir: %q
 // start takes further options for the jetstream block.
 func (n *node) start(options string) {
 	file := filepath.Join(n.dir, "server.conf")
-	config := fmt.Sprintf(configTemplate, n.name, address(n.port), address(n.monitorPort), n.store(), n.jetStreamConfig, options, n.otherConfig)
+	config := fmt.Sprintf(configTemplate, n.name, n.client, n.monitor, n.store(), n.jetStreamConfig, options, n.otherConfig)
 	must(os.WriteFile(file, []byte(config), 0o644))
-	log := checked(os.OpenFile(n.logFile(), os.O_APPEND|os.O_WRONLY, 0))
-	defer log.Close()
-	server, ended := command(n.executable, "-c", file), make(chan error, 1)
-	server.Stdout, server.Stderr = log, log
-	must(server.Start())
-	go func() { ended <- server.Wait() }()
-	n.process, n.ended = server.Process, ended
+	n.process = checked(rig.Start(command(n.executable, "-c", file), n.logFile()))
 }
 
 func (n *node) awaitHealth() {
-	client := http.Client{Timeout: 5 * time.Second}
-	for end := time.Now().Add(3 * timeout); len(n.ended) == 0 && time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
-		if answer, err := client.Get("http://" + address(n.monitorPort) + "/healthz"); err == nil {
-			answer.Body.Close()
-			if answer.StatusCode == http.StatusOK {
-				return
-			}
+	for end := time.Now().Add(3 * timeout); n.process.IsRunning() && time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+		if rig.Health(n.monitor, "", 5*time.Second) == nil {
+			return
 		}
 	}
 	panic(n.name + " does not become healthy")
@@ -80,19 +69,14 @@ func (n *node) stop(how syscall.Signal) error {
 		return nil
 	}
 	n.process = nil
-	if err := process.Signal(how); err != nil {
-		return fmt.Errorf("%s: %w", n.name, err)
+	if err := process.Stop(how, timeout); err != nil {
+		return errors.Join(fmt.Errorf("%s: %w", n.name, err), process.Stop(syscall.SIGKILL, timeout))
 	}
-	select {
-	case <-n.ended:
-		return nil
-	case <-time.After(timeout):
-		return errors.Join(fmt.Errorf("%s does not stop", n.name), process.Kill(), <-n.ended)
-	}
+	return nil
 }
 
 func (n *node) connect() *nats.Conn {
-	return checked(nats.Connect(address(n.port), nats.NoReconnect(), nats.Timeout(timeout), nats.SyncQueueLen(max(*burst, 1<<14))))
+	return checked(nats.Connect(n.client, nats.NoReconnect(), nats.Timeout(timeout), nats.SyncQueueLen(max(*burst, 1<<14))))
 }
 
 // command prepares a server or its tool. Neither lives long enough to repay the optimizing compiler or a class cache.

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"natrium.io/rig"
 )
 
 // A run is one seed, with servers of its own.
@@ -24,7 +26,7 @@ type run struct {
 	reference, candidate *side
 	referenceNode        *node
 	nodes                []*node // of the candidate
-	ports                *portBlock
+	ports                *rig.Ports
 	leadersSettled       time.Time // an election after this is not the test's doing
 
 	streams []*stream
@@ -42,7 +44,7 @@ func newRun(seed int64) *run {
 		seed:   seed,
 		dir:    dir,
 		trace:  checked(os.Create(filepath.Join(dir, "trace"))),
-		ports:  reservePorts(),
+		ports:  checked(rig.ReservePorts()),
 		counts: map[string]int{},
 		chunks: map[string]bool{},
 	}

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"syscall"
+
+	"natrium.io/rig"
 )
 
 const (
@@ -27,12 +29,12 @@ func (r *run) startServers() {
 	var routes []string
 	for i := range *servers {
 		r.nodes = append(r.nodes, r.newNode(fmt.Sprint("n", i), *candidatePath))
-		routes = append(routes, "nats://"+address(r.nodes[i].routePort))
+		routes = append(routes, r.nodes[i].route)
 	}
 	for _, n := range r.nodes {
 		n.jetStreamConfig = options
 		if *servers > 1 {
-			n.otherConfig = fmt.Sprintf("cluster { name: test, listen: %q, routes: %s }\n", address(n.routePort), encode(routes))
+			n.otherConfig = rig.ClusterBlock("test", n.route, routes)
 		}
 		if *archive {
 			must(os.MkdirAll(r.archiveDir(), 0o755))
@@ -68,7 +70,7 @@ func (r *run) stopServers() {
 	if !*keep {
 		must(os.RemoveAll(r.archiveDir()))
 	}
-	must(r.ports.lock.Close())
+	must(r.ports.Close())
 }
 
 // checkStore has a stopped server verify its files.

@@ -2,17 +2,16 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"natrium.io/rig"
 )
 
 // The ports are fixed, because the network namespace has no other users.
@@ -23,8 +22,7 @@ listen: 127.0.0.1:%d
 http: 127.0.0.1:%d
 jetstream { store_dir: %q, max_file: 10GB }
 accounts { $SYS { users: [{ user: admin, password: admin }] } }
-# The advertised address leads nowhere, so all routes pass the relays.
-cluster { name: faults, listen: 127.0.0.1:%d, advertise: 127.0.0.1:1, routes: [%s] }
+%s
 `
 
 type server struct {
@@ -33,8 +31,7 @@ type server struct {
 	folder  string
 	program string
 	env     []string
-	process *exec.Cmd
-	ended   chan struct{}
+	process *rig.Process
 }
 
 type cluster struct {
@@ -52,11 +49,12 @@ func newCluster(folder string, r row) *cluster {
 		var routes []string
 		for to := range size {
 			if to != i {
-				routes = append(routes, "nats://"+relayAddress(i, to))
+				routes = append(routes, relayAddress(i, to))
 			}
 		}
-		s.write("conf", fmt.Sprintf(configuration,
-			s.name, clientPort+i, httpPort+i, s.store(), routePort+i, strings.Join(routes, ", ")))
+		// The advertised address leads nowhere, so all routes pass the relays.
+		block := rig.ClusterBlock("faults", fmt.Sprint("127.0.0.1:", routePort+i), routes, "advertise: 127.0.0.1:1")
+		s.write("conf", fmt.Sprintf(configuration, s.name, clientPort+i, httpPort+i, s.store(), block))
 		if r.setup != nil {
 			r.setup.prepare(s)
 		}
@@ -144,7 +142,7 @@ func each[T any](all []T, action func(T)) {
 func (s *server) address() string         { return fmt.Sprint("127.0.0.1:", clientPort+s.number) }
 func (s *server) path(name string) string { return filepath.Join(s.folder, name) }
 func (s *server) store() string           { return s.path("store") }
-func (s *server) pid() string             { return fmt.Sprint(s.process.Process.Pid) }
+func (s *server) pid() string             { return fmt.Sprint(s.process.Pid) }
 
 func (s *server) write(name, text string) {
 	check(os.WriteFile(s.path(name), []byte(text), 0o644))
@@ -155,27 +153,20 @@ func (s *server) start() {
 	if s.process != nil {
 		return
 	}
-	output := must(os.OpenFile(s.path("log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644))
-	defer output.Close()
-	process, ended := exec.Command(s.program, "-c", s.path("conf")), make(chan struct{})
-	process.Env = append(os.Environ(), s.env...)
-	process.Stdout, process.Stderr = output, output
-	check(process.Start())
-	go func() {
-		_ = process.Wait() // most runs end by a signal
-		close(ended)
-	}()
-	s.process, s.ended = process, ended
+	command := exec.Command(s.program, "-c", s.path("conf"))
+	command.Env = append(os.Environ(), s.env...)
+	s.process = must(rig.Start(command, s.path("log")))
 }
 
 func (s *server) signal(signal syscall.Signal) {
-	_ = s.process.Process.Signal(signal) // it may have ended
+	_ = s.process.Signal(signal) // it may have ended
 }
 
 func (s *server) end(signal syscall.Signal) {
 	if s.process != nil {
-		s.signal(signal)
-		<-s.ended
+		if err := s.process.Stop(signal, 5*time.Minute); !errors.Is(err, os.ErrProcessDone) {
+			check(err)
+		}
 		s.process = nil
 	}
 }
@@ -185,14 +176,5 @@ func (s *server) pause()  { s.signal(syscall.SIGSTOP) }
 func (s *server) resume() { s.signal(syscall.SIGCONT) }
 
 func (s *server) health() error {
-	client := http.Client{Timeout: 5 * time.Second}
-	answer, err := client.Get(fmt.Sprintf("http://127.0.0.1:%d/healthz", httpPort+s.number))
-	if err != nil {
-		return err
-	}
-	defer answer.Body.Close()
-	if body, _ := io.ReadAll(answer.Body); answer.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s", body)
-	}
-	return nil
+	return rig.Health(fmt.Sprint("127.0.0.1:", httpPort+s.number), "", 5*time.Second)
 }

@@ -1,0 +1,3 @@
+module natrium.io/rig
+
+go 1.26.0

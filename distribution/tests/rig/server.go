@@ -1,0 +1,87 @@
+// Package rig launches the servers and clusters of the testers that are written in Go.
+package rig
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// A Process is one run of a server.
+type Process struct {
+	*os.Process
+	exited chan struct{}
+}
+
+// Start runs a server. Its output, and in the end its exit status, are appended to the log.
+func Start(command *exec.Cmd, logFile string) (*Process, error) {
+	log, err := os.OpenFile(logFile, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err != nil {
+		return nil, err
+	}
+	command.Stdout, command.Stderr = log, log
+	if err := command.Start(); err != nil {
+		return nil, errors.Join(err, log.Close())
+	}
+	p := &Process{command.Process, make(chan struct{})}
+	go func() {
+		defer close(p.exited)
+		defer log.Close()
+		if err := command.Wait(); err != nil {
+			fmt.Fprintln(log, "the server has exited:", err)
+		}
+	}()
+	return p, nil
+}
+
+// IsRunning is false for nil too.
+func (p *Process) IsRunning() bool {
+	if p == nil {
+		return false
+	}
+	select {
+	case <-p.exited:
+		return false
+	default:
+		return true
+	}
+}
+
+// Stop sends a signal and waits for the end. It returns os.ErrProcessDone if the server has ended by itself.
+func (p *Process) Stop(signal syscall.Signal, limit time.Duration) error {
+	if err := p.Signal(signal); err != nil {
+		return err
+	}
+	select {
+	case <-p.exited:
+		return nil
+	case <-time.After(limit):
+		return fmt.Errorf("process %d still runs %v after signal %d", p.Pid, limit, signal)
+	}
+}
+
+// Health asks /healthz at a monitoring address, and returns its answer as an error unless it is ok.
+func Health(address, query string, timeout time.Duration) error {
+	answer, err := (&http.Client{Timeout: timeout}).Get("http://" + address + "/healthz?" + query)
+	if err != nil {
+		return err
+	}
+	defer answer.Body.Close()
+	body, err := io.ReadAll(answer.Body)
+	if answer.StatusCode != http.StatusOK {
+		return errors.New(strings.Join(strings.Fields(string(body)), " "))
+	}
+	return err
+}
+
+// ClusterBlock is the configuration of a member of a cluster, with routes to the given addresses.
+func ClusterBlock(name, listen string, routes []string, options ...string) string {
+	return fmt.Sprintf("cluster {\nname: %s\nlisten: %s\nroutes: [nats://%s]\n%s\n}\n",
+		name, listen, strings.Join(routes, ", nats://"), strings.Join(options, "\n"))
+}
