@@ -135,6 +135,14 @@ class Trial:
         add_bulk(self.first, "COLD", len(self.servers), {"natrium.archive": "cold", "natrium.local_bytes": "100KB"})
         until("uploads", lambda: sum(chunk.stat().st_size for chunk in set(self.archive.rglob("chunk-*")) - before) > 2_500_000)
         until("a manifest", lambda: any(self.archive.rglob("manifest-*")))
+        until("the last upload", self.archive_is_idle)
+
+    def archive_is_idle(self) -> bool:
+        """Uploads, merges and rewrites change the figures in the stream's state, which are compared later."""
+        shop = Client(self.first)
+        before = shop.state("COLD")["archive"]
+        time.sleep(1)  # five upload delays, since no figure shows that a merge is due
+        return bool(before["lag_bytes"] == 0 and shop.state("COLD")["archive"] == before)
 
     def prepare(self) -> None:
         self.start(self.options.old)
@@ -143,7 +151,10 @@ class Trial:
             self.seal()
         if self.scenario.tier is Tier.ARCHIVE:
             self.upload()
+            objects = list(self.archive.rglob("chunk-*"))
             thin_out(self.first, "COLD")
+            until("the object with the erased message to go", lambda: not all(one.exists() for one in objects))
+            until("the last rewrite", self.archive_is_idle)
         self.facts = read(self.first)
         written = {"shop/ORDERS/sequences": list(self.ids.values()), "shop/ORDERS/consumer/worker/num_ack_pending": len(self.pending),
                    "command line": "works", "keys": ["key0", "key3"], "key/key3": "value 19",
