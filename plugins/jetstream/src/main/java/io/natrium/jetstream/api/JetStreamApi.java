@@ -184,8 +184,9 @@ public final class JetStreamApi {
   }
 
   /** Tells those who still wait that JetStream is unavailable; completes when they are told. */
-  public CompletionStage<Void> dismiss() { // Behind the answers that are being written.
+  public CompletionStage<Void> dismiss() {
     try {
+      // Behind the answers that are being written.
       executor.execute(() -> replies.fail(ErrorCode.CLUSTER_NOT_AVAILABLE.exception()));
     } catch (RejectedExecutionException stopped) {
       LOG.debug("JetStream API has stopped before its store", stopped);
