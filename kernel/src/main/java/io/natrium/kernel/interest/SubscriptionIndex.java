@@ -4,10 +4,12 @@ import static io.natrium.spi.subject.Subjects.hasTokensOnly;
 import static io.natrium.spi.subject.Subjects.isToken;
 import static io.natrium.spi.subject.Subjects.tokenEnd;
 
+import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -261,6 +263,23 @@ public final class SubscriptionIndex {
       node.drop(subject, start, end);
     }
     return removed;
+  }
+
+  /** Whether another server has interest in a message, other than for the given queue groups. */
+  public boolean isWantedElsewhere(Message message, List<byte[]> except) {
+    byte[] buffer = message.buffer();
+    int offset = message.subjectOffset();
+    int length = message.subjectLength();
+    MatchCollector found = new MatchCollector();
+    match(buffer, offset, length, SubjectHash.of(buffer, offset, length), found);
+    for (int i = 0; i < found.count(); i++) {
+      byte[] queue = found.get(i).queueBytes();
+      if (found.get(i).link() != null
+          && except.stream().noneMatch(it -> Arrays.equals(it, queue))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

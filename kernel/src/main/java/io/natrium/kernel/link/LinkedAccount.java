@@ -211,10 +211,12 @@ final class LinkedAccount implements LinkAccount, Publisher {
         isReturnedReply(message)
             ? prefixed().deliverReply(publication)
             : route(publication, queues, receivers, mapped);
+    // The sender may have given it to a stream that has taken over the subject, too.
     if (!delivered
         && receivers == null
         && message.replyLength() > 0
-        && account.drained().matches(message)) {
+        && account.drained().matches(message)
+        && !account.index().isWantedElsewhere(message, queues == null ? List.of() : queues)) {
       tellNoResponders(message);
     }
     return delivered ? PublishResult.DELIVERED : PublishResult.NO_INTEREST;

@@ -61,8 +61,8 @@ public interface InternalClient extends AutoCloseable {
   /**
    * Ends a subscription, but still passes the messages that have matched it already; they may
    * arrive after the call has returned. For two seconds, a request that another server has sent for
-   * it and that nobody here takes is answered too. So each request either reaches the sink or gets
-   * "no responders".
+   * it and that nobody here takes gets "no responders", unless another server has a subscription
+   * for it.
    */
   default void drain(Subscription subscription) {
     unsubscribe(subscription);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.cluster.ClusterPlugin;
+import io.natrium.spi.session.InternalClient;
 import io.natrium.testkit.EmbeddedServer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -110,6 +112,23 @@ class RouteTranscriptTest {
       client.untilPong();
       assertEquals(recorded(), converse(route, client));
       client.socket().close();
+      route.socket().close();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RS+ $G other, true", "RS+ $G orders.*, false", "RS+ $G orders.* q 1, false"})
+  void shouldRefuseARequestForADrainedSubjectUnlessAnotherServerMayHaveIt(
+      String interest, boolean isRefused) throws IOException {
+    try (EmbeddedServer server = start("")) {
+      Peer route = connect(server, "cluster");
+      route.send(CONNECT + INFO + "RS+ $G inbox\r\n" + interest + "\r\n");
+      route.untilPong();
+      InternalClient stream = server.server().client("$G");
+      stream.drain(stream.subscribe("orders.>", null, message -> {}));
+      route.send("RMSG $G orders.new inbox 0\r\n\r\n");
+      assertEquals(
+          isRefused, route.untilPong().stream().anyMatch(line -> line.contains("NATS/1.0 503")));
       route.socket().close();
     }
   }
