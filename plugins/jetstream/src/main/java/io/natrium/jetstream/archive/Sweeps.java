@@ -27,6 +27,8 @@ import java.util.function.Function;
  *   <li>commits a mark. That proves that this server has led since before the listing, so a listed
  *       chunk is committed by now, is one of its own uploads, or will never count;
  *   <li>waits until the log is on stable storage, and writes the manifest;
+ *   <li>waits for a checkpoint if chunks are to go, because a recovery from the former one fetches
+ *       their footers if the local ones are damaged;
  *   <li>deletes the former manifests, and then the chunks that the new one does not have.
  * </ol>
  *
@@ -220,6 +222,13 @@ final class Sweeps {
       Set<String> dropped = Set.copyOf(shelf.dropped);
       chunks.addAll(dropped);
       archiver.uploads().names().forEach(chunks::remove);
+      manifest.chunks().forEach(chunk -> chunks.remove(chunk.object().name()));
+      CompletableFuture<Void> checkpointed = new CompletableFuture<>();
+      if (chunks.isEmpty()) {
+        checkpointed.complete(null);
+      } else {
+        archiver.shard.log().whenCheckpointed(archiver.guarded(() -> checkpointed.complete(null)));
+      }
       CompletableFuture<Void> durable = new CompletableFuture<>();
       archiver.shard.log().whenDurable(archiver.guarded(() -> durable.complete(null)));
       // The other replicas may not have synced yet.
@@ -228,7 +237,8 @@ final class Sweeps {
           durable
               .thenCompose(synced -> isWanted ? write(manifest) : durable)
               .thenCompose(written -> after(pause))
-              .thenCompose(waited -> delete(manifest)),
+              .thenCompose(waited -> checkpointed)
+              .thenCompose(unused -> delete()),
           done -> {
             shelf.dropped.removeAll(dropped);
             shelf.written = config.equals(archiver.stream.config()) ? changes : -1;
@@ -252,8 +262,8 @@ final class Sweeps {
     }
 
     /** Thread: any. A chunk that was of no use at the mark never is again. */
-    private CompletableFuture<Void> delete(Manifest manifest) {
-      manifest.chunks().forEach(chunk -> chunks.remove(chunk.object().name()));
+    private CompletableFuture<Void> delete() {
+
       return buckets
           .deleteAll(shelf.archive, manifests.stream().map(prefix::concat).toList())
           .thenCompose(

@@ -383,9 +383,11 @@ public final class Catalog {
    * Takes a {@link #checkpoint}, after its footers. Blocks; on the archive only for a footer that
    * damage has taken.
    *
+   * @return the chunks whose footer is lost both here and in the archive
    * @throws IOException if a footer cannot be read at the moment
    */
-  public void restore(byte[] checkpoint, Restorer restorer) throws IOException {
+  public List<ChunkState> restore(byte[] checkpoint, Restorer restorer) throws IOException {
+    List<ChunkState> lost = new ArrayList<>();
     Packed from = new Packed(checkpoint, 0, checkpoint.length);
     if (from.hasMore()) {
       lineage = Lineage.read(from);
@@ -408,10 +410,13 @@ public final class Catalog {
           keepFooter(chunk, footer);
         }
         restorer.restore(chunk, footer);
+      } else {
+        lost.add(state);
       }
     }
     restoredFooters.values().forEach(log::release);
     restoredFooters.clear();
+    return lost;
   }
 
   private Optional<byte[]> readFooter(long position) throws IOException {

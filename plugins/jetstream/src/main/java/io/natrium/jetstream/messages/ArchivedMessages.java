@@ -3,6 +3,7 @@ package io.natrium.jetstream.messages;
 import io.natrium.jetstream.cold.ArchivedChunk;
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.cold.ChunkState;
+import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
@@ -94,6 +95,32 @@ public final class ArchivedMessages {
       messages.pages().sealed(chunk);
     }
     catalog.count(chunk, messages.bytes() - before);
+  }
+
+  /**
+   * Reports the messages of a chunk as lost. Where its sequences have gaps, only its footer could
+   * tell them from removed ones.
+   */
+  public void lose(ChunkState chunk) {
+    ChunkDescriptor lost = chunk.object().descriptor();
+    if (lost.last() - lost.first() + 1 == lost.count()) {
+      for (int ordinal = 0; ordinal < lost.count(); ordinal++) {
+        if (!chunk.released().get(ordinal)) {
+          messages.losses().add(lost.first() + ordinal, lost.first() + ordinal);
+        }
+      }
+      return;
+    }
+    MessageIndex index = messages.pages().index();
+    index.order();
+    for (long from = lost.first(); from <= lost.last(); ) {
+      long present = index.next(from);
+      long to = present == 0 ? lost.last() : Math.min(lost.last(), present - 1);
+      if (from <= to) {
+        messages.losses().add(from, to);
+      }
+      from = to + 2;
+    }
   }
 
   private void insert(ArchivedChunk chunk, ChunkIndex.Cursor at) {

@@ -143,7 +143,8 @@ public final class ArchiveRecord {
    */
   static void restore(byte[] checkpoint, Stream stream) {
     try {
-      stream.messages().catalog().restore(checkpoint, messagesOf(stream)::restore);
+      ArchivedMessages archived = messagesOf(stream);
+      stream.messages().catalog().restore(checkpoint, archived::restore).forEach(archived::lose);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

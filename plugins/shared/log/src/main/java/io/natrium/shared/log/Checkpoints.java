@@ -39,6 +39,11 @@ final class Checkpoints {
   private List<Segment> dropped = List.of();
   private List<ChunkFile> droppedFiles = List.of();
 
+  /** Tasks that wait for the next one, and for the fsync of the pending one. */
+  private final List<Runnable> awaitingNext = new ArrayList<>();
+
+  private final List<Runnable> awaitingPending = new ArrayList<>();
+
   /** Bytes of the last one. */
   private long size;
 
@@ -94,6 +99,15 @@ final class Checkpoints {
   /** Makes a checkpoint due, however little was written since the last one. */
   void ask() {
     isAsked = true;
+  }
+
+  /** Runs a task once the next checkpoint is on stable storage. */
+  void afterNext(Runnable task) {
+    awaitingNext.add(task);
+  }
+
+  boolean isAwaited() {
+    return !awaitingNext.isEmpty();
   }
 
   /** Bytes of the last checkpoint. */
@@ -232,6 +246,8 @@ final class Checkpoints {
       endBatch = writer.last();
       size = end - begin;
       isAsked = false;
+      awaitingPending.addAll(awaitingNext);
+      awaitingNext.clear();
       shredding.written(all, open);
     } catch (IOException e) {
       isBarred = true; // such as on a full disk; the former one holds
@@ -283,6 +299,8 @@ final class Checkpoints {
     housekeeping.delete(dropped, droppedFiles);
     dropped = List.of();
     droppedFiles = List.of();
+    awaitingPending.forEach(Runnable::run);
+    awaitingPending.clear();
     return true;
   }
 }

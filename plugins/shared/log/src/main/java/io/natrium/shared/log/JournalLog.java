@@ -546,6 +546,12 @@ public final class JournalLog implements RecordLog {
   }
 
   @Override
+  public void whenCheckpointed(Runnable task) {
+    checkpoints.afterNext(() -> timers.callBack(task));
+    maintenance.shredLater();
+  }
+
+  @Override
   public void abort() throws IOException {
     if (isRecovered) {
       isRecovered = false;

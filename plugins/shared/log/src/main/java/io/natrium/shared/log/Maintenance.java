@@ -298,20 +298,24 @@ final class Maintenance {
     }
   }
 
-  /** Has a checkpoint written in a while if something is to be destroyed. */
+  /** Has a checkpoint written in a while if an erasure or a task waits for one. */
   void shredLater() {
-    if (!isShredScheduled && shredding.wantsCheckpoint()) {
+    if (!isShredScheduled && isCheckpointAwaited()) {
       isShredScheduled = true;
       timers.later(
           SHRED_MILLIS + (checkpoints.size() >> 10),
           () -> {
             isShredScheduled = false;
-            if (shredding.wantsCheckpoint()) {
+            if (isCheckpointAwaited()) {
               checkpointSoon();
               shredLater();
             }
           });
     }
+  }
+
+  private boolean isCheckpointAwaited() {
+    return shredding.wantsCheckpoint() || checkpoints.isAwaited();
   }
 
   private void checkpointSoon() {

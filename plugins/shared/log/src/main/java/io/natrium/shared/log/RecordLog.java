@@ -245,6 +245,14 @@ public interface RecordLog extends AutoCloseable {
     task.run();
   }
 
+  /**
+   * Runs a task once a checkpoint of all that is applied is on stable storage, and has one written
+   * soon. From then on a recovery needs nothing that only the earlier state referred to.
+   */
+  default void whenCheckpointed(Runnable task) {
+    whenDurable(task);
+  }
+
   /** Ends without storing or applying anything more, as a crash would. */
   default void abort() throws IOException {}
 

@@ -303,6 +303,11 @@ public final class ReplicatedLog implements RecordLog {
   }
 
   @Override
+  public void whenCheckpointed(Runnable task) {
+    journal.whenCheckpointed(task);
+  }
+
+  @Override
   public void close() throws IOException {
     try (journal) {
       host.run();

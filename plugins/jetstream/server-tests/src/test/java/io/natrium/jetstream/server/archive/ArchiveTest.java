@@ -296,17 +296,62 @@ class ArchiveTest {
     stream.delete(1000, true); // a checkpoint follows
     await("the erasure", () -> !isOnDisk("<1000>") && !cold.contains("<1000>"));
     server.stop();
-    byte[] object = cold.objects.get(cold.names("chunk").get(0));
+    assertTrue(damageLocalFooter(cold.objects.get(cold.names("chunk").get(0))));
+    cold.all(Fate.FAILS);
+    assertThrows(RuntimeException.class, server::start);
+    cold.resume();
+    server.start();
+    stream.assertWhole();
+  }
+
+  private boolean damageLocalFooter(byte[] object) throws IOException {
     String footer = new String(object, object.length - 100, 100, StandardCharsets.ISO_8859_1);
-    assertTrue(isOnDisk(footer));
+    boolean isThere = isOnDisk(footer);
     for (Path file : files()) {
       String content = Files.readString(file, StandardCharsets.ISO_8859_1);
       Files.writeString(
           file, content.replace(footer, "?".repeat(100)), StandardCharsets.ISO_8859_1);
     }
-    cold.all(Fate.FAILS);
-    assertThrows(RuntimeException.class, server::start);
-    cold.resume();
+    return isThere;
+  }
+
+  @Test
+  void listsTheMessagesOfAChunkThatIsLostOnTheDiskAndInTheArchive() throws Exception {
+    fill(1000);
+    stream.delete(2, false);
+    stream.delete(1000, true); // a checkpoint follows
+    await("the erasure", () -> !isOnDisk("<1000>") && !cold.contains("<1000>"));
+    server.stop();
+    String name = cold.names("chunk").get(0);
+    assertTrue(damageLocalFooter(cold.objects.remove(name)));
+    server.start();
+    assertEquals(
+        List.copyOf(stream.model.headMap(last(name) + 1).keySet()),
+        stream
+            .client()
+            .jetStreamManagement()
+            .getStreamInfo("S")
+            .getStreamState()
+            .getLostStreamData()
+            .getMessages());
+  }
+
+  @Test
+  void recoversWithoutTheFooterOfAChunkThatWasMerged() throws Exception {
+    fill(1);
+    String name = cold.names("chunk").get(0);
+    byte[] object = cold.objects.get(name);
+    stream.api("STREAM.CREATE.OTHER", "{'name':'OTHER'}");
+    stream.client().request("OTHER", "<secret>".getBytes(UTF_8)).get();
+    stream.api("STREAM.MSG.DELETE.OTHER", "{'seq':1}"); // a checkpoint follows
+    await("the erasure", () -> !isOnDisk("<secret>"));
+    while (stream.archive().number("chunks") == stream.model.size()) {
+      stream.publish(1, 200);
+      await("the upload", () -> stream.archive().number("local_bytes") == 0);
+    }
+    await("the deletion", () -> !cold.objects.containsKey(name));
+    server.stop();
+    damageLocalFooter(object);
     server.start();
     stream.assertWhole();
   }
