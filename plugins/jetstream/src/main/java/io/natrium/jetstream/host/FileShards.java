@@ -299,7 +299,12 @@ final class FileShards {
                   options.syncInterval().toMillis(),
                   options.scrubInterval().toMillis(),
                   options.encryption()),
-              new JournalLog.Resources(chunks, limit, readers, CACHE_SIZE * segmentSize / whole),
+              new JournalLog.Resources(
+                  chunks,
+                  limit,
+                  readers,
+                  CACHE_SIZE * segmentSize / whole,
+                  Runtime.getRuntime().maxMemory()),
               owner,
               workers);
       journals = null;

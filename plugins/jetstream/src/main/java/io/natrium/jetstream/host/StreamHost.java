@@ -256,7 +256,7 @@ public final class StreamHost implements HealthCheck {
     for (int at = 0; at < memory.length; at++) {
       List<ByteBuffer> blocks = handover.exchange(LEFT + at, List.of());
       if (!blocks.isEmpty()) {
-        openMemory(at, new MemoryLog(blocks));
+        openMemory(at, new MemoryLog(Runtime.getRuntime().maxMemory(), blocks));
       }
     }
   }
@@ -389,7 +389,7 @@ public final class StreamHost implements HealthCheck {
       }
       int at = Math.floorMod(31 * account.hashCode() + config.name().hashCode(), memory.length);
       if (memory[at] == null) {
-        openMemory(at, new MemoryLog());
+        openMemory(at, new MemoryLog(Runtime.getRuntime().maxMemory()));
       }
       return memory[at];
     } catch (IOException e) {

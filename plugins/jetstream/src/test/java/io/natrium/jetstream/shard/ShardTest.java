@@ -80,7 +80,7 @@ class ShardTest {
 
     @Override
     public RecordLog open(Executor owner) {
-      return new MemoryLog();
+      return new MemoryLog(1 << 30);
     }
 
     @Override

@@ -13,7 +13,7 @@ import java.util.List;
 /** A log whose disk is as slow as a test wants: records are applied, or rejected, when it says. */
 public final class HeldLog implements RecordLog {
 
-  private final MemoryLog log = new MemoryLog();
+  private final MemoryLog log = new MemoryLog(1 << 30);
   private final List<Record> held = new ArrayList<>();
   private Applier applier;
 

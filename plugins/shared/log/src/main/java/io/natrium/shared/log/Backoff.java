@@ -15,9 +15,9 @@ final class Backoff {
   private long notBefore;
 
   /** Notes a failure, and returns the ns until the next try. */
-  long fail() {
+  long fail(long now) {
     delay = Math.min(Math.max(FIRST_DELAY, 2 * delay), MAX_DELAY);
-    notBefore = System.nanoTime() + delay;
+    notBefore = now + delay;
     return delay;
   }
 
@@ -25,8 +25,8 @@ final class Backoff {
     return delay > 0;
   }
 
-  boolean isDue() {
-    return delay == 0 || System.nanoTime() - notBefore >= 0;
+  boolean isDue(long now) {
+    return delay == 0 || now - notBefore >= 0;
   }
 
   /** Whether it has failed for so long that nothing should wait for it. */

@@ -10,15 +10,30 @@ import java.util.ArrayDeque;
 final class BatchPool {
 
   /** Bytes of spare batches: as much as a server has in flight. */
-  private static final long MAX_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16);
+  private static final long MAX_BYTES = 16 << 20;
 
   private static final class Spare {
     final ArrayDeque<Batch> batches = new ArrayDeque<>();
     long bytes;
   }
 
+  private final long maxBytes;
   private SoftReference<Spare> kept = new SoftReference<>(null);
   private boolean isUsed;
+
+  /** A pool for a writer that fills one group at a time. */
+  BatchPool() {
+    this(2 << 20);
+  }
+
+  private BatchPool(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** A pool for a server with so many bytes of heap. */
+  static BatchPool forHeap(long heap) {
+    return new BatchPool(Math.min(MAX_BYTES, heap / 16));
+  }
 
   Batch take() {
     isUsed = true;
@@ -37,7 +52,7 @@ final class BatchPool {
       spare = new Spare();
       kept = new SoftReference<>(spare);
     }
-    if (spare.bytes + batch.bytes().length <= MAX_BYTES) {
+    if (spare.bytes + batch.bytes().length <= maxBytes) {
       spare.bytes += batch.bytes().length;
       batch.clear();
       spare.batches.push(batch);

@@ -17,7 +17,7 @@ final class Checkpoints {
   private static final int MOST_RECENT = 8;
 
   /** A start keeps an object for each batch since the last checkpoint. */
-  private static final long MAX_RECENT_BATCHES = Runtime.getRuntime().maxMemory() / 1024;
+  private final long maxRecentBatches;
 
   private final Segments segments;
   private final Chunks chunks;
@@ -66,7 +66,9 @@ final class Checkpoints {
       Housekeeping housekeeping,
       Shredding shredding,
       RecordLog.Applier applier,
-      long segmentSize) {
+      long segmentSize,
+      long heap) {
+    maxRecentBatches = heap / 1024;
     this.segments = segments;
     this.chunks = chunks;
     this.writer = writer;
@@ -130,7 +132,7 @@ final class Checkpoints {
     Segment current = writer.current();
     return current != null && current.size >= segmentSize
         || since >= 2 * segmentSize
-        || writer.last() - endBatch >= MAX_RECENT_BATCHES
+        || writer.last() - endBatch >= maxRecentBatches
         || current == null && recent() >= MOST_RECENT;
   }
 

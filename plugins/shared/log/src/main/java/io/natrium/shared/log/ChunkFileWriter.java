@@ -61,6 +61,7 @@ final class ChunkFileWriter {
 
   private final long maxFileSize;
   private final long maxWaiting;
+  private final long maxSpareBytes;
   private final Map<Long, StreamOutput> outputs = new LinkedHashMap<>();
   private final List<NewFile> written = new ArrayList<>();
 
@@ -68,7 +69,7 @@ final class ChunkFileWriter {
   private final List<byte[]> pages = new ArrayList<>();
 
   private int pagesUsed;
-  private Frames frames = new Frames();
+  private Frames frames;
   private byte[] staging = {};
   private int staged;
   private NewFile file = new NewFile();
@@ -85,12 +86,14 @@ final class ChunkFileWriter {
 
   private boolean hasLeftovers;
 
-  ChunkFileWriter(StoreFiles files, long segmentSize, Predicate<Message> keepsHeaders) {
+  ChunkFileWriter(StoreFiles files, long segmentSize, long heap, Predicate<Message> keepsHeaders) {
     this.files = files;
     this.keepsHeaders = keepsHeaders;
     largeStream = segmentSize / 16;
     maxFileSize = segmentSize + segmentSize / 2;
-    maxWaiting = Math.min(maxFileSize, Runtime.getRuntime().maxMemory() / 32);
+    maxWaiting = Math.min(maxFileSize, heap / 32);
+    maxSpareBytes = Math.min(16 << 20, heap / 16);
+    frames = new Frames(maxSpareBytes);
   }
 
   /** Begins a sealing. */
@@ -161,7 +164,7 @@ final class ChunkFileWriter {
   void trim() {
     pages.clear();
     staging = new byte[0];
-    frames = new Frames();
+    frames = new Frames(maxSpareBytes);
     hasLargeBuffers = false;
   }
 

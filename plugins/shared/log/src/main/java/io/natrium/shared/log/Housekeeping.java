@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -42,6 +41,7 @@ final class Housekeeping {
   private final Chunks chunks;
   private final Sealer sealer;
   private final RecordLog.Applier applier;
+  private final Timers timers;
   private final FailStop owner;
   private final ScheduledExecutorService workers;
   private final ArrayDeque<Segment> unused = new ArrayDeque<>();
@@ -49,11 +49,11 @@ final class Housekeeping {
   private final ArrayDeque<Erasure> erasures = new ArrayDeque<>();
   private final Set<ChunkFile> wipes = new LinkedHashSet<>();
 
-  /** No failed task is tried again before this {@code System.nanoTime()}. */
-  private long nextTry = System.nanoTime();
+  /** No failed task is tried again before this time. */
+  private long nextTry;
 
   /** No failure is logged before this time. */
-  private long silentUntil = System.nanoTime();
+  private long silentUntil;
 
   /** The ns that the last failure has waited. Doubles while tasks fail soon after each other. */
   private long retryDelay;
@@ -75,7 +75,7 @@ final class Housekeeping {
   private Runnable wantedScrub;
 
   /** Begins at random, so that a server that restarts often comes to every file. */
-  private int scrubbed = ThreadLocalRandom.current().nextInt(1 << 30);
+  private int scrubbed;
 
   private Runnable whenPaused;
   private boolean isPaused;
@@ -92,15 +92,19 @@ final class Housekeeping {
       Chunks chunks,
       Sealer sealer,
       RecordLog.Applier applier,
-      FailStop owner,
-      ScheduledExecutorService workers) {
+      Timers timers,
+      long seed) {
     this.files = files;
     this.segments = segments;
     this.chunks = chunks;
     this.sealer = sealer;
     this.applier = applier;
-    this.owner = owner;
-    this.workers = workers;
+    this.timers = timers;
+    owner = timers.owner();
+    workers = timers.workers();
+    nextTry = timers.now();
+    silentUntil = nextTry;
+    scrubbed = Math.floorMod(seed, 1 << 30);
   }
 
   /**
@@ -138,7 +142,7 @@ final class Housekeeping {
   }
 
   private boolean mayRetry() {
-    return System.nanoTime() - nextTry >= 0;
+    return timers.now() - nextTry >= 0;
   }
 
   /** Deletes what no checkpoint speaks of any more. */
@@ -300,7 +304,7 @@ final class Housekeeping {
             sealer.sealed();
             move();
           },
-          () -> Arrays.stream(sealer.failed()).forEach(this::wakeAfter));
+          () -> Arrays.stream(sealer.failed(timers.now())).forEach(this::wakeAfter));
     }
     return sealing != null;
   }
@@ -373,8 +377,8 @@ final class Housekeeping {
     }
     if (failure != null) {
       retryLater();
-      if (System.nanoTime() - silentUntil >= 0) {
-        silentUntil = System.nanoTime() + LOG_INTERVAL;
+      if (timers.now() - silentUntil >= 0) {
+        silentUntil = timers.now() + LOG_INTERVAL;
         LOG.warn("Cannot tidy the store {}: {}", files.directory().path(), failure.toString());
       }
     }
@@ -383,7 +387,7 @@ final class Housekeeping {
   }
 
   private void retryLater() {
-    long now = System.nanoTime();
+    long now = timers.now();
     retryDelay = now - nextTry > MAX_RETRY ? 0 : retryDelay;
     retryDelay = Math.min(Math.max(FIRST_RETRY, 2 * retryDelay), MAX_RETRY);
     nextTry = now + retryDelay;

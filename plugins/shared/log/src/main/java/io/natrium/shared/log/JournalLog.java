@@ -11,6 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,18 +60,40 @@ public final class JournalLog implements RecordLog {
   }
 
   /**
-   * What a log needs for its chunks.
+   * What a log takes from its surroundings.
    *
-   * @param chunks opens their folder; it must keep nothing between two appends
+   * @param chunks opens the folder of the chunk files; it must keep nothing between two appends
    * @param readers threads that load blocks
    * @param cacheSize max bytes of blocks in memory
+   * @param heap bytes of heap that the server may use, from which buffers are sized
+   * @param clock monotonic nanoseconds
+   * @param seed chooses the first file to scrub
    */
   public record Resources(
-      JournalProvider chunks, DiskBudget budget, Executor readers, long cacheSize) {
+      JournalProvider chunks,
+      DiskBudget budget,
+      Executor readers,
+      long cacheSize,
+      long heap,
+      LongSupplier clock,
+      long seed) {
+
+    /** With the system's clock and a random seed. */
+    public Resources(
+        JournalProvider chunks, DiskBudget budget, Executor readers, long cacheSize, long heap) {
+      this(
+          chunks,
+          budget,
+          readers,
+          cacheSize,
+          heap,
+          System::nanoTime,
+          ThreadLocalRandom.current().nextLong());
+    }
 
     /** Plain files without a limit, and a small cache. */
     public Resources(Executor readers) {
-      this(new ChunkJournals(), new DiskBudget(() -> -1), readers, 1 << 20);
+      this(new ChunkJournals(), new DiskBudget(() -> -1), readers, 1 << 20, 256 << 20);
     }
   }
 
@@ -91,7 +115,7 @@ public final class JournalLog implements RecordLog {
   private final Segments segments = new Segments();
   private final Chunks chunks;
   private final JournalWriter writer;
-  private final BatchPool pool = new BatchPool();
+  private final BatchPool pool;
   private final Fsyncs fsync;
   private final Runnable commitOpen = this::commitOpen;
 
@@ -159,7 +183,8 @@ public final class JournalLog implements RecordLog {
       throws IOException {
     this.settings = settings;
     this.resources = resources;
-    timers = new Timers(owner, workers);
+    timers = new Timers(owner, workers, resources.clock());
+    pool = BatchPool.forHeap(resources.heap());
     files =
         new StoreFiles(
             path, provider, resources.chunks(), settings.segmentSize(), settings.encryption());
@@ -173,10 +198,11 @@ public final class JournalLog implements RecordLog {
   public void recover(Applier receiver) throws IOException {
     applier = receiver;
     maintenance =
-        new Maintenance(settings, files, segments, chunks, writer, applier, timers, new Writes());
+        new Maintenance(
+            settings, resources, files, segments, chunks, writer, applier, timers, new Writes());
     checkpoints = maintenance.checkpoints();
     stored = new StoredBatches(applier, maintenance.shredding());
-    StoreRewrite.encrypt(files, settings, applier.keptHeaders());
+    StoreRewrite.encrypt(files, settings, resources.heap(), applier.keptHeaders());
     Recovery recovery = new Recovery(files, segments, chunks);
     recovery.find();
     long secret = recovery.secret() == 0 ? StoreDirectory.newSecret() : recovery.secret();

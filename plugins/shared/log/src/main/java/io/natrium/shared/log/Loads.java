@@ -105,7 +105,7 @@ final class Loads {
 
   private void forgetOldFailures() {
     if (!failures.isEmpty()) {
-      long now = System.nanoTime();
+      long now = timers.now();
       failures.values().removeIf(failure -> now - failure.time() > FAILURE_NANOS);
     }
   }
@@ -145,7 +145,7 @@ final class Loads {
   /** A run that was read ahead may have failed in another part than the one that is wanted. */
   private void fail(Load load, IOException cause) {
     if (load.keys().size() == 1 && !load.waiting().isEmpty()) {
-      failures.put(load.keys().get(0), new Failure(cause, System.nanoTime()));
+      failures.put(load.keys().get(0), new Failure(cause, timers.now()));
     }
   }
 

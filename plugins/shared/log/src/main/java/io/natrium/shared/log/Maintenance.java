@@ -66,7 +66,7 @@ final class Maintenance {
   /** What the writer had written at the last review. */
   private long reviewed;
 
-  private long lastWrite = System.nanoTime();
+  private long lastWrite;
   private long noted;
 
   /**
@@ -74,7 +74,7 @@ final class Maintenance {
    */
   private long lowestLog = Long.MAX_VALUE;
 
-  /** When the progress of a migration is logged next, by {@code System.nanoTime()}. */
+  /** When the progress of a migration is logged next. */
   private long nextProgress;
 
   private boolean isMigrating;
@@ -87,6 +87,7 @@ final class Maintenance {
 
   Maintenance(
       JournalLog.Settings settings,
+      JournalLog.Resources resources,
       StoreFiles files,
       Segments segments,
       Chunks chunks,
@@ -101,16 +102,24 @@ final class Maintenance {
     this.writer = writer;
     this.timers = timers;
     this.writes = writes;
+    lastWrite = timers.now();
     long segmentSize = settings.segmentSize();
-    planner = new SealPlanner(segments, chunks, files.reserve(), settings);
-    sealer = new Sealer(files, segments, chunks, planner, applier, segmentSize);
+    planner = new SealPlanner(segments, chunks, files.reserve(), settings, timers::now);
+    sealer = new Sealer(files, segments, chunks, planner, applier, segmentSize, resources.heap());
     housekeeping =
-        new Housekeeping(
-            files, segments, chunks, sealer, applier, timers.owner(), timers.workers());
+        new Housekeeping(files, segments, chunks, sealer, applier, timers, resources.seed());
     shredding = new Shredding(files.keys(), chunks, housekeeping);
     formerCopies = new FormerCopies(files, segments, chunks, shredding);
     checkpoints =
-        new Checkpoints(segments, chunks, writer, housekeeping, shredding, applier, segmentSize);
+        new Checkpoints(
+            segments,
+            chunks,
+            writer,
+            housekeeping,
+            shredding,
+            applier,
+            segmentSize,
+            resources.heap());
   }
 
   Checkpoints checkpoints() {
@@ -133,7 +142,7 @@ final class Maintenance {
     share = budget.join(this::reviewSoon);
     housekeeping.begin(reads, secret, this::reviewSoon);
     isMigrating = logBytes() > maxLogBytes();
-    nextProgress = System.nanoTime();
+    nextProgress = timers.now();
     review();
     shredLater();
     scrubLater();
@@ -186,7 +195,7 @@ final class Maintenance {
 
   /** Says that a batch was written. */
   void written() {
-    lastWrite = System.nanoTime();
+    lastWrite = timers.now();
     if (isQuiet || writer.written() - reviewed >= settings.segmentSize() / 32) {
       isQuiet = false;
       review();
@@ -276,8 +285,8 @@ final class Maintenance {
     if (isMigrating && log <= maxLogBytes()) {
       isMigrating = false;
       LOG.info("The store {} is sealed into chunks", files.directory().path());
-    } else if (isMigrating && System.nanoTime() - nextProgress >= 0) {
-      nextProgress = System.nanoTime() + PROGRESS_NANOS;
+    } else if (isMigrating && timers.now() - nextProgress >= 0) {
+      nextProgress = timers.now() + PROGRESS_NANOS;
       LOG.info(
           "Sealing the store {} into chunks in the background: {} MB left",
           files.directory().path(),
@@ -358,7 +367,7 @@ final class Maintenance {
   private void idle() {
     isIdleScheduled = false;
     checkpoints.retry();
-    isQuiet = System.nanoTime() - lastWrite >= QUIET_NANOS;
+    isQuiet = timers.now() - lastWrite >= QUIET_NANOS;
     review();
     if (!writes.isIdle() || writer.failure() != null) {
       return; // the end of the fsync comes here again

@@ -28,10 +28,7 @@ public final class MemoryLog implements RecordLog {
   /**
    * From so many bytes on, blocks are emptied earlier: what is dead in them could fill the heap.
    */
-  private static final long TIGHT =
-      Runtime.getRuntime().maxMemory()
-          / 8
-          / Math.min(16, Runtime.getRuntime().availableProcessors());
+  private final long tight;
 
   private static final int RELEASED = 0x80;
 
@@ -65,11 +62,14 @@ public final class MemoryLog implements RecordLog {
   private boolean isWanted;
   private boolean isApplying;
 
-  /** An empty log. */
-  public MemoryLog() {}
+  /** An empty log of a server that may use so many bytes of heap. */
+  public MemoryLog(long heap) {
+    tight = heap / 8 / Math.min(16, Runtime.getRuntime().availableProcessors());
+  }
 
   /** A log that recovers from the {@link #blocks} of another one, which become its own. */
-  public MemoryLog(List<ByteBuffer> left) {
+  public MemoryLog(long heap, List<ByteBuffer> left) {
+    this(heap);
     for (ByteBuffer each : left) {
       Block block = new Block(blocks.size(), each.array());
       block.end = each.limit();
@@ -266,14 +266,14 @@ public final class MemoryLog implements RecordLog {
       unused.add(block.number);
       allocated -= block.bytes.length;
       free.retire(block.bytes);
-    } else if (block.live < block.end / 4 * (allocated > TIGHT ? 3 : 2) && !block.isSparse) {
+    } else if (block.live < block.end / 4 * (allocated > tight ? 3 : 2) && !block.isSparse) {
       block.isSparse = true;
       sparse.add(block);
     }
   }
 
   private void emptySparse() {
-    int left = allocated > TIGHT ? 8 * EMPTIED : EMPTIED;
+    int left = allocated > tight ? 8 * EMPTIED : EMPTIED;
     while (left > 0 && !sparse.isEmpty()) {
       Block from = sparse.poll();
       if (from.live == 0) {

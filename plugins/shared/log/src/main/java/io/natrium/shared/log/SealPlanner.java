@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses what is sealed, merged or compacted next. Owner: the log's thread. */
@@ -24,6 +25,7 @@ final class SealPlanner {
   private final Segments segments;
   private final Chunks chunks;
   private final Reserve reserve;
+  private final LongSupplier clock;
   private final long segmentSize;
   private final int keptSegments;
 
@@ -34,7 +36,13 @@ final class SealPlanner {
   private boolean isLogFull;
   private boolean isQuiet;
 
-  SealPlanner(Segments segments, Chunks chunks, Reserve reserve, JournalLog.Settings settings) {
+  SealPlanner(
+      Segments segments,
+      Chunks chunks,
+      Reserve reserve,
+      JournalLog.Settings settings,
+      LongSupplier clock) {
+    this.clock = clock;
     this.segments = segments;
     this.chunks = chunks;
     this.reserve = reserve;
@@ -88,7 +96,9 @@ final class SealPlanner {
     for (ChunkFile file : chunks.flagged()) {
       boolean isWanted =
           file.erasing == Erasing.REWRITE || file.erasing == Erasing.NO && !file.isDamaged;
-      if (isWanted && file.backoff.isDue() && isAffordable(file.size - file.garbage(), file.size)) {
+      if (isWanted
+          && file.backoff.isDue(clock.getAsLong())
+          && isAffordable(file.size - file.garbage(), file.size)) {
         return SealPlan.rewrite(List.of(file), chunks);
       }
     }
@@ -109,13 +119,14 @@ final class SealPlanner {
     long live = 0;
     for (Segment segment : order) {
       newer -= segment.size;
-      if (!isSealable(segment) || segment.backoff.isLasting() && !segment.backoff.isDue()) {
+      if (!isSealable(segment)
+          || segment.backoff.isLasting() && !segment.backoff.isDue(clock.getAsLong())) {
         continue;
       }
       boolean isDue = isAllDue || segment.isCompacted || newer >= keptSegments * segmentSize;
       boolean isAlone = segment.backoff.hasFailed();
       if (!isDue
-          || !segment.backoff.isDue()
+          || !segment.backoff.isDue(clock.getAsLong())
           || live > 0 && (isAlone || live + segment.live > segmentSize)) {
         break;
       }
@@ -134,7 +145,7 @@ final class SealPlanner {
   private @Nullable SealPlan sparseFiles() {
     List<ChunkFile> sparse = new ArrayList<>();
     for (ChunkFile file : chunks.withGarbage()) {
-      if (file.backoff.isDue() && isSparse(file)) {
+      if (file.backoff.isDue(clock.getAsLong()) && isSparse(file)) {
         sparse.add(file);
       }
     }
@@ -204,7 +215,7 @@ final class SealPlanner {
     return chunk.liveBytes() < segmentSize / (2 * MERGE_FACTOR)
         && chunk.live() < ChunkDescriptor.MAX_COUNT / MERGE_FACTOR
         && !chunk.isFull
-        && chunk.file.backoff.isDue()
+        && chunk.file.backoff.isDue(clock.getAsLong())
         && !chunk.file.isDamaged;
   }
 

@@ -58,13 +58,14 @@ final class Sealer {
       Chunks chunks,
       SealPlanner planner,
       RecordLog.Applier applier,
-      long segmentSize) {
+      long segmentSize,
+      long heap) {
     this.files = files;
     this.segments = segments;
     this.chunks = chunks;
     this.planner = planner;
     this.applier = applier;
-    output = new ChunkFileWriter(files, segmentSize, applier.keptHeaders());
+    output = new ChunkFileWriter(files, segmentSize, heap, applier.keptHeaders());
   }
 
   /** Sets who is told of a new chunk, once its messages have moved. */
@@ -193,13 +194,13 @@ final class Sealer {
   /**
    * Ends a sealing that has failed, and returns the ns after which its sources may be tried again.
    */
-  long[] failed() {
+  long[] failed(long now) {
     SealPlan plan = sealing.plan();
     end();
     return Stream.concat(
             plan.segments().stream().map(segment -> segment.backoff),
             plan.sourceFiles().distinct().map(file -> file.backoff))
-        .mapToLong(Backoff::fail)
+        .mapToLong(backoff -> backoff.fail(now))
         .distinct()
         .toArray();
   }

@@ -73,7 +73,7 @@ final class StoreRewrite {
    * @throws IOException also if the store is encrypted and the configuration has no key
    */
   static void encrypt(
-      StoreFiles files, JournalLog.Settings settings, Predicate<Message> keptHeaders)
+      StoreFiles files, JournalLog.Settings settings, long heap, Predicate<Message> keptHeaders)
       throws IOException {
     Encryption encryption = settings.encryption();
     if (files.directory().suits(encryption)) {
@@ -93,7 +93,7 @@ final class StoreRewrite {
           };
       StoreRewrite rewrite = new StoreRewrite(files, recoding);
       rewrite.gather();
-      rewrite.encryptChunks(new ChunkFileWriter(files, settings.segmentSize(), keptHeaders));
+      rewrite.encryptChunks(new ChunkFileWriter(files, settings.segmentSize(), heap, keptHeaders));
       rewrite.finish(true);
     }
   }

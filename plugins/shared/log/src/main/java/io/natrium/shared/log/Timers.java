@@ -3,6 +3,7 @@ package io.natrium.shared.log;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Runs tasks on the log's thread until the log is closed. Thread: any. */
 final class Timers {
@@ -10,9 +11,11 @@ final class Timers {
   private final Executor owner;
   private final FailStop failStop;
   private final ScheduledExecutorService workers;
+  private final LongSupplier clock;
   private volatile boolean isClosed;
 
-  Timers(Executor owner, ScheduledExecutorService workers) {
+  Timers(Executor owner, ScheduledExecutorService workers, LongSupplier clock) {
+    this.clock = clock;
     this.owner = owner;
     failStop = new FailStop(owner);
     this.workers = workers;
@@ -21,6 +24,11 @@ final class Timers {
   /** Runs tasks of the log, also after it is closed. */
   FailStop owner() {
     return failStop;
+  }
+
+  /** Monotonic nanoseconds. */
+  long now() {
+    return clock.getAsLong();
   }
 
   ScheduledExecutorService workers() {

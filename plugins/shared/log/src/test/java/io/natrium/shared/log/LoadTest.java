@@ -31,7 +31,8 @@ class LoadTest {
     store = new SealedStore(directory);
     store.journals = disk;
     store.resources =
-        new JournalLog.Resources(disk.chunks(), new DiskBudget(() -> -1), reads::add, 2 << 20);
+        new JournalLog.Resources(
+            disk.chunks(), new DiskBudget(() -> -1), reads::add, 2 << 20, 1 << 30);
     streams = store.fill(1, 4000);
   }
 

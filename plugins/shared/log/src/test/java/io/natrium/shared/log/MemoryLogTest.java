@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MemoryLogTest {
 
   private final Applied applied = new Applied();
-  private final MemoryLog log = new MemoryLog();
+  private final MemoryLog log = new MemoryLog(1 << 30);
 
   MemoryLogTest() {
     applied.log = log;

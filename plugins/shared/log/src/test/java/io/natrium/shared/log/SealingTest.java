@@ -159,7 +159,8 @@ class SealingTest {
     long max = 2_000_000;
     long allowance = 8L * SEGMENT; // as in a server
     DiskBudget budget = new DiskBudget(() -> max, allowance);
-    store.resources = new JournalLog.Resources(new ChunkJournals(), budget, Runnable::run, 1 << 20);
+    store.resources =
+        new JournalLog.Resources(new ChunkJournals(), budget, Runnable::run, 1 << 20, 1 << 30);
     ModelStreams streams = store.fill(1, 0);
     Random random = new Random(1);
     List<Long> live = new ArrayList<>();
@@ -194,7 +195,8 @@ class SealingTest {
   @Test
   void isFullOverItsBudgetUntilMessagesAreDeleted() throws Exception {
     DiskBudget budget = new DiskBudget(() -> 0, 8L * SEGMENT);
-    store.resources = new JournalLog.Resources(new ChunkJournals(), budget, Runnable::run, 1 << 20);
+    store.resources =
+        new JournalLog.Resources(new ChunkJournals(), budget, Runnable::run, 1 << 20, 1 << 30);
     store.workers = timers;
     ModelStreams streams = store.fill(1, 0);
     for (int i = 0; i < 1000 && !streams.log.isFull(); i++) {

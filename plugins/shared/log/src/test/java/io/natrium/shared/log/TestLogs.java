@@ -13,7 +13,7 @@ final class TestLogs {
   private TestLogs() {}
 
   static JournalLog.Resources resources(JournalProvider chunks, Executor readers) {
-    return new JournalLog.Resources(chunks, new DiskBudget(() -> -1), readers, CACHE);
+    return new JournalLog.Resources(chunks, new DiskBudget(() -> -1), readers, CACHE, 1 << 30);
   }
 
   /** A log whose messages stay in its segments. */

@@ -8,10 +8,13 @@ import java.util.ArrayDeque;
  * collections. Belongs to one thread.
  */
 final class BlockBuffers {
-  private static final long MAX_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 16);
-
+  private final long maxBytes;
   private final ArrayDeque<Bytes> free = new ArrayDeque<>(1);
   private long bytes;
+
+  BlockBuffers(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
 
   /** An empty buffer, whose array may hold anything. */
   Bytes take() {
@@ -25,7 +28,7 @@ final class BlockBuffers {
 
   /** Keeps a buffer that its writer no longer uses, if there is room. */
   void give(Bytes buffer) {
-    if (bytes + buffer.array().length <= MAX_BYTES) {
+    if (bytes + buffer.array().length <= maxBytes) {
       bytes += buffer.array().length;
       free.push(buffer);
     }

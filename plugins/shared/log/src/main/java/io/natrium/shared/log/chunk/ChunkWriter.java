@@ -23,7 +23,10 @@ public final class ChunkWriter {
   private static final int MAX_INDEX_BYTES = 1 << 20;
 
   private final long stream;
-  private final int id = ThreadLocalRandom.current().nextInt();
+
+  /** With the top bit set, its stored length does not vary, so a simulation repeats exactly. */
+  private final int id = ThreadLocalRandom.current().nextInt() | Integer.MIN_VALUE;
+
   private final Codec codec;
   private final @Nullable DataKey key;
   private final Frames frames;

@@ -54,13 +54,20 @@ public final class Frames {
 
   private final Bytes compressed = new Bytes();
   private final Bytes encrypted = new Bytes();
-  private final BlockBuffers blocks = new BlockBuffers();
+  private final BlockBuffers blocks;
   private Aead aead = new Aead(nonce, associated);
   private @Nullable BlockEncoder s2;
   private @Nullable SecureRandom random;
 
-  /** Makes a codec, which allocates what it needs on first use. */
-  public Frames() {}
+  /** For a reader, or for the writer of one chunk at a time. */
+  public Frames() {
+    this(2 << 20);
+  }
+
+  /** For many writers, of whose buffers it keeps so many bytes for the next ones. */
+  public Frames(long maxSpareBytes) {
+    blocks = new BlockBuffers(maxSpareBytes);
+  }
 
   BlockBuffers blocks() {
     return blocks;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 class BlockBuffersTest {
-  private final BlockBuffers buffers = new BlockBuffers();
+  private final BlockBuffers buffers = new BlockBuffers(16 << 20);
 
   @Test
   void shouldHandOutABufferOnceAndEmpty() {
