@@ -73,7 +73,7 @@ final class InboxCursor {
 
   /** Passes up to {@code max} messages, while the log has fewer bytes than {@code maxInFlight}. */
   Stop receive(long max, long now, RecordLog log, long maxInFlight) {
-    if (log.waiting() >= maxInFlight) {
+    if (log.waiting() >= maxInFlight || log.isThrottled()) {
       return Stop.HELD;
     }
     boolean isLeftOver = parcel != null;
@@ -95,7 +95,7 @@ final class InboxCursor {
         received++;
       }
       recycle();
-      if (log.waiting() >= maxInFlight) {
+      if (log.waiting() >= maxInFlight || log.isThrottled()) {
         return Stop.HELD;
       }
     }

@@ -140,7 +140,10 @@ public final class Parking {
     }
     for (Object key : List.copyOf(lines.keySet())) {
       Line line = lines.get(key);
-      while (!line.parked.isEmpty() && log.waiting() < maxInFlight && pass(line, now)) {
+      while (!line.parked.isEmpty()
+          && log.waiting() < maxInFlight
+          && !log.isThrottled()
+          && pass(line, now)) {
         line.parked.remove();
         line.passed++;
       }

@@ -456,7 +456,7 @@ public final class Shard implements Executor {
   /** What is waited for, except for archives, quorums and new messages. */
   private List<Wait> waits() {
     List<Wait> waits = new ArrayList<>();
-    if (journal.waiting() > 0) {
+    if (journal.waiting() > 0 || journal.isThrottled()) {
       waits.add(new Wait("writes wait for an fsync or a sealing", table.batches()));
     }
     if (journal.oldestLoad() != 0) {
@@ -469,7 +469,8 @@ public final class Shard implements Executor {
         .oldestTicket()
         .ifPresent(ticket -> waits.add(new Wait("a change waits for its record", ticket)));
     requests.report(waits);
-    if (log.waiting() < maxInFlight) { // else the journal or a quorum holds them up
+    if (log.waiting() < maxInFlight
+        && !log.isThrottled()) { // else the journal or a quorum holds them up
       parking.report(waits);
       if (cursor.hasMessages() && !cursor.isHeld()) {
         waits.add(new Wait("messages wait in the inbox", cursor.received()));
@@ -539,7 +540,7 @@ public final class Shard implements Executor {
   /** Commits; gives whether all is applied already, as in memory. */
   private boolean waitsNot() {
     log.commit();
-    return log.waiting() == 0;
+    return log.waiting() == 0 && !log.isThrottled();
   }
 
   /** The ns from the last round until there is something to do. */

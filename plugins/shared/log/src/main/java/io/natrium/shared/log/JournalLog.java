@@ -105,9 +105,6 @@ public final class JournalLog implements RecordLog {
   /** With more records in a batch, the next ones are likely to come during its fsync. */
   private static final int MAX_DEFERRED = 8;
 
-  /** What {@link #waiting} adds while writes have to wait for space. */
-  private static final long THROTTLED = 1L << 40;
-
   private final Settings settings;
   private final Resources resources;
   private final Timers timers;
@@ -305,7 +302,12 @@ public final class JournalLog implements RecordLog {
 
   @Override
   public long waiting() {
-    return stored.waiting() + (maintenance.isThrottled() ? THROTTLED : 0);
+    return stored.waiting();
+  }
+
+  @Override
+  public boolean isThrottled() {
+    return maintenance.isThrottled();
   }
 
   @Override

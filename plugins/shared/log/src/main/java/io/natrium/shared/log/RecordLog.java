@@ -149,6 +149,11 @@ public interface RecordLog extends AutoCloseable {
    */
   long waiting();
 
+  /** True while writers should wait, because sealing or deletion has to free space first. */
+  default boolean isThrottled() {
+    return false;
+  }
+
   /**
    * True while the disk is known to have no room for messages. A message that is added then is
    * rejected with all of its batch, also with the records that would free space.

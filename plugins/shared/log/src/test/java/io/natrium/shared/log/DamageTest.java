@@ -78,7 +78,7 @@ class DamageTest {
       }
       if (i % 20 == 0) {
         streams.log.commit();
-        owner.runUntil(() -> streams.log.waiting() == 0);
+        owner.runUntil(() -> streams.isCaughtUp());
       }
       if (i == 2_000) {
         EARLIER.putAll(StoreContent.read(original));

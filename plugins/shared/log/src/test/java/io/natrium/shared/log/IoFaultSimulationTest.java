@@ -115,7 +115,7 @@ class IoFaultSimulationTest {
   private void commit() throws InterruptedException {
     streams.rejected = null;
     streams.log.commit();
-    owner.runUntil(() -> streams.log.waiting() == 0);
+    owner.runUntil(() -> streams.isCaughtUp());
   }
 
   private void readSome(long stream) throws CorruptRecordException {

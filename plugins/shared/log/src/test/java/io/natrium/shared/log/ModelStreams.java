@@ -205,6 +205,11 @@ final class ModelStreams implements RecordLog.Applier {
     return Map.copyOf(codecs);
   }
 
+  /** Whether all is applied, and the log takes more. */
+  boolean isCaughtUp() {
+    return log.waiting() == 0 && !log.isThrottled();
+  }
+
   /** What is there, without positions. */
   String state() {
     StringBuilder state = new StringBuilder();

@@ -68,7 +68,7 @@ class RewriteTest {
     for (int i = 0; i < MESSAGES; i++) {
       if (i % 20 == 0) {
         streams.log.commit();
-        owner.runUntil(() -> streams.log.waiting() == 0);
+        owner.runUntil(() -> streams.isCaughtUp());
       }
       streams.publish(2);
     }

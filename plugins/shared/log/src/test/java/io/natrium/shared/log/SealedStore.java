@@ -66,7 +66,7 @@ final class SealedStore implements AutoCloseable {
 
   void commit() throws InterruptedException {
     streams.log.commit();
-    owner.runUntil(() -> streams.log.waiting() == 0);
+    owner.runUntil(() -> streams.isCaughtUp());
     owner.run();
   }
 

@@ -180,7 +180,7 @@ class SealingTest {
         store.owner.runUntil(
             () -> {
               peak[0] = Math.max(peak[0], store.bytes(""));
-              return streams.log.waiting() == 0;
+              return streams.isCaughtUp();
             });
       }
     }

@@ -63,7 +63,7 @@ class StoreCommandTest {
       streams.publish(1);
       streams.log.commit();
     }
-    owner.runUntil(() -> streams.log.waiting() == 0);
+    owner.runUntil(() -> streams.isCaughtUp());
   }
 
   private int run(String... arguments) {

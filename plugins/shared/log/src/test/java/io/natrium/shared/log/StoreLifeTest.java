@@ -65,7 +65,7 @@ class StoreLifeTest {
     streams.create(2, 100_000);
     streams.create(3, 10);
     streams.log.commit();
-    owner.runUntil(() -> streams.log.waiting() == 0);
+    owner.runUntil(() -> streams.isCaughtUp());
     ModelStreams current = streams;
     int checkpoints = 0;
     for (int round = 0; round < 40; round++) {
@@ -138,7 +138,7 @@ class StoreLifeTest {
       }
       if (i % 100 == 0) {
         streams.log.commit();
-        owner.runUntil(() -> streams.log.waiting() == 0);
+        owner.runUntil(() -> streams.isCaughtUp());
       }
     }
     owner.runUntil(() -> streams.moves > 0);
@@ -161,7 +161,7 @@ class StoreLifeTest {
       streams.publish(1);
       if (i % 200 == 0) {
         streams.log.commit();
-        owner.runUntil(() -> streams.log.waiting() == 0);
+        owner.runUntil(() -> streams.isCaughtUp());
       }
     }
     owner.runUntil(() -> size() < 4 * SEGMENT);

@@ -151,6 +151,7 @@ final class GroupJournal {
   boolean hasRoomFor(List<Entry> entries) {
     return entries.isEmpty()
         || journal.waiting() < group.host().limits().backlog()
+            && !journal.isThrottled()
             && (!journal.isFull() && group.state().hasRoom()
                 || entries.stream().noneMatch(Entry::hasMessages));
   }

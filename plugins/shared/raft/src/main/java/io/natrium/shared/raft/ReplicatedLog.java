@@ -236,6 +236,11 @@ public final class ReplicatedLog implements RecordLog {
   }
 
   @Override
+  public boolean isThrottled() {
+    return journal.isThrottled();
+  }
+
+  @Override
   public boolean isFull() {
     return journal.isFull();
   }
