@@ -101,7 +101,7 @@ final class BatchGroup {
       byte[] bytes = batch.bytes();
       int at = BatchHeader.LENGTH;
       while (at < batch.end()) {
-        if (!Checkpoint.isType(bytes[at + 8])) {
+        if (!CheckpointTypes.contains(bytes[at + 8])) {
           each.accept(Integer.toUnsignedLong(RecordFormat.getInt(bytes, at + 12)));
         }
         at += RecordFormat.padded(RecordFormat.getInt(bytes, at));

@@ -23,7 +23,7 @@ final class BlockCache {
     private long cost;
 
     /** Takes the entry out of the place where readers find it. */
-    abstract void evicted();
+    protected abstract void evicted();
   }
 
   private final long capacity;
@@ -33,7 +33,7 @@ final class BlockCache {
   private final Entry head =
       new Entry() {
         @Override
-        void evicted() {
+        protected void evicted() {
           throw new IllegalStateException("The head is no entry");
         }
       };

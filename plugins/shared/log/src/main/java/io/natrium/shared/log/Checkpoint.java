@@ -16,26 +16,9 @@ import java.util.Map;
  */
 final class Checkpoint {
 
-  /** A segment; stream: its number, sequence: its place in the order, time: its size. */
-  private static final int SEGMENT = 64;
-
-  /** The end of a copy; sequence: how many records it has. */
-  private static final int END = 65;
-
-  /** An erasure; stream: number of its segment, sequence: offset, time: 1 if that is compacted. */
-  private static final int ERASURE = 66;
-
-  /** A chunk file; stream: its number, time: its size, payload: see {@link Chunks}. */
-  private static final int CHUNK_FILE = 67;
-
   private static final int SEGMENT_HEAD = 24;
 
   private Checkpoint() {}
-
-  /** True for records that stand in checkpoints only. */
-  static boolean isType(int type) {
-    return type == SEGMENT || type == END || type == ERASURE || type == CHUNK_FILE;
-  }
 
   /** Writes what a start has to know of a segment. */
   static void add(BatchGroup to, Segment segment, int place) {
@@ -47,14 +30,18 @@ final class Checkpoint {
     segment.dead.write(payload, SEGMENT_HEAD);
     Record record = new Record().set(RecordType.STREAM, segment.number, place, segment.size);
     record.message().wrap(payload).payload(0, payload.length);
-    to.add(record, SEGMENT);
+    to.add(record, CheckpointTypes.SEGMENT);
   }
 
-  /** Writes what a start has to know of a chunk file. */
-  static void addChunkFile(BatchGroup to, ChunkFile file, Bytes state) {
+  /** Writes the chunk files that are needed, and returns the others. */
+  static List<ChunkFile> addChunkFiles(BatchGroup to, Chunks chunks) {
+    return chunks.describe((file, state) -> addChunkFile(to, file, state));
+  }
+
+  private static void addChunkFile(BatchGroup to, ChunkFile file, Bytes state) {
     Record record = new Record().set(RecordType.STREAM, file.number, 0, file.size);
     record.message().wrap(state.array()).payload(0, state.position());
-    to.add(record, CHUNK_FILE);
+    to.add(record, CheckpointTypes.CHUNK_FILE);
   }
 
   /** Writes an erasure that a start has to make up for. */
@@ -62,12 +49,12 @@ final class Checkpoint {
     Segment in = erasure.segment();
     to.add(
         new Record().set(RecordType.STREAM, in.number, erasure.offset(), in.isCompacted ? 1 : 0),
-        ERASURE);
+        CheckpointTypes.ERASURE);
   }
 
   /** Writes the end. */
   static void end(BatchGroup to) {
-    to.add(new Record().set(RecordType.STREAM, 0, to.count(), 0), END);
+    to.add(new Record().set(RecordType.STREAM, 0, to.count(), 0), CheckpointTypes.END);
   }
 
   /** A checkpoint that was read. */
@@ -101,7 +88,7 @@ final class Checkpoint {
     List<Segment> segments(Segments table) {
       List<Segment> found = new ArrayList<>();
       ordered.stream()
-          .filter(record -> record[8] == SEGMENT)
+          .filter(record -> record[8] == CheckpointTypes.SEGMENT)
           .sorted((a, b) -> Long.compare(RecordFormat.getLong(a, 16), RecordFormat.getLong(b, 16)))
           .forEach(record -> found.add(segment(record, table)));
       return found;
@@ -125,7 +112,7 @@ final class Checkpoint {
     /** Adds the chunk files to a table. */
     void chunkFiles(Chunks table) {
       for (byte[] record : ordered) {
-        if (record[8] == CHUNK_FILE) {
+        if (record[8] == CheckpointTypes.CHUNK_FILE) {
           Bytes state = new Bytes(record, RecordFormat.HEADER);
           table.restore(RecordFormat.getInt(record, 12), RecordFormat.getLong(record, 24), state);
         }
@@ -136,7 +123,7 @@ final class Checkpoint {
     List<Erasure> erasures(List<Segment> segments) {
       List<Erasure> found = new ArrayList<>();
       for (byte[] record : ordered) {
-        if (record[8] == ERASURE) {
+        if (record[8] == CheckpointTypes.ERASURE) {
           segments.stream()
               .filter(one -> one.number == RecordFormat.getInt(record, 12))
               .filter(one -> one.isCompacted == (RecordFormat.getLong(record, 24) == 1))
@@ -152,7 +139,7 @@ final class Checkpoint {
     }
 
     private void add(byte[] bytes, int at, int length) {
-      if (bytes[at + 8] == END) {
+      if (bytes[at + 8] == CheckpointTypes.END) {
         count = RecordFormat.getLong(bytes, at + 16);
         return;
       }

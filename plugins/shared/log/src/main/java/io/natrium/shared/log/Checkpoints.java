@@ -227,7 +227,7 @@ final class Checkpoints {
     housekeeping.finishMoves();
     state = open.another();
     List<Segment> unused = addSegments();
-    List<ChunkFile> unusedFiles = chunks.addTo(state);
+    List<ChunkFile> unusedFiles = Checkpoint.addChunkFiles(state, chunks);
     shredding.addTo(state);
     applier.checkpoint();
     Checkpoint.end(state);

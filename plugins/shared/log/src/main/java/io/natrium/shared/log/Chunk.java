@@ -29,7 +29,7 @@ final class Chunk {
   long liveWeight;
 
   /** What the cache has of it. */
-  ChunkReads.@Nullable Cached cached;
+  BlockCache.@Nullable Entry cached;
 
   /** Whether it could take no more messages, so that a merge would only cut it again. */
   boolean isFull;

@@ -56,7 +56,7 @@ final class ChunkIndexes {
     }
 
     @Override
-    void evicted() {
+    protected void evicted() {
       loaded = null;
     }
 

@@ -50,7 +50,7 @@ final class ChunkReads {
     }
 
     @Override
-    void evicted() {
+    protected void evicted() {
       chunk.cached = null;
     }
   }
@@ -68,7 +68,7 @@ final class ChunkReads {
     }
 
     @Override
-    void evicted() {
+    protected void evicted() {
       of.blocks[number] = null;
     }
   }
@@ -88,12 +88,12 @@ final class ChunkReads {
   }
 
   private static @Nullable Block cached(Chunk chunk, int ordinal) {
-    Cached cached = chunk.cached;
+    Cached cached = (Cached) chunk.cached;
     return cached == null ? null : cached.blocks[cached.blockOf(ordinal)];
   }
 
   private static int part(Chunk chunk, int ordinal) {
-    return chunk.cached == null ? TABLE : chunk.cached.blockOf(ordinal);
+    return chunk.cached instanceof Cached cached ? cached.blockOf(ordinal) : TABLE;
   }
 
   boolean isCached(long position) {
@@ -145,7 +145,7 @@ final class ChunkReads {
   }
 
   private Loads.Read readOf(Chunk chunk, int ordinal) {
-    BlockTable known = chunk.cached == null ? null : chunk.cached.table;
+    BlockTable known = chunk.cached instanceof Cached cached ? cached.table : null;
     return () -> {
       BlockTable table = known == null ? files.reader(chunk, new Frames()).table() : known;
       int block = table.blockOf(ordinal);
@@ -172,7 +172,7 @@ final class ChunkReads {
   }
 
   private void add(Chunk chunk, BlockTable table, int number, MessageBlock messages) {
-    Cached cached = chunk.cached;
+    Cached cached = (Cached) chunk.cached;
     if (cached != null) {
       cache.remove(cached); // so that making room does not take it
     }

@@ -16,6 +16,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 
 /** The sealed chunks of a log, by position, by file and by stream. Owner: the log's thread. */
 final class Chunks {
@@ -209,8 +210,8 @@ final class Chunks {
     flagged.remove(file);
   }
 
-  /** Writes the files that are needed into a checkpoint, and returns the others. */
-  List<ChunkFile> addTo(BatchGroup checkpoint) {
+  /** Passes the files that a checkpoint needs with their states, and returns the others. */
+  List<ChunkFile> describe(BiConsumer<ChunkFile, Bytes> checkpoint) {
     List<ChunkFile> unused = new ArrayList<>();
     Bytes state = new Bytes();
     for (ChunkFile file : files.values()) {
@@ -221,7 +222,7 @@ final class Chunks {
         unused.add(file);
       } else {
         write(file, state.position(0));
-        Checkpoint.addChunkFile(checkpoint, file, state);
+        checkpoint.accept(file, state);
       }
     }
     return unused;

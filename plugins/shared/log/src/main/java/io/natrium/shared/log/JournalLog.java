@@ -385,7 +385,7 @@ public final class JournalLog implements RecordLog {
     BatchGroup written = open;
     open = written.another();
     for (Batch batch : written.batches()) {
-      segmentReads.appended(batch);
+      segmentReads.appended(batch.segment(), batch.offset(), batch.bytes(), batch.end());
     }
     maintenance.written();
     return written;
@@ -561,9 +561,7 @@ public final class JournalLog implements RecordLog {
 
   @Override
   public Optional<SealedRun> sealedRun(long position) {
-    return Position.isInChunk(position)
-        ? Optional.of(new SealedRun(files, chunks.at(position)))
-        : Optional.empty();
+    return reads.sealedRun(position);
   }
 
   @Override

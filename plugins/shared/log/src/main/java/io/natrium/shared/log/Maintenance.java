@@ -104,7 +104,9 @@ final class Maintenance {
     this.writes = writes;
     lastWrite = timers.now();
     long segmentSize = settings.segmentSize();
-    planner = new SealPlanner(segments, chunks, files.reserve(), settings, timers::now);
+    planner =
+        new SealPlanner(
+            segments, chunks, files.reserve(), segmentSize, settings.keptSegments(), timers::now);
     sealer = new Sealer(files, segments, chunks, planner, applier, segmentSize, resources.heap());
     housekeeping =
         new Housekeeping(files, segments, chunks, sealer, applier, timers, resources.seed());

@@ -77,7 +77,7 @@ public final class Record {
     return this;
   }
 
-  /** Whether it is compressed or encrypted; see {@link Envelope}. Never so outside of the log. */
+  /** Whether it is compressed or encrypted. Never so outside of the log. */
   boolean isEnveloped() {
     return isEnveloped;
   }

@@ -170,7 +170,7 @@ final class RecordFormat {
     return isLength(length)
         && HEADER + ((short) SHORT.get(bytes, at + 10) & 0xffff) <= length
         && bytes[at + 8] >= 0
-        && (bytes[at + 8] < TYPES.length || Checkpoint.isType(bytes[at + 8]));
+        && (bytes[at + 8] < TYPES.length || CheckpointTypes.contains(bytes[at + 8]));
   }
 
   /** True if a record may have this length. */

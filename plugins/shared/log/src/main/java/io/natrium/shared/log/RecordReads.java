@@ -1,11 +1,13 @@
 package io.natrium.shared.log;
 
 import java.io.IOException;
+import java.util.Optional;
 
 /** Reads a record by its position, from a segment or from a chunk. Owner: the log's thread. */
 final class RecordReads {
 
   private final StoreFiles files;
+  private final Chunks chunks;
   private final SegmentReads segmentReads;
   private final ChunkReads chunkReads;
   private final BlockCache cache;
@@ -15,6 +17,7 @@ final class RecordReads {
   RecordReads(
       StoreFiles files, SegmentReads segmentReads, Chunks chunks, BlockCache cache, Loads loads) {
     this.files = files;
+    this.chunks = chunks;
     this.segmentReads = segmentReads;
     this.cache = cache;
     this.loads = loads;
@@ -61,5 +64,11 @@ final class RecordReads {
     } finally {
       cache.exchangeCopy(lent);
     }
+  }
+
+  Optional<SealedRun> sealedRun(long position) {
+    return Position.isInChunk(position)
+        ? Optional.of(new ChunkRun(files, chunks.at(position)))
+        : Optional.empty();
   }
 }

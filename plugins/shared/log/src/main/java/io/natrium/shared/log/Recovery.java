@@ -454,7 +454,7 @@ final class Recovery {
             new RecordScanner.Receiver() {
               @Override
               public void record(long offset, byte[] bytes, int at, int length) {
-                if (Checkpoint.isType(bytes[at + 8])) {
+                if (CheckpointTypes.contains(bytes[at + 8])) {
                   return;
                 }
                 long position = Position.of(segment.slot, offset, length);

@@ -40,14 +40,15 @@ final class SealPlanner {
       Segments segments,
       Chunks chunks,
       Reserve reserve,
-      JournalLog.Settings settings,
+      long segmentSize,
+      int keptSegments,
       LongSupplier clock) {
     this.clock = clock;
     this.segments = segments;
     this.chunks = chunks;
     this.reserve = reserve;
-    segmentSize = settings.segmentSize();
-    keptSegments = settings.keptSegments();
+    this.segmentSize = segmentSize;
+    this.keptSegments = keptSegments;
   }
 
   /** Says how full the store and the write-ahead log are, and whether writes have paused. */

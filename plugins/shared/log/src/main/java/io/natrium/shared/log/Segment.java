@@ -39,7 +39,7 @@ final class Segment {
   final Backoff backoff = new Backoff();
 
   /** What the cache has of it. */
-  SegmentReads.Page[] pages = {};
+  BlockCache.Entry[] pages = {};
 
   /** Whether it is as it was promised; if not, it is left alone. */
   boolean isDamaged;

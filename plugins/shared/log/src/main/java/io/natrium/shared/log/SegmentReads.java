@@ -52,7 +52,7 @@ final class SegmentReads {
     }
 
     @Override
-    void evicted() {
+    protected void evicted() {
       segment.pages[number] = null;
     }
   }
@@ -76,7 +76,7 @@ final class SegmentReads {
   }
 
   private static @Nullable Page page(Segment segment, int number) {
-    return number >= 0 && number < segment.pages.length ? segment.pages[number] : null;
+    return number >= 0 && number < segment.pages.length ? (Page) segment.pages[number] : null;
   }
 
   private static int pageNumber(long position) {
@@ -229,14 +229,13 @@ final class SegmentReads {
   }
 
   /** Copies a batch that was written into the cache, for consumers that keep up. */
-  void appended(Batch batch) {
+  void appended(Segment segment, long offset, byte[] batch, int length) {
     if (cachedAppends <= 0) {
       return;
     }
-    cachedAppends -= batch.end();
-    Segment segment = batch.segment();
-    long offset = batch.offset();
-    long end = offset + batch.end();
+    cachedAppends -= length;
+
+    long end = offset + length;
     for (int number = (int) (Math.max(0, offset - OVERLAP) / PAGE);
         (long) number * PAGE < end;
         number++) {
@@ -251,11 +250,7 @@ final class SegmentReads {
       if (page != null && from < to && page.end <= from && from - page.end <= MAX_FRAMING) {
         Arrays.fill(page.bytes, page.indexOf(page.end), page.indexOf(from), (byte) 0);
         System.arraycopy(
-            batch.bytes(),
-            (int) (from - offset),
-            page.bytes,
-            page.indexOf(from),
-            (int) (to - from));
+            batch, (int) (from - offset), page.bytes, page.indexOf(from), (int) (to - from));
         page.end = to;
       }
     }
@@ -263,7 +258,7 @@ final class SegmentReads {
 
   /** Forgets what was read of a segment, which is deleted or has an erased message. */
   void forget(Segment segment) {
-    for (Page page : segment.pages) {
+    for (BlockCache.Entry page : segment.pages) {
       if (page != null) {
         cache.remove(page);
       }

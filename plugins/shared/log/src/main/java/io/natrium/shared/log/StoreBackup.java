@@ -75,7 +75,7 @@ final class StoreBackup {
               all.filter(each -> !Files.isDirectory(each))
                   .sorted(Comparator.reverseOrder())
                   .toList()) {
-            links.add(pin(file, pinned.resolve(journal).resolve(file.getFileName())));
+            links.add(StoreFiles.pin(file, pinned.resolve(journal).resolve(file.getFileName())));
           }
         }
       }
@@ -98,17 +98,6 @@ final class StoreBackup {
       if (!Files.notExists(from.resolve(name))) {
         force(Files.copy(from.resolve(name), to.resolve(name)));
       }
-    }
-  }
-
-  /** Keeps a file that may be deleted, where the file system has links; else returns it. */
-  static Path pin(Path file, Path link) throws IOException {
-    try {
-      return Files.createLink(link, file);
-    } catch (NoSuchFileException gone) {
-      throw gone;
-    } catch (IOException | UnsupportedOperationException noLinks) {
-      return file;
     }
   }
 

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -218,13 +219,24 @@ final class StoreFiles implements AutoCloseable {
             directory.path().resolve(folder), SegmentFiles.name(number, "*"))) {
       for (Path file : found) {
         Path kept = quarantine.resolve(folder + '-' + size + '-' + file.getFileName());
-        if (!Files.exists(kept) && StoreBackup.pin(file, kept).equals(file)) {
+        if (!Files.exists(kept) && pin(file, kept).equals(file)) {
           Files.copy(file, kept);
         }
       }
     }
     SegmentFiles.forceDirectory(quarantine);
     return quarantine;
+  }
+
+  /** Keeps a file that may be deleted, where the file system has links; else returns it. */
+  static Path pin(Path file, Path link) throws IOException {
+    try {
+      return Files.createLink(link, file);
+    } catch (NoSuchFileException gone) {
+      throw gone;
+    } catch (IOException | UnsupportedOperationException noLinks) {
+      return file;
+    }
   }
 
   int read(Segment segment, long offset, ByteBuffer into) throws IOException {

@@ -152,12 +152,12 @@ final class StoreRewrite {
 
   private void finish(boolean isAll) throws IOException {
     addSegments(isAll);
-    chunks.addTo(checkpoint);
+    Checkpoint.addChunkFiles(checkpoint, chunks);
     Checkpoint.end(checkpoint);
     Path drafts = files.directory().directory("draft");
     Path draft = drafts.resolve(SegmentFiles.name(1, "seg"));
     Files.deleteIfExists(draft);
-    try (Journal journal = new FileJournal(drafts, 0)) {
+    try (Journal journal = new FileJournals().open(drafts, 0)) {
       writeRecent(new SegmentWriter(journal, recovery.secret(), recovery.highest()));
     }
     files.keys().save();

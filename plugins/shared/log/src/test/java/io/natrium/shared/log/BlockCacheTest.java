@@ -12,7 +12,7 @@ class BlockCacheTest {
 
   private final class Counted extends BlockCache.Entry {
     @Override
-    void evicted() {
+    protected void evicted() {
       evictions++;
     }
   }
