@@ -4,7 +4,7 @@ import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.options.JetStreamSection;
 import io.natrium.jetstream.options.MachineLimits;
-import io.natrium.shared.log.FileJournals;
+import io.natrium.shared.log.journal.FileJournals;
 import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;

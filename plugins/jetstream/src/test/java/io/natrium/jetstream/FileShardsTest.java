@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.shared.log.FaultyJournals;
-import io.natrium.shared.log.FileJournals;
-import io.natrium.shared.log.StoreCommand;
+import io.natrium.shared.log.journal.FileJournals;
+import io.natrium.shared.log.tool.StoreCommand;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.monitor.Monitoring;

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.natrium.shared.log.NewStore;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.tool.NewStore;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.Message;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.shared.log.FaultyJournals;
 import io.natrium.shared.log.FaultyJournals.Fault;
-import io.natrium.shared.log.FileJournals;
+import io.natrium.shared.log.journal.FileJournals;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.monitor.Monitoring;

@@ -3,7 +3,7 @@ package io.natrium.jetstream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.natrium.shared.log.FileJournals;
+import io.natrium.shared.log.journal.FileJournals;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerPlugin;

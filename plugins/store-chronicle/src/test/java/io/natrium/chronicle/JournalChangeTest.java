@@ -8,7 +8,7 @@ import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
-import io.natrium.shared.log.JournalLog;
+import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.raft.ReplicatedLog;
 import io.natrium.spi.session.InternalClient;
 import java.io.IOException;

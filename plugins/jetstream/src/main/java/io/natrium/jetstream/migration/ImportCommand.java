@@ -1,7 +1,7 @@
 package io.natrium.jetstream.migration;
 
-import io.natrium.shared.log.NewStore;
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.tool.NewStore;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.plugin.OfflineCommand;
 import java.io.IOException;

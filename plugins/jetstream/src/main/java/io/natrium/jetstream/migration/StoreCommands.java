@@ -1,8 +1,8 @@
 package io.natrium.jetstream.migration;
 
 import io.natrium.jetstream.cold.Buckets;
-import io.natrium.shared.log.StoreCommand;
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.tool.StoreCommand;
 import io.natrium.spi.plugin.OfflineCommand;
 import io.natrium.spi.store.ArchiveOpener;
 import io.natrium.spi.store.ArchiveStore;

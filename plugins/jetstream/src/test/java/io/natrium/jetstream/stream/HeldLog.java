@@ -2,9 +2,9 @@ package io.natrium.jetstream.stream;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.natrium.shared.log.MemoryLog;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.memory.MemoryLog;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.StoreServer;
 import io.natrium.shared.log.encryption.KeyFiles;
+import io.natrium.shared.log.tool.StoreCommand;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

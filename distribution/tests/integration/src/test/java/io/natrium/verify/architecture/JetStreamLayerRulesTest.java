@@ -27,7 +27,14 @@ class JetStreamLayerRulesTest {
   /** Lowest first. Packages of one layer do not know each other. */
   private static final List<List<String>> LAYERS =
       List.of(
+          List.of("shared.log.encryption"),
+          List.of("shared.log.chunk"),
           List.of("shared.log"),
+          List.of("shared.log.format", "shared.log.journal", "shared.log.task"),
+          List.of("shared.log.files", "shared.log.memory"),
+          List.of("shared.log.wal", "shared.log.read", "shared.log.seal"),
+          List.of("shared.log.engine"),
+          List.of("shared.log.tool"),
           List.of("shared.raft"),
           List.of("jetstream.config", "jetstream.advisory", "jetstream.schedule"),
           List.of("jetstream.options", "jetstream.peer", "jetstream.cold"),
@@ -76,14 +83,18 @@ class JetStreamLayerRulesTest {
     };
   }
 
-  /** The first two segments of a class's package below the root; empty outside of JetStream. */
+  /**
+   * The first two segments of a class's package below the root, three in the log; empty outside of
+   * JetStream.
+   */
   private static Optional<String> part(Codebase code, JavaClass type) {
     if (!code.pluginOf(type).equals("jetstream")) {
       return Optional.empty();
     }
     List<String> segments =
         List.of(type.getPackageName().substring(code.root().length() + 1).split("\\."));
-    return Optional.of(String.join(".", segments.subList(0, Math.min(2, segments.size()))));
+    int depth = code.in("shared.log").test(type) ? 3 : 2;
+    return Optional.of(String.join(".", segments.subList(0, Math.min(depth, segments.size()))));
   }
 
   private static int layer(String part) {

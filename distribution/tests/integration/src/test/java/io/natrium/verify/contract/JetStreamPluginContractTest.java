@@ -8,7 +8,7 @@ import io.natrium.junit.contract.ConfigCase;
 import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
-import io.natrium.shared.log.JournalLog;
+import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.raft.ReplicatedLog;
 import io.natrium.shared.s2.S2InputStream;
 import io.natrium.spi.session.InternalClient;

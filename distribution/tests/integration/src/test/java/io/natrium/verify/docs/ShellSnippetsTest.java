@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.migration.ImportCommand;
 import io.natrium.launcher.cli.CommandLine;
-import io.natrium.shared.log.StoreCommand;
+import io.natrium.shared.log.tool.StoreCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -16,7 +16,7 @@ public final class CorruptRecordException extends IOException {
     super(message);
   }
 
-  CorruptRecordException(String message, Throwable cause) {
+  public CorruptRecordException(String message, Throwable cause) {
     super(message, cause);
   }
 }

@@ -48,7 +48,7 @@ public final class Record {
   }
 
   /** Points the record at a sealed message. */
-  Record of(long itsStream, ChunkMessage sealed) {
+  public Record of(long itsStream, ChunkMessage sealed) {
     return set(RecordType.MESSAGE, itsStream, sealed.sequence(), sealed.time())
         .with(sealed.message());
   }
@@ -59,7 +59,7 @@ public final class Record {
   }
 
   /** Whether it may take effect before it is on stable storage. */
-  boolean isAsync() {
+  public boolean isAsync() {
     return isAsync;
   }
 
@@ -68,17 +68,17 @@ public final class Record {
     isCompressible = newCompressible;
   }
 
-  boolean isCompressible() {
+  public boolean isCompressible() {
     return isCompressible;
   }
 
-  Record enveloped(boolean newEnveloped) {
+  public Record enveloped(boolean newEnveloped) {
     isEnveloped = newEnveloped;
     return this;
   }
 
   /** Whether it is compressed or encrypted. Never so outside of the log. */
-  boolean isEnveloped() {
+  public boolean isEnveloped() {
     return isEnveloped;
   }
 

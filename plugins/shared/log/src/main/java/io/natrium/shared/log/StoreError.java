@@ -21,7 +21,7 @@ public class StoreError extends Error {
   }
 
   /** The cause itself if it is a store error, which knows better what has failed. */
-  static StoreError of(String action, Throwable cause) {
+  public static StoreError of(String action, Throwable cause) {
     return cause instanceof StoreError known ? known : new StoreError(action, cause);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The records of streams and consumers and the logs that hold them: batches with checksums in a
- * journal, recovery, and compaction.
+ * The contract between JetStream and its storage engine: records, and the log that holds them. The
+ * subpackages implement it in layers.
  */
 package io.natrium.shared.log;

@@ -11,15 +11,15 @@ import java.util.Map;
  * An applier that keeps what it is given: messages by stream and sequence, the rest as text. A
  * message takes the place of the one before with its sequence.
  */
-final class Applied implements RecordLog.Applier {
+public final class Applied implements RecordLog.Applier {
 
-  final Map<String, Long> messages = new LinkedHashMap<>();
+  public final Map<String, Long> messages = new LinkedHashMap<>();
   final List<String> events = new ArrayList<>();
   final List<String> states = new ArrayList<>();
-  int batches;
-  RecordLog log;
+  public int batches;
+  public RecordLog log;
 
-  static Record message(long stream, long sequence, String subject, String payload) {
+  public static Record message(long stream, long sequence, String subject, String payload) {
     Record record = new Record().set(RecordType.MESSAGE, stream, sequence, 1_000 + sequence);
     Message from =
         Message.of(subject, null, null, payload.getBytes(java.nio.charset.StandardCharsets.UTF_8));
@@ -31,7 +31,7 @@ final class Applied implements RecordLog.Applier {
     return record;
   }
 
-  static String text(Record record) {
+  public static String text(Record record) {
     return record.type()
         + " "
         + record.stream()

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.tool.StoreBackup;
+import io.natrium.shared.log.tool.StoreInventory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.engine.JournalLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.engine.JournalLog;
+import io.natrium.shared.log.format.BatchHeader;
+import io.natrium.shared.log.format.RecordFormat;
+import io.natrium.shared.log.journal.FileJournals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
  * Workers with which a store has the same files in each run. The caller runs each task, and no
  * timer fires. Owner: the thread of the test.
  */
-final class DirectWorkers extends ScheduledThreadPoolExecutor {
-  DirectWorkers() {
+public final class DirectWorkers extends ScheduledThreadPoolExecutor {
+  public DirectWorkers() {
     super(0);
   }
 

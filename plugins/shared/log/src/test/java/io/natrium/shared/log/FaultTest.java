@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.shared.log.engine.JournalLog;
+import io.natrium.shared.log.journal.SkippingJournals;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.file.Files;

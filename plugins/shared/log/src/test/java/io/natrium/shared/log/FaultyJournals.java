@@ -1,5 +1,7 @@
 package io.natrium.shared.log;
 
+import io.natrium.shared.log.journal.ChunkJournals;
+import io.natrium.shared.log.journal.ForwardingJournal;
 import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
@@ -39,7 +41,7 @@ public final class FaultyJournals implements JournalProvider {
   }
 
   /** Chunk files that fail together with the journals. */
-  JournalProvider chunks() {
+  public JournalProvider chunks() {
     return new JournalProvider() {
       @Override
       public String kind() {

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.shared.log.engine.JournalLog;
+import io.natrium.shared.log.format.RecordFormat;
+import io.natrium.shared.log.journal.FileJournals;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.shared.log.FaultyJournals.Fault;
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.engine.JournalLog;
+import io.natrium.shared.log.journal.FileJournals;
+import io.natrium.shared.log.tool.StoreInventory;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,6 +3,8 @@ package io.natrium.shared.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.shared.log.engine.JournalLog;
+import io.natrium.shared.log.journal.FileJournals;
 import io.natrium.spi.store.JournalProvider;
 import java.io.BufferedReader;
 import java.io.IOException;

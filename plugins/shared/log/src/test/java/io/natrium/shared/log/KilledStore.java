@@ -1,5 +1,6 @@
 package io.natrium.shared.log;
 
+import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.spi.store.JournalProvider;
 import java.nio.file.Path;
 import java.util.concurrent.Executors;

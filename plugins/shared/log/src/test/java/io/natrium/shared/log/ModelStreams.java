@@ -19,31 +19,31 @@ import java.util.function.LongPredicate;
  * which nobody writes down when it removes one; removals and purges, which are records; and a last
  * sequence that outlives its message.
  */
-final class ModelStreams implements RecordLog.Applier {
+public final class ModelStreams implements RecordLog.Applier {
 
-  static final class Stream {
-    final TreeMap<Long, Long> positions = new TreeMap<>();
+  public static final class Stream {
+    public final TreeMap<Long, Long> positions = new TreeMap<>();
     long limit;
-    long last;
+    public long last;
 
     /** Sequence of the next message that is added. */
     long next = 1;
   }
 
-  final Map<Long, Stream> streams = new TreeMap<>();
-  final Set<Long> damaged = new TreeSet<>();
+  public final Map<Long, Stream> streams = new TreeMap<>();
+  public final Set<Long> damaged = new TreeSet<>();
   final Map<Long, Codec> codecs = new TreeMap<>();
-  RecordLog log;
-  Runnable onCheckpoint = () -> {};
-  int applied;
-  int losses;
-  int checkpoints;
-  int moves;
-  IOException rejected;
+  public RecordLog log;
+  public Runnable onCheckpoint = () -> {};
+  public int applied;
+  public int losses;
+  public int checkpoints;
+  public int moves;
+  public IOException rejected;
   boolean isLost;
 
   /** The payload that a message has: a function of what it is. */
-  static byte[] payload(long stream, long sequence, int length) {
+  public static byte[] payload(long stream, long sequence, int length) {
     byte[] payload = new byte[length];
     new Random(stream * 31 + sequence).nextBytes(payload);
     if (stream == 2) {
@@ -52,16 +52,16 @@ final class ModelStreams implements RecordLog.Applier {
     return payload;
   }
 
-  static int length(long stream, long sequence) {
+  public static int length(long stream, long sequence) {
     int random = new Random(stream * 17 + sequence).nextInt(1000);
     return random < 5 ? random * 10_000 : random / 4;
   }
 
-  void create(long stream, long limit) {
+  public void create(long stream, long limit) {
     add(RecordType.STREAM, stream, limit, "limit", new byte[0]);
   }
 
-  void publish(long stream) {
+  public void publish(long stream) {
     Stream to = streams.get(stream);
     long sequence = to.next++;
     add(
@@ -72,15 +72,15 @@ final class ModelStreams implements RecordLog.Applier {
         payload(stream, sequence, length(stream, sequence)));
   }
 
-  void remove(long stream, long sequence) {
+  public void remove(long stream, long sequence) {
     add(RecordType.REMOVED, stream, sequence, "", new byte[0]);
   }
 
-  void erase(long stream, long sequence) {
+  public void erase(long stream, long sequence) {
     add(RecordType.REMOVED, stream, sequence, "erase", new byte[0]);
   }
 
-  void purge(long stream, long upTo) {
+  public void purge(long stream, long upTo) {
     add(RecordType.PURGED, stream, upTo, "", new byte[0]);
   }
 
@@ -206,12 +206,12 @@ final class ModelStreams implements RecordLog.Applier {
   }
 
   /** Whether all is applied, and the log takes more. */
-  boolean isCaughtUp() {
+  public boolean isCaughtUp() {
     return log.waiting() == 0 && !log.isThrottled();
   }
 
   /** What is there, without positions. */
-  String state() {
+  public String state() {
     StringBuilder state = new StringBuilder();
     streams.forEach(
         (number, stream) ->
@@ -226,7 +226,7 @@ final class ModelStreams implements RecordLog.Applier {
   }
 
   /** Reads every message, of which none may be damaged. */
-  void verify() {
+  public void verify() {
     int unreadable = unreadable();
     if (unreadable > 0) {
       throw new AssertionError(unreadable + " messages cannot be read");

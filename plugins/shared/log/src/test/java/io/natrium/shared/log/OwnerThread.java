@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** Runs the tasks of a log's owner on the thread of the test, when the test says so. */
-final class OwnerThread implements Executor {
+public final class OwnerThread implements Executor {
 
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
@@ -17,14 +17,14 @@ final class OwnerThread implements Executor {
   }
 
   /** Runs what is there. */
-  void run() {
+  public void run() {
     for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
       task.run();
     }
   }
 
   /** Runs tasks until something is so. */
-  void runUntil(BooleanSupplier condition) throws InterruptedException {
+  public void runUntil(BooleanSupplier condition) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {

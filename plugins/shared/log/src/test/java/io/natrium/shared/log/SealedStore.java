@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.engine.JournalLog;
+import io.natrium.shared.log.journal.ChunkJournals;
+import io.natrium.shared.log.journal.FileJournals;
+import io.natrium.shared.log.tool.StoreCommand;
 import io.natrium.spi.store.JournalProvider;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,28 +21,28 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.LongStream;
 
 /** A store with small segments, whose files are the same in each run. Owner: the test's thread. */
-final class SealedStore implements AutoCloseable {
+public final class SealedStore implements AutoCloseable {
 
-  static final int SEGMENT = 128 << 10;
+  public static final int SEGMENT = 128 << 10;
 
-  final OwnerThread owner = new OwnerThread();
-  final ByteArrayOutputStream printed = new ByteArrayOutputStream();
-  final Path directory;
-  Encryption encryption = Encryption.NONE;
-  Codec codec = Codec.NONE;
+  public final OwnerThread owner = new OwnerThread();
+  public final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+  public final Path directory;
+  public Encryption encryption = Encryption.NONE;
+  public Codec codec = Codec.NONE;
   long scrubMillis;
-  int keptSegments = 1;
-  ScheduledExecutorService workers = new DirectWorkers();
-  JournalProvider journals = new FileJournals();
-  JournalLog.Resources resources = TestLogs.resources(new ChunkJournals(), Runnable::run);
-  ModelStreams streams;
+  public int keptSegments = 1;
+  public ScheduledExecutorService workers = new DirectWorkers();
+  public JournalProvider journals = new FileJournals();
+  public JournalLog.Resources resources = TestLogs.resources(new ChunkJournals(), Runnable::run);
+  public ModelStreams streams;
 
-  SealedStore(Path directory) {
+  public SealedStore(Path directory) {
     this.directory = directory;
   }
 
   /** Opens the store, or closes it and opens it again. */
-  ModelStreams open() throws IOException {
+  public ModelStreams open() throws IOException {
     close();
     streams = new ModelStreams();
     LongStream.rangeClosed(1, 2).forEach(stream -> streams.codecs.put(stream, codec));
@@ -50,7 +54,7 @@ final class SealedStore implements AutoCloseable {
   }
 
   /** Opens a new store with streams, and publishes to each in turn. */
-  ModelStreams fill(int streamCount, int messages) throws Exception {
+  public ModelStreams fill(int streamCount, int messages) throws Exception {
     open();
     LongStream.rangeClosed(1, streamCount).forEach(stream -> streams.create(stream, 1_000_000));
     commit();
@@ -64,29 +68,29 @@ final class SealedStore implements AutoCloseable {
     return streams;
   }
 
-  void commit() throws InterruptedException {
+  public void commit() throws InterruptedException {
     streams.log.commit();
     owner.runUntil(() -> streams.isCaughtUp());
     owner.run();
   }
 
-  void assertOpensAs(String state) throws IOException {
+  public void assertOpensAs(String state) throws IOException {
     assertEquals(state, open().state());
     assertEquals(0, streams.losses);
     streams.verify();
   }
 
-  List<Path> files(String folder) {
+  public List<Path> files(String folder) {
     Path path = directory.resolve(folder);
     return Files.exists(path) ? StoreContent.files(path).stream().sorted().toList() : List.of();
   }
 
-  long bytes(String folder) {
+  public long bytes(String folder) {
     return files(folder).stream().mapToLong(file -> file.toFile().length()).sum();
   }
 
   /** Runs a store command on the closed store. */
-  int run(String verb, String... more) throws IOException {
+  public int run(String verb, String... more) throws IOException {
     close();
     printed.reset();
     PrintStream out = new PrintStream(printed, true, UTF_8);

@@ -34,7 +34,7 @@ public final class StoreContent {
   }
 
   /** All files below a directory. Those that the store deletes meanwhile may be among them. */
-  static List<Path> files(Path directory) {
+  public static List<Path> files(Path directory) {
     List<Path> all = new ArrayList<>();
     for (File each : directory.toFile().listFiles()) {
       all.addAll(each.isDirectory() ? files(each.toPath()) : List.of(each.toPath()));

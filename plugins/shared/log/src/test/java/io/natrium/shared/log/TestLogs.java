@@ -1,23 +1,26 @@
 package io.natrium.shared.log;
 
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.engine.JournalLog;
+import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.spi.store.JournalProvider;
 import java.util.concurrent.Executor;
 
 /** Settings for the logs of tests. */
-final class TestLogs {
+public final class TestLogs {
 
   /** Two pages or blocks, so that reads keep going to the disk. */
   static final int CACHE = 64 << 10;
 
   private TestLogs() {}
 
-  static JournalLog.Resources resources(JournalProvider chunks, Executor readers) {
+  public static JournalLog.Resources resources(JournalProvider chunks, Executor readers) {
     return new JournalLog.Resources(chunks, new DiskBudget(() -> -1), readers, CACHE, 1 << 30);
   }
 
   /** A log whose messages stay in its segments. */
-  static JournalLog.Settings neverSealing(long segmentSize, long scrubMillis, Encryption key) {
+  public static JournalLog.Settings neverSealing(
+      long segmentSize, long scrubMillis, Encryption key) {
     return new JournalLog.Settings(segmentSize, 0, scrubMillis, key, 1 << 20);
   }
 }

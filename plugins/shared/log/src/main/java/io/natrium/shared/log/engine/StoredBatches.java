@@ -1,0 +1,80 @@
+package io.natrium.shared.log.engine;
+
+import io.natrium.shared.log.ApplyError;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.RecordType;
+import io.natrium.shared.log.files.Segment;
+import io.natrium.shared.log.format.BatchHeader;
+import io.natrium.shared.log.format.Position;
+import io.natrium.shared.log.format.RecordFormat;
+import io.natrium.shared.log.wal.Batch;
+import io.natrium.shared.log.wal.BatchGroup;
+
+/** Gives the records of stored batches to the applier of a log. Owner: the thread of the log. */
+final class StoredBatches {
+
+  private final RecordLog.Applier applier;
+  private final Shredding shredding;
+  private final Record record = new Record();
+
+  /** Bytes that were added to the log and are not applied yet. */
+  private long waiting;
+
+  StoredBatches(RecordLog.Applier applier, Shredding shredding) {
+    this.applier = applier;
+    this.shredding = shredding;
+  }
+
+  long waiting() {
+    return waiting;
+  }
+
+  void added(long bytes) {
+    waiting += bytes;
+  }
+
+  /** Nothing that was added will be applied. */
+  void rejected() {
+    waiting = 0;
+  }
+
+  /**
+   * Applies a group that is as durable as the log promises.
+   *
+   * @throws ApplyError if the applier fails
+   */
+  void apply(BatchGroup group) {
+    try {
+      for (Batch batch : group.batches()) {
+        apply(group, batch);
+      }
+      applier.applied();
+    } catch (RuntimeException e) {
+      throw new ApplyError("a batch of the journal", e);
+    }
+  }
+
+  private void apply(BatchGroup group, Batch batch) {
+    byte[] bytes = batch.bytes();
+    Segment segment = batch.segment();
+    int at = BatchHeader.LENGTH;
+    while (at < batch.end()) {
+      int length = RecordFormat.getInt(bytes, at);
+      long position = Position.of(segment.slot, batch.offset() + at, length);
+      if (RecordFormat.isEnveloped(bytes, at)) {
+        waiting -= group.nextPlain(record);
+      } else {
+        waiting -= length;
+        RecordFormat.read(bytes, at, length, record);
+      }
+      if (RecordFormat.isMessage(bytes, at)) {
+        segment.live += Position.size(position);
+      } else if (record.type() == RecordType.STREAM_DELETED) {
+        shredding.deleted(record.stream());
+      }
+      applier.apply(record, position);
+      at += RecordFormat.padded(length);
+    }
+  }
+}

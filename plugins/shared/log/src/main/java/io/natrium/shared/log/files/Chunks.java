@@ -1,0 +1,291 @@
+package io.natrium.shared.log.files;
+
+import io.natrium.shared.log.chunk.Bytes;
+import io.natrium.shared.log.chunk.ChunkDescriptor;
+import io.natrium.shared.log.encryption.DataKey;
+import io.natrium.shared.log.encryption.KeyRing;
+import io.natrium.shared.log.files.ChunkFile.Erasing;
+import io.natrium.shared.log.format.Position;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+
+/** The sealed chunks of a log, by position, by file and by stream. Owner: the log's thread. */
+public final class Chunks {
+
+  private static final Comparator<Chunk> ORDER =
+      Comparator.<Chunk>comparingLong(chunk -> chunk.descriptor.first())
+          .thenComparingInt(chunk -> chunk.slot);
+
+  private static final int DAMAGED = 1;
+  private static final int HAS_COPIES = 2;
+  private static final int DAMAGED_FOOTER = 4;
+
+  private final KeyRing keys;
+  private final NavigableMap<Integer, ChunkFile> files = new TreeMap<>();
+  private final Map<Long, NavigableSet<Chunk>> streams = new TreeMap<>();
+  private final ArrayDeque<Integer> freeSlots = new ArrayDeque<>();
+  private final List<Chunk> slots = new ArrayList<>();
+  private final Set<ChunkFile> withGarbage = new LinkedHashSet<>();
+  private final Set<ChunkFile> withCopies = new LinkedHashSet<>();
+
+  /** Files that are being erased or have a damaged footer. */
+  private final Set<ChunkFile> flagged = new LinkedHashSet<>();
+
+  private final Set<ChunkFile> busy = new LinkedHashSet<>();
+
+  private boolean hasNewFiles;
+  private long bytes;
+  private long deadBytes;
+
+  public Chunks(KeyRing keys) {
+    this.keys = keys;
+  }
+
+  /** The files by number, without those that a checkpoint has dropped. */
+  public NavigableMap<Integer, ChunkFile> files() {
+    return files;
+  }
+
+  /** The chunks with live messages of each stream, by their first sequence. */
+  public Map<Long, NavigableSet<Chunk>> streams() {
+    return streams;
+  }
+
+  public Set<ChunkFile> withGarbage() {
+    return withGarbage;
+  }
+
+  public Set<ChunkFile> flagged() {
+    return flagged;
+  }
+
+  /** Bytes of all files that are not deleted yet. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** Bytes of the files that the next checkpoint can drop. */
+  public long deadBytes() {
+    long droppable = deadBytes;
+    for (ChunkFile file : flagged) {
+      droppable -= file.liveChunks == 0 && file.erasing != Erasing.NO ? file.size : 0;
+    }
+    for (ChunkFile file : busy) {
+      droppable -= file.liveChunks == 0 && file.erasing == Erasing.NO ? file.size : 0;
+    }
+    return droppable;
+  }
+
+  /** Whether a sealing has added files that no checkpoint has yet. */
+  public boolean hasNewFiles() {
+    return hasNewFiles;
+  }
+
+  public void hasNewFiles(boolean any) {
+    hasNewFiles = any;
+  }
+
+  public Chunk at(long position) {
+    return slots.get(Position.chunk(position));
+  }
+
+  /** Adds a file without chunks. */
+  public ChunkFile addFile(int number, long size) {
+    ChunkFile file = new ChunkFile(number, size);
+    files.put(number, file);
+    bytes += size;
+    deadBytes += size;
+    return file;
+  }
+
+  /** Adds a chunk whose messages are all live. */
+  public Chunk add(ChunkFile file, long offset, ChunkDescriptor descriptor, long weight) {
+    if (freeSlots.isEmpty()) {
+      freeSlots.add(slots.size());
+      slots.add(null);
+    }
+    DataKey key = descriptor.isEncrypted() ? keys.find((int) descriptor.keyId()) : null;
+    Chunk chunk = new Chunk(freeSlots.remove(), file, offset, descriptor, key, weight);
+    slots.set(chunk.slot, chunk);
+    file.chunks.add(chunk);
+    deadBytes -= file.liveChunks++ == 0 ? file.size : 0;
+    streams.computeIfAbsent(chunk.stream(), any -> new TreeSet<>(ORDER)).add(chunk);
+    return chunk;
+  }
+
+  public void release(long position) {
+    release(at(position), Position.ordinal(position), Position.size(position));
+  }
+
+  void release(Chunk chunk, int ordinal, long weight) {
+    if (chunk.isLive(ordinal)) {
+      chunk.release(ordinal, weight);
+      released(chunk);
+    }
+  }
+
+  /** Releases a message whose length is not known any more. */
+  public void releaseLost(Chunk chunk, int ordinal) {
+    release(chunk, ordinal, chunk.liveWeight / Math.max(1, chunk.live()));
+  }
+
+  public void releaseAll(Chunk chunk) {
+    if (chunk.live() > 0) {
+      chunk.releaseAll();
+      released(chunk);
+    }
+  }
+
+  private void released(Chunk chunk) {
+    if (chunk.file.changed()) {
+      withGarbage.add(chunk.file);
+    }
+    if (chunk.live() == 0) {
+      NavigableSet<Chunk> ofStream = streams.get(chunk.stream());
+      ofStream.remove(chunk);
+      if (ofStream.isEmpty()) {
+        streams.remove(chunk.stream());
+      }
+      deadBytes += --chunk.file.liveChunks == 0 ? chunk.file.size : 0;
+    }
+  }
+
+  /** Has every file overwritten that may hold a message that is released. */
+  public void erase(long position) {
+    erase(at(position).file);
+    withCopies.forEach(this::erase);
+  }
+
+  public void erase(ChunkFile file) {
+    if (file.erasing == Erasing.NO) {
+      file.erasing = Erasing.REWRITE;
+      flagged.add(file);
+    }
+  }
+
+  public void footerDamaged(ChunkFile file) {
+    file.hasDamagedFooter = true;
+    flagged.add(file);
+  }
+
+  /** Says whether messages are moving into or out of a file. */
+  public void busy(ChunkFile file, boolean isBusy) {
+    file.isBusy = isBusy;
+    if (isBusy) {
+      busy.add(file);
+    } else {
+      busy.remove(file);
+    }
+  }
+
+  /** Notes that messages of a file are about to be copied. */
+  public void copying(ChunkFile file) {
+    file.hasCopies = true;
+    withCopies.add(file);
+  }
+
+  /** Notes that every message of a file that can be read has moved. */
+  public void rewritten(ChunkFile file) {
+    file.hasDamagedFooter = false;
+    if (file.erasing == Erasing.NO) {
+      flagged.remove(file);
+    } else {
+      file.erasing = Erasing.WIPE;
+    }
+  }
+
+  public void wiped(ChunkFile file) {
+    file.erasing = Erasing.NO;
+    file.hasCopies = false;
+    withCopies.remove(file);
+    flagged.remove(file);
+  }
+
+  /** Passes the files that a checkpoint needs with their states, and returns the others. */
+  public List<ChunkFile> describe(BiConsumer<ChunkFile, Bytes> checkpoint) {
+    List<ChunkFile> unused = new ArrayList<>();
+    Bytes state = new Bytes();
+    for (ChunkFile file : files.values()) {
+      if (!file.isBusy && file.liveChunks < file.chunks.size()) {
+        freeDeadChunks(file);
+      }
+      if (file.liveChunks == 0 && !file.isBusy && file.erasing == Erasing.NO) {
+        unused.add(file);
+      } else {
+        write(file, state.position(0));
+        checkpoint.accept(file, state);
+      }
+    }
+    return unused;
+  }
+
+  private void freeDeadChunks(ChunkFile file) {
+    for (Chunk chunk : file.chunks) {
+      if (chunk.live() == 0) {
+        slots.set(chunk.slot, null);
+        freeSlots.add(chunk.slot);
+      }
+    }
+    file.chunks.removeIf(chunk -> chunk.live() == 0);
+  }
+
+  private static void write(ChunkFile file, Bytes to) {
+    int damage = (file.isDamaged ? DAMAGED : 0) | (file.hasDamagedFooter ? DAMAGED_FOOTER : 0);
+    to.put(damage | (file.hasCopies ? HAS_COPIES : 0));
+    to.put(file.erasing.ordinal()).put(file.liveChunks);
+    for (Chunk chunk : file.chunks) {
+      if (chunk.live() > 0) {
+        chunk.write(to);
+      }
+    }
+  }
+
+  /** Adds a file as a checkpoint describes it. */
+  public void restore(int number, long size, Bytes from) {
+    ChunkFile file = addFile(number, size);
+    int flags = from.getInt();
+    file.isDamaged = (flags & DAMAGED) != 0;
+    if ((flags & HAS_COPIES) != 0) {
+      copying(file);
+    }
+    if ((flags & DAMAGED_FOOTER) != 0) {
+      footerDamaged(file);
+    }
+    file.erasing = Erasing.values()[from.getInt()];
+    if (file.erasing != Erasing.NO) {
+      flagged.add(file);
+    }
+    for (int left = from.getInt(); left > 0; left--) {
+      ChunkDescriptor descriptor = ChunkDescriptor.read(from);
+      add(file, from.get(), descriptor, from.get()).readReleased(from);
+    }
+    file.changed();
+    if (file.garbage() > 0) {
+      withGarbage.add(file);
+    }
+  }
+
+  /** Forgets a file without live messages. It takes its space until it is {@link #deleted}. */
+  public void drop(ChunkFile file) {
+    freeDeadChunks(file);
+    files.remove(file.number);
+    withGarbage.remove(file);
+    withCopies.remove(file);
+    flagged.remove(file);
+    deadBytes -= file.size;
+  }
+
+  public void deleted(ChunkFile file) {
+    bytes -= file.size;
+  }
+}

@@ -1,0 +1,242 @@
+package io.natrium.shared.log.files;
+
+import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.format.RecordFormat;
+import io.natrium.spi.store.SegmentFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/**
+ * The directory of a store, locked against other processes and other servers in this one. It knows
+ * the secret of the store, a random number in the header of each batch: a payload can contain
+ * anything but that. In the lock file it notes which batch was the last on stable storage, so that
+ * damage at the end of the journal can be told from what nobody was promised.
+ */
+public final class StoreDirectory implements AutoCloseable {
+
+  private static final String LOCK = "LOCK";
+  private static final String IDENTITY = "STORE";
+  private static final int LENGTH = 24;
+
+  private static final int IDENTITY_MAGIC = 0x53_524e; // "NRS"
+
+  /** The version of everything in the store. 2 has envelopes and erasures, 3 has chunks. */
+  private static final int VERSION = 3;
+
+  /** A store has this version from its first record of an archive on. */
+  private static final int WITH_ARCHIVES = 4;
+
+  private static final int NOTE_MAGIC = 0x014c_524e; // "NRL", 1
+
+  private final Path path;
+  private final String claim;
+  private final FileChannel lockFile;
+  private long secret;
+  private int version;
+
+  /** The cipher of all records, counted from 1; 0 while some may be in the clear. */
+  private int cipher;
+
+  /**
+   * Locks a directory, which is made if there is none.
+   *
+   * @throws IOException if it is in use or cannot be written
+   */
+  StoreDirectory(Path directory) throws IOException {
+    Files.createDirectories(directory);
+    path = directory.toRealPath();
+    // To open and close a lock file a second time would give the lock of the process away. The
+    // properties are the one thing that all class loaders share.
+    claim = "natrium.store:" + path;
+    if (System.getProperties().putIfAbsent(claim, "") != null) {
+      throw new IOException("The store " + path + " is in use by this process");
+    }
+    FileChannel opened = null;
+    try {
+      opened =
+          FileChannel.open(
+              path.resolve(LOCK),
+              StandardOpenOption.CREATE,
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE);
+      FileLock lock = opened.tryLock();
+      if (lock == null) {
+        throw new IOException("The store " + path + " is in use by another process");
+      }
+      secret = readSecret();
+    } catch (IOException | RuntimeException e) {
+      close(opened, e);
+      System.getProperties().remove(claim);
+      throw e;
+    }
+    lockFile = opened;
+  }
+
+  private static void close(FileChannel channel, Exception cause) {
+    try {
+      if (channel != null) {
+        channel.close();
+      }
+    } catch (IOException e) {
+      cause.addSuppressed(e);
+    }
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  /** A directory within this one, made if there is none. */
+  public Path directory(String name) throws IOException {
+    Path directory = path.resolve(name);
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectories(directory);
+      SegmentFiles.forceDirectory(path);
+    }
+    return directory;
+  }
+
+  /** The secret, 0 if the store is new or its identity is lost. */
+  public long secret() {
+    return secret;
+  }
+
+  private long readSecret() throws IOException {
+    byte[] bytes;
+    try {
+      bytes = Files.readAllBytes(path.resolve(IDENTITY));
+    } catch (NoSuchFileException e) {
+      return 0;
+    }
+    if (bytes.length < LENGTH || RecordFormat.getInt(bytes, LENGTH - 4) != checksum(bytes)) {
+      return 0;
+    }
+    version = bytes[3] & 0xff;
+    if (version > WITH_ARCHIVES) {
+      throw new IOException("A newer version of Natrium has written the store " + path);
+    }
+    cipher = RecordFormat.getInt(bytes, 4);
+    return open(bytes, version << 24 | IDENTITY_MAGIC);
+  }
+
+  /** Whether the records are known to be stored as a configuration wants them. */
+  public boolean suits(Encryption encryption) {
+    return cipher == cipher(encryption);
+  }
+
+  private static int cipher(Encryption encryption) {
+    return encryption.isOn() ? encryption.cipher().ordinal() + 1 : 0;
+  }
+
+  /** The last batch that was noted to be on stable storage, or 0. */
+  public long noted() throws IOException {
+    ByteBuffer note = ByteBuffer.allocate(LENGTH);
+    while (note.hasRemaining() && lockFile.read(note, note.position()) > 0) {
+      // until it is full or the file ends
+    }
+    return open(Arrays.copyOf(note.array(), note.position()), NOTE_MAGIC);
+  }
+
+  /** Notes the last batch on stable storage. The note itself is not forced. */
+  public void note(long durable) throws IOException {
+    lockFile.write(ByteBuffer.wrap(sealed(NOTE_MAGIC, 0, durable)), 0);
+  }
+
+  /** A number between a magic one and a checksum. */
+  private static byte[] sealed(int magic, int cipher, long number) {
+    byte[] bytes = new byte[LENGTH];
+    RecordFormat.putInt(bytes, 0, magic);
+    RecordFormat.putInt(bytes, 4, cipher);
+    RecordFormat.putLong(bytes, 8, number);
+    RecordFormat.putInt(bytes, 20, checksum(bytes));
+    return bytes;
+  }
+
+  /** The number, 0 if it is damaged. */
+  private static long open(byte[] bytes, int magic) {
+    return bytes.length == LENGTH
+            && RecordFormat.getInt(bytes, 0) == magic
+            && RecordFormat.getInt(bytes, 20) == checksum(bytes)
+        ? RecordFormat.getLong(bytes, 8)
+        : 0;
+  }
+
+  /** Draws a secret, for a new store. */
+  public static long newSecret() {
+    SecureRandom random = new SecureRandom();
+    long drawn;
+    do {
+      drawn = random.nextLong();
+    } while (drawn == 0);
+    return drawn;
+  }
+
+  /** Writes the secret and this version, unless they are there. Comes before any record. */
+  public void keepSecret(long newSecret) throws IOException {
+    if (newSecret != secret || version < VERSION) {
+      writeIdentity(newSecret, cipher, Math.max(version, VERSION));
+    }
+  }
+
+  /** Raises the version, so that no release opens the store that would drop archived messages. */
+  public void allowArchives() throws IOException {
+    if (version < WITH_ARCHIVES) {
+      writeIdentity(secret, cipher, WITH_ARCHIVES);
+    }
+  }
+
+  /** Notes that all records are stored as a configuration wants them. */
+  public void keep(Encryption encryption) throws IOException {
+    if (!suits(encryption)) {
+      writeIdentity(secret, cipher(encryption), Math.max(version, VERSION));
+    }
+  }
+
+  private void writeIdentity(long newSecret, int newCipher, int newVersion) throws IOException {
+    Path draft = path.resolve(IDENTITY + ".new");
+    try (FileChannel channel =
+        FileChannel.open(
+            draft,
+            StandardOpenOption.CREATE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            StandardOpenOption.WRITE)) {
+      channel.write(
+          ByteBuffer.wrap(sealed(newVersion << 24 | IDENTITY_MAGIC, newCipher, newSecret)));
+      channel.force(true);
+    }
+    Files.move(
+        draft,
+        path.resolve(IDENTITY),
+        StandardCopyOption.ATOMIC_MOVE,
+        StandardCopyOption.REPLACE_EXISTING);
+    SegmentFiles.forceDirectory(path);
+    secret = newSecret;
+    cipher = newCipher;
+    version = newVersion;
+  }
+
+  private static int checksum(byte[] bytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, 0, LENGTH - 4);
+    return (int) crc.getValue();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      lockFile.close();
+    } finally {
+      System.getProperties().remove(claim);
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.natrium.shared.log.format;
+
+import io.natrium.spi.store.Journal;
+import java.io.IOException;
+
+/**
+ * Gives away the records of a segment. Where a record is damaged it goes on with the next sound
+ * one, also where the header of a batch is lost. Belongs to one thread.
+ */
+public final class RecordScanner {
+
+  /** Takes what is found. */
+  public interface Receiver {
+
+    /** Takes a record; its bytes are borrowed. */
+    void record(long offset, byte[] bytes, int at, int length) throws IOException;
+
+    /** Says that records before the next one are lost. */
+    void lost();
+  }
+
+  /** Bytes between the records of two batches that belong to no record. */
+  private static final int MOST_BETWEEN = BatchHeader.LENGTH + 16;
+
+  private final BatchReader batches;
+  private final SegmentInput input;
+  private final Receiver receiver;
+  private final int key;
+
+  /**
+   * Bytes whose checksum may still be computed to look for records: a payload could contain so many
+   * beginnings of long records that it would never end.
+   */
+  private long patience;
+
+  public RecordScanner(
+      Journal journal, Journal.Segment segment, long from, long secret, Receiver receiver) {
+    batches = new BatchReader(journal, segment, from, secret);
+    input = batches.input();
+    this.receiver = receiver;
+    key = RecordFormat.key(secret);
+    patience = 4 * segment.size() + (1 << 20);
+  }
+
+  /**
+   * Goes through the segment.
+   *
+   * @param from where to begin, between two batches
+   * @param before number of the batch before, -1 if it is not known
+   * @param last number of the last batch, -1 if it is not known
+   * @throws IOException if a read fails, which says nothing about the records
+   */
+  public void run(long from, long before, long last) throws IOException {
+    long end = from;
+    long number = before;
+    while (batches.next()) {
+      BatchHeader header = batches.header();
+      if (number >= 0 && header.previous > number) {
+        salvage(end, batches.offset());
+      }
+      batch(batches.offset() + BatchHeader.LENGTH, Math.min(batches.end(), input.size()));
+      number = header.number;
+      end = batches.end();
+    }
+    if (last > number && number >= 0) {
+      if (input.size() - end > MOST_BETWEEN) {
+        salvage(end, input.size());
+      } else {
+        receiver.lost(); // the segment ends before the first record of the missing batches
+      }
+    }
+  }
+
+  private void batch(long from, long end) throws IOException {
+    long offset = from;
+    while (offset < end) {
+      int length = soundLength(offset, end);
+      if (length < 0) {
+        receiver.lost();
+        offset = afterDamage(offset, end);
+      } else {
+        receiver.record(offset, input.bytes(), input.at(offset, length), length);
+        offset += RecordFormat.padded(length);
+      }
+    }
+  }
+
+  /** Goes through bytes where batches must have been whose headers are lost. */
+  private void salvage(long from, long to) throws IOException {
+    long offset = from;
+    if (offset == to) {
+      receiver.lost();
+    }
+    while (offset < to) {
+      long next = nextSound(offset, to);
+      if (next - offset > MOST_BETWEEN) {
+        receiver.lost();
+      }
+      if (next == to) {
+        return;
+      }
+      int length = RecordFormat.getInt(input.bytes(), input.at(next, 4));
+      receiver.record(next, input.bytes(), input.at(next, length), length);
+      offset = next + RecordFormat.padded(length);
+    }
+  }
+
+  private long afterDamage(long offset, long end) throws IOException {
+    int length = RecordFormat.getInt(input.bytes(), input.at(offset, 4));
+    long next = offset + RecordFormat.padded(length);
+    if (RecordFormat.isLength(length)
+        && (next == end || next < end && soundLength(next, end) >= 0)) {
+      return next;
+    }
+    return nextSound(offset + 4, end);
+  }
+
+  /** The next offset with a sound record; the end if there is none. */
+  private long nextSound(long from, long end) throws IOException {
+    for (long offset = from; offset + RecordFormat.HEADER <= end && patience > 0; offset += 4) {
+      if (soundLength(offset, end) >= 0) {
+        return offset;
+      }
+    }
+    return end;
+  }
+
+  private int soundLength(long offset, long end) throws IOException {
+    int length = input.recordLength(offset, end, key);
+    patience += Math.min(length, 0);
+    return length;
+  }
+}

@@ -1,0 +1,2 @@
+/** The log of memory streams. */
+package io.natrium.shared.log.memory;

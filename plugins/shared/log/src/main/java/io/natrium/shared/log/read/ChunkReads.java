@@ -1,0 +1,219 @@
+package io.natrium.shared.log.read;
+
+import io.natrium.shared.log.CorruptRecordException;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.chunk.BlockTable;
+import io.natrium.shared.log.chunk.ChunkMessage;
+import io.natrium.shared.log.chunk.ChunkReader;
+import io.natrium.shared.log.chunk.Frames;
+import io.natrium.shared.log.chunk.MessageBlock;
+import io.natrium.shared.log.files.BlockCache;
+import io.natrium.shared.log.files.Chunk;
+import io.natrium.shared.log.files.Chunks;
+import io.natrium.shared.log.files.StoreFiles;
+import io.natrium.shared.log.format.Position;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the messages of chunks through the cache. Owner: the log's thread. */
+final class ChunkReads {
+
+  /** Stands for the table of blocks among the parts of a chunk. */
+  private static final int TABLE = -1;
+
+  private static final int READ_AHEAD_BYTES = 256 << 10;
+
+  /** A guess at a block once it is decoded, which only limits how many are read at once. */
+  private static final int BLOCK_BYTES = 64 << 10;
+
+  /** A reader thread does not keep the buffers of a larger block. */
+  private static final int MAX_KEPT_BYTES = 1 << 20;
+
+  /** The table of a chunk and its cached blocks. It is touched after them, so it outlasts them. */
+  static final class Cached extends BlockCache.Entry {
+    private final Chunk chunk;
+    private final BlockTable table;
+    private final Block[] blocks;
+
+    /** The block that was read last. */
+    private int recent;
+
+    private Cached(Chunk chunk, BlockTable table) {
+      this.chunk = chunk;
+      this.table = table;
+      blocks = new Block[table.size()];
+    }
+
+    private int blockOf(int ordinal) {
+      if (ordinal < table.first(recent) || ordinal >= table.first(recent + 1)) {
+        recent = table.blockOf(ordinal);
+      }
+      return recent;
+    }
+
+    @Override
+    protected void evicted() {
+      chunk.cached = null;
+    }
+  }
+
+  private static final class Block extends BlockCache.Entry {
+    private final Cached of;
+    private final int number;
+    private final MessageBlock messages;
+    private boolean wasRead;
+
+    private Block(Cached of, int number, MessageBlock messages) {
+      this.of = of;
+      this.number = number;
+      this.messages = messages;
+    }
+
+    @Override
+    protected void evicted() {
+      of.blocks[number] = null;
+    }
+  }
+
+  private final StoreFiles files;
+  private final Chunks chunks;
+  private final BlockCache cache;
+  private final Loads loads;
+  private final ChunkMessage found = new ChunkMessage();
+  private final Queue<Frames> spareFrames = new ConcurrentLinkedQueue<>();
+
+  ChunkReads(StoreFiles files, Chunks chunks, BlockCache cache, Loads loads) {
+    this.files = files;
+    this.chunks = chunks;
+    this.cache = cache;
+    this.loads = loads;
+  }
+
+  private static @Nullable Block cached(Chunk chunk, int ordinal) {
+    Cached cached = (Cached) chunk.cached;
+    return cached == null ? null : cached.blocks[cached.blockOf(ordinal)];
+  }
+
+  private static int part(Chunk chunk, int ordinal) {
+    return chunk.cached instanceof Cached cached ? cached.blockOf(ordinal) : TABLE;
+  }
+
+  boolean isCached(long position) {
+    return cached(chunks.at(position), Position.ordinal(position)) != null;
+  }
+
+  /** See {@link RecordLog#load}. */
+  boolean load(long position, Runnable whenLoaded) {
+    Chunk chunk = chunks.at(position);
+    int ordinal = Position.ordinal(position);
+    Block block = cached(chunk, ordinal);
+    if (block == null) {
+      int bytes = Math.max(BLOCK_BYTES, Position.size(position));
+      return loads.await(chunk, part(chunk, ordinal), bytes, readOf(chunk, ordinal), whenLoaded);
+    }
+    if (!block.wasRead) {
+      block.wasRead = true;
+      readAhead(block.of, block.number);
+    }
+    return true;
+  }
+
+  private void readAhead(Cached cached, int current) {
+    Block former = current == 0 ? null : cached.blocks[current - 1];
+    if (former == null || !former.wasRead) {
+      return;
+    }
+    BlockTable table = cached.table;
+    int first = current + 1;
+    for (long ahead = 0; first < table.size() && isComing(cached, first); first++) {
+      ahead += table.length(first);
+      if (ahead > READ_AHEAD_BYTES / 2) {
+        return;
+      }
+    }
+    int end = first;
+    long bytes = 0;
+    long blockBytes = former.messages.bytes().length;
+    while (end < table.size() && bytes < READ_AHEAD_BYTES && !isComing(cached, end)) {
+      bytes += Math.max(blockBytes, table.length(end++));
+    }
+    int from = first;
+    int to = end;
+    loads.readAhead(cached.chunk, from, to, bytes, () -> readBlocks(cached.chunk, table, from, to));
+  }
+
+  private boolean isComing(Cached cached, int block) {
+    return cached.blocks[block] != null || loads.isLoading(cached.chunk, block);
+  }
+
+  private Loads.Read readOf(Chunk chunk, int ordinal) {
+    BlockTable known = chunk.cached instanceof Cached cached ? cached.table : null;
+    return () -> {
+      BlockTable table = known == null ? files.reader(chunk, new Frames()).table() : known;
+      int block = table.blockOf(ordinal);
+      return readBlocks(chunk, table, block, block + 1);
+    };
+  }
+
+  /** Blocks. Thread: any. */
+  private Runnable readBlocks(Chunk chunk, BlockTable table, int from, int to) throws IOException {
+    Frames frames = Objects.requireNonNullElseGet(spareFrames.poll(), Frames::new);
+    ChunkReader reader = files.reader(chunk, frames);
+    List<MessageBlock> all = new ArrayList<>();
+    for (int block = from; block < to; block++) {
+      all.add(reader.block(table, block, cache.arrays()::take));
+    }
+    if (all.stream().allMatch(block -> block.bytes().length <= MAX_KEPT_BYTES)) {
+      spareFrames.add(frames);
+    }
+    return () -> {
+      for (int block = from; block < to; block++) {
+        add(chunk, table, block, all.get(block - from));
+      }
+    };
+  }
+
+  private void add(Chunk chunk, BlockTable table, int number, MessageBlock messages) {
+    Cached cached = (Cached) chunk.cached;
+    if (cached != null) {
+      cache.remove(cached); // so that making room does not take it
+    }
+    if (cached == null || !cached.table.isLike(table)) { // damage may have changed it
+      cached = new Cached(chunk, table);
+    }
+    if (cached.blocks[number] == null) {
+      Block block = new Block(cached, number, messages);
+      cache.add(block, messages.bytes());
+      cached.blocks[number] = block;
+    }
+    cache.addBeside(cached, 32L * table.size());
+    chunk.cached = cached;
+  }
+
+  /**
+   * Reads a message. Blocks unless it is cached.
+   *
+   * @throws CorruptRecordException if two reads have returned damaged bytes
+   */
+  void read(long position, Record into) throws IOException {
+    Chunk chunk = chunks.at(position);
+    int ordinal = Position.ordinal(position);
+    if (cached(chunk, ordinal) == null) {
+      loads.throwIfFailed(chunk, part(chunk, ordinal));
+      readOf(chunk, ordinal).run().run();
+    }
+    Block block = cached(chunk, ordinal);
+    cache.touch(block);
+    cache.touch(block.of);
+    if (!block.messages.read(ordinal, found)) {
+      throw new CorruptRecordException("A block of the file " + chunk.file + " is damaged");
+    }
+    cache.copyOut(into.of(chunk.stream(), found).message());
+  }
+}

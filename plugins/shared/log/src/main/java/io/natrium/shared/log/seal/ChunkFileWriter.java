@@ -1,0 +1,321 @@
+package io.natrium.shared.log.seal;
+
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.chunk.Bytes;
+import io.natrium.shared.log.chunk.ChunkDescriptor;
+import io.natrium.shared.log.chunk.ChunkWriter;
+import io.natrium.shared.log.chunk.Codec;
+import io.natrium.shared.log.chunk.Frames;
+import io.natrium.shared.log.encryption.DataKey;
+import io.natrium.shared.log.files.StoreFiles;
+import io.natrium.shared.log.format.Position;
+import io.natrium.shared.log.format.RecordFormat;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.store.Journal;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sorts messages by stream into new chunk files. One large stream is written as it comes. The
+ * others wait in memory, and the small ones among them share a file. Blocks; belongs to one thread
+ * at a time, and keeps its buffers from one sealing to the next.
+ */
+public final class ChunkFileWriter {
+
+  /** How the messages of a stream are stored. */
+  public record Encoding(Codec codec, @Nullable DataKey key) {}
+
+  /** A file that was written. */
+  public static final class NewFile {
+    public final List<NewChunk> chunks = new ArrayList<>();
+    public int number;
+    public long size;
+  }
+
+  /** A chunk that is written, and where its messages came from. */
+  public static final class NewChunk {
+
+    /** For each message: its sequence and former position as differences, and its length. */
+    final Bytes moves = new Bytes();
+
+    public ChunkDescriptor descriptor;
+    public long offset;
+    public long weight;
+
+    /** Whether it had to end although its stream went on. */
+    boolean wasCut;
+
+    private long sequence;
+    private long from;
+  }
+
+  private static final int PAGE = 256 << 10;
+
+  private final StoreFiles files;
+  private final Predicate<Message> keepsHeaders;
+
+  /** A stream with this many bytes gets a file of its own, which its deletion can delete. */
+  private final long largeStream;
+
+  private final long maxFileSize;
+  private final long maxWaiting;
+  private final long maxSpareBytes;
+  private final Map<Long, StreamOutput> outputs = new LinkedHashMap<>();
+  private final List<NewFile> written = new ArrayList<>();
+
+  /** The frames that wait, of all streams, in the order in which they came. */
+  private final List<byte[]> pages = new ArrayList<>();
+
+  private int pagesUsed;
+  private Frames frames;
+  private byte[] staging = {};
+  private int staged;
+  private NewFile file = new NewFile();
+
+  /** The stream that is written as it comes, and the one that got the last message. */
+  private @Nullable StreamOutput direct;
+
+  private @Nullable StreamOutput recent;
+  private long waiting;
+  private boolean hasLargeBuffers;
+
+  /** Files with a higher number belong to the sealing that runs, or that has failed. */
+  private int lastKept;
+
+  private boolean hasLeftovers;
+
+  public ChunkFileWriter(
+      StoreFiles files, long segmentSize, long heap, Predicate<Message> keepsHeaders) {
+    this.files = files;
+    this.keepsHeaders = keepsHeaders;
+    largeStream = segmentSize / 16;
+    maxFileSize = segmentSize + segmentSize / 2;
+    maxWaiting = Math.min(maxFileSize, heap / 32);
+    maxSpareBytes = Math.min(16 << 20, heap / 16);
+    frames = new Frames(maxSpareBytes);
+  }
+
+  /** Begins a sealing. */
+  void begin() throws IOException {
+    discard();
+    List<Journal.Segment> kept = files.chunks().segments();
+    lastKept = kept.isEmpty() ? 0 : kept.get(kept.size() - 1).number();
+    hasLeftovers = true;
+    staging = staging.length > 0 ? staging : new byte[(int) Math.min(PAGE, maxFileSize)];
+  }
+
+  /** Adds a message. One that does not ascend begins another chunk. */
+  void add(Record message, Encoding encoding, long from) throws IOException {
+    StreamOutput to = recent;
+    if (to == null || to.stream != message.stream()) {
+      to = outputs.computeIfAbsent(message.stream(), StreamOutput::new);
+      recent = to;
+    }
+    int length = to.add(message, encoding, from);
+    hasLargeBuffers |= length > 4 * PAGE;
+    waiting += to == direct ? 0 : length;
+    if (waiting >= maxWaiting || file.size >= maxFileSize) {
+      flush();
+    }
+  }
+
+  /** Lets the next message of a stream begin another chunk. */
+  void endChunk(long stream) throws IOException {
+    StreamOutput output = outputs.get(stream);
+    if (output != null) {
+      output.endChunk();
+    }
+  }
+
+  /** Puts all on stable storage. */
+  List<NewFile> finish() throws IOException {
+    flush();
+    files.chunks().force();
+    List<NewFile> all = List.copyOf(written);
+    hasLeftovers = false;
+    discard();
+    return all;
+  }
+
+  /** Deletes what an unfinished sealing has written. */
+  void discard() throws IOException {
+    clear();
+    written.clear();
+    file = new NewFile();
+    staged = 0;
+    if (hasLargeBuffers) {
+      trim();
+    }
+    if (hasLeftovers) {
+      Journal journal = files.chunks();
+      journal.roll();
+      for (Journal.Segment segment : journal.segments()) {
+        if (segment.number() > lastKept) {
+          journal.delete(segment.number());
+        }
+      }
+      journal.force(); // closes the files, which frees their space
+      hasLeftovers = false;
+    }
+  }
+
+  /** Frees the buffers, between two sealings. */
+  void trim() {
+    pages.clear();
+    staging = new byte[0];
+    frames = new Frames(maxSpareBytes);
+    hasLargeBuffers = false;
+  }
+
+  private void clear() {
+    outputs.clear();
+    direct = null;
+    recent = null;
+    waiting = 0;
+    pagesUsed = 0;
+  }
+
+  private void flush() throws IOException {
+    for (StreamOutput output : outputs.values()) {
+      output.endChunk();
+    }
+    if (direct != null) {
+      outputs.remove(direct.stream).place(0);
+      endFile();
+    }
+    for (StreamOutput output : outputs.values()) {
+      if (output.size >= largeStream) {
+        output.writeWaiting();
+        output.place(0);
+        endFile();
+      }
+    }
+    for (StreamOutput output : outputs.values()) {
+      if (output.size < largeStream) {
+        output.place(file.size);
+        output.writeWaiting();
+      }
+    }
+    endFile();
+    clear();
+  }
+
+  private void write(byte[] bytes, int offset, int length) throws IOException {
+    if (staged + length > staging.length || length >= staging.length / 4) {
+      append(staging, 0, staged);
+      staged = 0;
+    }
+    if (length >= staging.length / 4) {
+      append(bytes, offset, length);
+    } else {
+      System.arraycopy(bytes, offset, staging, staged, length);
+      staged += length;
+    }
+    file.size += length;
+  }
+
+  private void append(byte[] bytes, int offset, int length) throws IOException {
+    if (length > 0) {
+      file.number = Journal.segment(files.chunks().append(ByteBuffer.wrap(bytes, offset, length)));
+    }
+  }
+
+  private void endFile() throws IOException {
+    append(staging, 0, staged);
+    staged = 0;
+    if (file.size > 0) {
+      files.chunks().roll();
+      written.add(file);
+      file = new NewFile();
+    }
+  }
+
+  /** The chunks of one stream, one behind the other. */
+  private final class StreamOutput implements ChunkWriter.Output {
+    private final long stream;
+    private final List<NewChunk> chunks = new ArrayList<>(1);
+
+    /** Offset in the pages and length of each piece that waits. */
+    private final Bytes pieces = new Bytes();
+
+    private @Nullable ChunkWriter writer;
+    private NewChunk chunk;
+    private long size;
+
+    StreamOutput(long stream) {
+      this.stream = stream;
+    }
+
+    int add(Record record, Encoding encoding, long from) throws IOException {
+      if (writer == null || !writer.takes(record.sequence(), encoding.key())) {
+        if (writer != null) {
+          chunk.wasCut = true;
+        }
+        endChunk();
+        writer =
+            new ChunkWriter(stream, encoding.codec(), encoding.key(), keepsHeaders, frames, this);
+        chunk = new NewChunk();
+        chunk.offset = size;
+        chunks.add(chunk);
+      }
+      Message message = record.message();
+      writer.add(record.sequence(), record.time(), message);
+      int length = message.subjectLength() + message.headerLength() + message.payloadLength();
+      chunk.moves.put(record.sequence() - chunk.sequence).putSigned(from - chunk.from).put(length);
+      chunk.sequence = record.sequence();
+      chunk.from = from;
+      chunk.weight += Position.size(Position.inChunk(0, 0, length));
+      return RecordFormat.HEADER + length;
+    }
+
+    void endChunk() throws IOException {
+      if (writer != null) {
+        chunk.descriptor = writer.finish();
+        writer = null;
+      }
+    }
+
+    @Override
+    public void write(byte[] bytes, int length) throws IOException {
+      size += length;
+      if (direct == null && size >= largeStream) {
+        direct = this;
+        writeWaiting();
+      }
+      if (direct == this) {
+        ChunkFileWriter.this.write(bytes, 0, length);
+        return;
+      }
+      for (int done = 0; done < length; ) {
+        if (pagesUsed / PAGE == pages.size()) {
+          pages.add(new byte[PAGE]);
+        }
+        int piece = Math.min(length - done, PAGE - pagesUsed % PAGE);
+        System.arraycopy(bytes, done, pages.get(pagesUsed / PAGE), pagesUsed % PAGE, piece);
+        pieces.put(pagesUsed).put(piece);
+        pagesUsed += piece;
+        done += piece;
+      }
+    }
+
+    void writeWaiting() throws IOException {
+      int end = pieces.position();
+      for (pieces.position(0); pieces.position() < end; ) {
+        int at = pieces.getInt();
+        ChunkFileWriter.this.write(pages.get(at / PAGE), at % PAGE, pieces.getInt());
+      }
+    }
+
+    /** Notes that its bytes begin at an offset of the current file. */
+    void place(long offset) {
+      chunks.forEach(each -> each.offset += offset);
+      file.chunks.addAll(chunks);
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package io.natrium.shared.log.seal;
+
+import io.natrium.shared.log.ApplyError;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.chunk.Bytes;
+import io.natrium.shared.log.chunk.Codec;
+import io.natrium.shared.log.files.Chunk;
+import io.natrium.shared.log.files.ChunkFile;
+import io.natrium.shared.log.files.Chunks;
+import io.natrium.shared.log.files.Segment;
+import io.natrium.shared.log.files.Segments;
+import io.natrium.shared.log.files.StoreFiles;
+import io.natrium.shared.log.format.Position;
+import io.natrium.shared.log.seal.ChunkFileWriter.Encoding;
+import io.natrium.shared.log.seal.ChunkFileWriter.NewChunk;
+import io.natrium.shared.log.seal.ChunkFileWriter.NewFile;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Begins one {@link Sealing} at a time, and then moves its messages to their new positions. The new
+ * files count from the next checkpoint on; until then a recovery deletes them. Owner: the log's
+ * thread.
+ */
+public final class Sealer {
+
+  private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
+
+  /** Messages that move in one round of the owner: a few milliseconds. */
+  private static final int MOVES_PER_ROUND = 16_384;
+
+  private record Target(Chunk chunk, Bytes moves) {}
+
+  private final StoreFiles files;
+  private final Segments segments;
+  private final Chunks chunks;
+  private final SealPlanner planner;
+  private final RecordLog.Applier applier;
+  private final ChunkFileWriter output;
+  private final ArrayDeque<Target> targets = new ArrayDeque<>();
+  private final List<ChunkFile> newFiles = new ArrayList<>();
+
+  /** Positions that were erased while the sealing may have copied them. */
+  private final Set<Long> erased = new HashSet<>();
+
+  private @Nullable Sealing sealing;
+  private Consumer<Chunk> onSealed = chunk -> {};
+  private boolean isMoving;
+
+  // the next message of the first target, and the sequence and position of the one before it
+  private int ordinal;
+  private long sequence;
+  private long from;
+
+  public Sealer(
+      StoreFiles files,
+      Segments segments,
+      Chunks chunks,
+      SealPlanner planner,
+      RecordLog.Applier applier,
+      long segmentSize,
+      long heap) {
+    this.files = files;
+    this.segments = segments;
+    this.chunks = chunks;
+    this.planner = planner;
+    this.applier = applier;
+    output = new ChunkFileWriter(files, segmentSize, heap, applier.keptHeaders());
+  }
+
+  /** Sets who is told of a new chunk, once its messages have moved. */
+  public void onSealed(Consumer<Chunk> listener) {
+    onSealed = listener;
+  }
+
+  public boolean isBusy() {
+    return sealing != null;
+  }
+
+  public boolean hasWork() {
+    return isBusy() || planner.next() != null;
+  }
+
+  /** Makes the next sealing for the caller to run; null if there is nothing to do. */
+  public @Nullable Sealing begin(long secret) {
+    SealPlan plan = planner.next();
+    if (plan == null) {
+      return null;
+    }
+    markSources(plan, true);
+    plan.sourceFiles().forEach(chunks::copying);
+    Map<Long, Codec> codecs = applier.codecs();
+    Sealing.Encodings encodings =
+        (stream, former) -> {
+          Codec codec = codecs.getOrDefault(stream, Codec.NONE);
+          return codec == former.codec() ? former : new Encoding(codec, former.key());
+        };
+    sealing = new Sealing(files, secret, plan, output, encodings);
+    return sealing;
+  }
+
+  private void markSources(SealPlan plan, boolean isBusy) {
+    plan.segments().forEach(segment -> segment.isBusy = isBusy);
+    plan.sourceFiles().forEach(file -> chunks.busy(file, isBusy));
+  }
+
+  public void erased(long position) {
+    if (sealing != null) {
+      erased.add(position);
+    }
+  }
+
+  /** Takes the result of the sealing. Its messages {@link #move} next. */
+  public void sealed() {
+    for (NewFile written : sealing.written()) {
+      ChunkFile file = chunks.addFile(written.number, written.size);
+      chunks.busy(file, true);
+      newFiles.add(file);
+      chunks.hasNewFiles(true);
+      for (NewChunk each : written.chunks) {
+        Chunk chunk = chunks.add(file, each.offset, each.descriptor, each.weight);
+        targets.add(new Target(chunk, each.moves.position(0)));
+        chunk.isFull = each.wasCut;
+        planner.grown(chunk.stream());
+      }
+    }
+    sealing.indexes().forEach((chunk, index) -> chunk.movingIndex = index);
+    isMoving = true;
+  }
+
+  /** Moves some messages; returns whether more are left. */
+  public boolean move() {
+    try {
+      for (int left = MOVES_PER_ROUND; left > 0 && !targets.isEmpty(); left--) {
+        moveNext(targets.element());
+      }
+    } catch (RuntimeException e) {
+      throw new ApplyError("the move of message " + sequence, e);
+    }
+    if (isMoving && targets.isEmpty()) {
+      sealing.plan().files().forEach(chunks::rewritten);
+      reportDamage(sealing);
+      List<Chunk> sealed = newFiles.stream().flatMap(file -> file.chunks.stream()).toList();
+      end();
+      sealed.forEach(onSealed);
+    }
+    return isMoving;
+  }
+
+  private void moveNext(Target target) {
+    Chunk chunk = target.chunk();
+    sequence += target.moves().get();
+    from += target.moves().getSigned();
+    long to = chunk.position(ordinal, target.moves().getInt());
+    if (isLive(from)) {
+      applier.moved(chunk.stream(), sequence, from, to);
+      if (Position.isInChunk(from)) {
+        chunks.release(from);
+      } else {
+        segments.release(from);
+      }
+    } else {
+      chunks.release(to);
+      if (!erased.isEmpty() && erased.contains(from)) {
+        chunks.erase(chunk.file);
+      }
+    }
+    if (++ordinal == chunk.descriptor.count()) {
+      targets.remove();
+      ordinal = 0;
+      sequence = 0;
+      from = 0;
+    }
+  }
+
+  private boolean isLive(long position) {
+    return Position.isInChunk(position)
+        ? chunks.at(position).isLive(Position.ordinal(position))
+        : !segments.at(Position.slot(position)).dead.contains(Position.offset(position));
+  }
+
+  private void reportDamage(Sealing ended) {
+    Segment segment = ended.damagedSegment();
+    if (segment != null) {
+      segment.isDamaged = true;
+      LOG.error(
+          "Segment {} of the store {} is damaged and stays in the log; see natrium store repair",
+          segment,
+          files.directory().path());
+    }
+    ChunkScrub.report(ended.damagedMessages(), files, applier);
+  }
+
+  /**
+   * Ends a sealing that has failed, and returns the ns after which its sources may be tried again.
+   */
+  public long[] failed(long now) {
+    SealPlan plan = sealing.plan();
+    end();
+    return Stream.concat(
+            plan.segments().stream().map(segment -> segment.backoff),
+            plan.sourceFiles().distinct().map(file -> file.backoff))
+        .mapToLong(backoff -> backoff.fail(now))
+        .distinct()
+        .toArray();
+  }
+
+  private void end() {
+    markSources(sealing.plan(), false);
+    sealing.indexes().keySet().forEach(chunk -> chunk.movingIndex = null);
+    newFiles.forEach(file -> chunks.busy(file, false));
+    newFiles.clear();
+    erased.clear();
+    sealing = null;
+    isMoving = false;
+  }
+
+  /** Frees the buffers if they are not in use. */
+  public void trim() {
+    if (sealing == null) {
+      output.trim();
+    }
+  }
+}

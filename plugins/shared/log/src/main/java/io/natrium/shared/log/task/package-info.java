@@ -1,0 +1,2 @@
+/** The log's clock, its tasks on the owner's thread, and what happens when one fails. */
+package io.natrium.shared.log.task;

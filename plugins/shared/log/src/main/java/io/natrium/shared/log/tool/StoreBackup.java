@@ -1,0 +1,118 @@
+package io.natrium.shared.log.tool;
+
+import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.encryption.KeyFiles;
+import io.natrium.shared.log.files.StoreFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Copies a store that may be in use. Segments only grow until they are deleted; so a copy is a
+ * store as after a power loss, provided that no segment went while the others were listed. That is
+ * checked, and then done again. Belongs to one thread.
+ */
+public final class StoreBackup {
+
+  private static final int TRIES = 5;
+
+  private final Path from;
+  private final Path to;
+
+  public StoreBackup(Path from, Path to) {
+    this.from = from;
+    this.to = to;
+  }
+
+  /**
+   * Copies.
+   *
+   * @return places where records are lost, also in the original
+   */
+  public int run() throws IOException {
+    if (Files.exists(to)) {
+      throw new IOException(to + " exists already");
+    }
+    int losses = 0;
+    for (int i = 0; i < TRIES; i++) {
+      try {
+        copy();
+        try (StoreInventory copied =
+            new StoreInventory(to, Encryption.NONE, (stream, record) -> {})) {
+          losses = copied.losses() + (copied.lacksKeys() ? 1 : 0);
+        }
+        if (losses == 0) {
+          return 0;
+        }
+      } catch (NoSuchFileException gone) {
+        losses = -1;
+      }
+      if (i < TRIES - 1 || losses < 0) {
+        clear(to);
+      }
+    }
+    if (losses < 0) {
+      throw new IOException("The store changes too fast; try again");
+    }
+    return losses;
+  }
+
+  private void copy() throws IOException {
+    Path pinned = to.resolve("pinned");
+    List<Path> links = new ArrayList<>();
+    for (String journal : new String[] {"journal", "compacted", StoreFiles.CHUNKS}) {
+      if (!Files.notExists(from.resolve(journal))) {
+        Files.createDirectories(pinned.resolve(journal));
+        Files.createDirectories(to.resolve(journal));
+        try (Stream<Path> all = Files.list(from.resolve(journal))) {
+          for (Path file :
+              all.filter(each -> !Files.isDirectory(each))
+                  .sorted(Comparator.reverseOrder())
+                  .toList()) {
+            links.add(StoreFiles.pin(file, pinned.resolve(journal).resolve(file.getFileName())));
+          }
+        }
+      }
+    }
+    for (Path link : links) {
+      Path copy = to.resolve(link.getParent().getFileName()).resolve(link.getFileName());
+      Files.copy(link, copy);
+      force(copy);
+      if (link.equals(links.get(0))) {
+        copyKeys(); // now: no later record is in the copy, and a deleted stream soon loses its key
+      }
+    }
+    Files.copy(from.resolve("STORE"), to.resolve("STORE"));
+    force(to.resolve("STORE"));
+    clear(pinned);
+  }
+
+  private void copyKeys() throws IOException {
+    for (String name : KeyFiles.NAMES) {
+      if (!Files.notExists(from.resolve(name))) {
+        force(Files.copy(from.resolve(name), to.resolve(name)));
+      }
+    }
+  }
+
+  private static void force(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.force(true);
+    }
+  }
+
+  public static void clear(Path directory) throws IOException {
+    try (Stream<Path> all = Files.walk(directory)) {
+      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(path);
+      }
+    }
+  }
+}

@@ -1,0 +1,284 @@
+package io.natrium.shared.log.tool;
+
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
+import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.engine.StoreRewrite;
+import io.natrium.shared.log.files.ChunkFile;
+import io.natrium.shared.log.files.Segment;
+import io.natrium.shared.log.files.StoreFiles;
+import io.natrium.shared.log.files.StoreShards;
+import io.natrium.shared.log.journal.FileJournals;
+import io.natrium.shared.log.journal.ReadOnlyJournals;
+import io.natrium.shared.log.journal.SkippingJournals;
+import io.natrium.spi.plugin.OfflineCommand;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.store.JournalProvider;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/**
+ * {@code natrium store check|repair|stat|dump|backup}: looks at a store, mends it, or copies it.
+ */
+public final class StoreCommand implements OfflineCommand {
+
+  private static final int FAILED = 1;
+  private static final int MISUSED = 2;
+  private static final String SKIP_UNREADABLE = "--skip-unreadable";
+  private static final String USAGE =
+      """
+      usage: natrium store check DIRECTORY          read every record, name what is lost
+             natrium store repair DIRECTORY         leave out what is damaged
+             natrium store stat DIRECTORY           show streams and segments
+             natrium store dump DIRECTORY [STREAM]  show the messages
+             natrium store backup DIRECTORY TARGET  copy a store, also one that a server uses
+      DIRECTORY is the store_dir of the server, or a copy that backup made.
+      Each command covers all shards of the store.
+      A failed read ends a command. With --skip-unreadable, check and repair count the pages
+      that the disk cannot read as lost instead.
+      To see names and messages of an encrypted store, put its key into NATRIUM_STORE_KEY.
+      """;
+
+  /** Gives an exit status. */
+  @FunctionalInterface
+  private interface ShardCommand {
+    int run(Path shard) throws IOException;
+  }
+
+  /** What the checks of shards have found together. */
+  private static final class Totals {
+    int shards;
+    long messages;
+    int streams;
+    int damaged;
+  }
+
+  /** Makes the command. */
+  public StoreCommand() {}
+
+  @Override
+  public int run(List<String> given, PrintStream out, PrintStream err) {
+    List<String> arguments = given.stream().filter(each -> !each.equals(SKIP_UNREADABLE)).toList();
+    boolean skips = arguments.size() < given.size();
+    UnaryOperator<JournalProvider> access = skips ? SkippingJournals::new : journals -> journals;
+    String verb = arguments.isEmpty() ? "" : arguments.get(0);
+    int count = arguments.size() - 1;
+    boolean isRight =
+        switch (verb) {
+          case "check", "repair" -> count == 1;
+          case "stat" -> count == 1 && !skips;
+          case "dump" -> (count == 1 || count == 2) && !skips;
+          case "backup" -> count == 2 && !skips;
+          default -> false;
+        };
+    if (!isRight) {
+      err.print(USAGE);
+      return MISUSED;
+    }
+    Path directory = storeIn(Path.of(arguments.get(1)));
+    try {
+      if (!Files.isDirectory(directory.resolve("journal"))) {
+        throw new IOException(directory + " is no store");
+      }
+      return switch (verb) {
+        case "check" -> checkAll(directory, access, out);
+        case "repair" -> each(directory, out, shard -> repair(shard, access, out));
+        case "stat" -> each(directory, out, shard -> stat(shard, out));
+        case "dump" ->
+            each(directory, out, shard -> dump(shard, count == 2 ? arguments.get(2) : "", out));
+        default -> backup(directory, Path.of(arguments.get(2)), out);
+      };
+    } catch (IOException e) {
+      err.println("natrium store: " + e.getMessage());
+      return FAILED;
+    }
+  }
+
+  /** The store of a server, by its {@code store_dir} or by the folder itself. */
+  private static Path storeIn(Path directory) {
+    Path below = directory.resolve("jetstream").resolve("natrium");
+    return Files.isDirectory(below) ? below : directory;
+  }
+
+  /** Runs a command on each shard, under a heading if there are several; gives the worst status. */
+  private static int each(Path store, PrintStream out, ShardCommand command) throws IOException {
+    List<Path> shards = StoreShards.written(store);
+    int status = 0;
+    for (Path shard : shards) {
+      if (shards.size() > 1) {
+        out.println((shard.equals(store) ? "shard-0" : shard.getFileName()) + ":");
+      }
+      status = Math.max(status, command.run(shard));
+    }
+    return status;
+  }
+
+  private static int backup(Path directory, Path target, PrintStream out) throws IOException {
+    int losses = new StoreBackup(directory, target).run();
+    try {
+      for (Path shard : StoreShards.written(directory)) {
+        if (!shard.equals(directory)) {
+          losses += new StoreBackup(shard, target.resolve(shard.getFileName())).run();
+        }
+      }
+    } catch (IOException e) {
+      try {
+        StoreBackup.clear(target); // without a shard it would pass for a whole store
+      } catch (IOException kept) {
+        e.addSuppressed(kept);
+      }
+      throw e;
+    }
+    out.println(losses == 0 ? "copied" : "copied; records are lost in " + losses + " places");
+    return losses == 0 ? 0 : FAILED;
+  }
+
+  private static StoreInventory read(Path directory, UnaryOperator<JournalProvider> access)
+      throws IOException {
+    return new StoreInventory(
+        directory,
+        access.apply(new ReadOnlyJournals()),
+        Encryption.ofEnvironment(),
+        (stream, record) -> {});
+  }
+
+  private static int checkAll(Path store, UnaryOperator<JournalProvider> access, PrintStream out)
+      throws IOException {
+    Totals all = new Totals();
+    int status = each(store, out, shard -> check(shard, access, all, out));
+    if (all.shards > 1) {
+      out.printf(
+          "total: %d messages in %d streams, %d damaged segments%n",
+          all.messages, all.streams, all.damaged);
+    }
+    return status;
+  }
+
+  private static int check(
+      Path directory, UnaryOperator<JournalProvider> access, Totals all, PrintStream out)
+      throws IOException {
+    try (StoreInventory store = read(directory, access)) {
+      List<String> damaged = store.damaged();
+      damaged.forEach(segment -> out.println("DAMAGED segment " + segment));
+      printLosses(store, out);
+      if (store.lacksKeys()) {
+        throw new IOException(
+            "The key of a stream is lost: bring the file KEYS back from a backup");
+      }
+      long messages = store.streams().values().stream().mapToLong(stream -> stream.messages).sum();
+      out.printf(
+          "%d messages in %d streams, %d damaged segments%n",
+          messages, store.streams().size(), damaged.size());
+      all.shards++;
+      all.messages += messages;
+      all.streams += store.streams().size();
+      all.damaged += damaged.size();
+      return damaged.size() + store.losses() == 0 ? 0 : FAILED;
+    }
+  }
+
+  private static void printLosses(StoreInventory store, PrintStream out) {
+    for (Map.Entry<Long, StoreInventory.Contents> each : store.streams().entrySet()) {
+      StoreInventory.Contents stream = each.getValue();
+      Object name = stream.name.isEmpty() ? each.getKey() : stream.name;
+      stream.lost.forEach(
+          (from, to) -> out.printf("LOST stream %s: sequences %d to %d%n", name, from, to));
+    }
+    if (store.losses() > 0) {
+      out.println("LOST records in " + store.losses() + " places");
+    }
+  }
+
+  private static int repair(Path directory, UnaryOperator<JournalProvider> access, PrintStream out)
+      throws IOException {
+    if (check(directory, access, new Totals(), out) == 0) {
+      out.println("nothing to repair");
+      return 0;
+    }
+    try (StoreFiles files =
+        new StoreFiles(directory, access.apply(new FileJournals()), 1 << 20, Encryption.NONE)) {
+      StoreRewrite.repair(files);
+    }
+    out.println(
+        "repaired; what was left of damaged segments is in " + directory.resolve("quarantine"));
+    return check(directory, access, new Totals(), out);
+  }
+
+  private static int stat(Path directory, PrintStream out) throws IOException {
+    try (StoreInventory store = read(directory, journals -> journals)) {
+      return stat(store, out);
+    }
+  }
+
+  private static int stat(StoreInventory store, PrintStream out) {
+    out.println("stream     messages        bytes      first       last  name");
+    store
+        .streams()
+        .forEach(
+            (number, stream) ->
+                out.printf(
+                    "%6d %12d %12d %10d %10d  %s%n",
+                    number,
+                    stream.messages,
+                    stream.bytes,
+                    stream.messages == 0 ? 0 : stream.first,
+                    stream.last,
+                    stream.name));
+    out.println("segment                 bytes     in use");
+    for (Segment segment : store.segments()) {
+
+      out.printf("%-18s %10d %10d%n", segment, segment.size, segment.live);
+    }
+    for (ChunkFile file : store.chunkFiles()) {
+      out.printf("%-18s %10d %10d%n", file, file.size, file.size - file.garbage());
+    }
+    return 0;
+  }
+
+  private static int dump(Path directory, String only, PrintStream out) throws IOException {
+    StoreInventory.Visitor printer =
+        (stream, record) -> {
+          if (only.isEmpty()
+              || only.equals(stream.name)
+              || only.equals(Long.toString(record.stream()))) {
+            out.println(record.type() + " " + record.stream() + details(record));
+          }
+        };
+    try (StoreInventory store =
+        new StoreInventory(directory, Encryption.ofEnvironment(), printer)) {
+      printLosses(store, out);
+      return store.losses() == 0 ? 0 : FAILED;
+    }
+  }
+
+  private static String details(Record record) {
+    if (record.type() != RecordType.MESSAGE) {
+      return "";
+    }
+    Message message = record.message();
+    String content =
+        record.isEnveloped()
+            ? "(encrypted)"
+            : message.subject() + " " + printable(message.payload());
+    return " " + record.sequence() + " " + Instant.ofEpochSecond(0, record.time()) + " " + content;
+  }
+
+  /** The payload in quotes, with everything that is no letter of ASCII as a number. */
+  private static String printable(byte[] payload) {
+    StringBuilder text = new StringBuilder(payload.length + 2).append('"');
+    for (byte one : payload) {
+      if (one >= ' ' && one < 127 && one != '"' && one != '\\') {
+        text.append((char) one);
+      } else {
+        text.append(String.format("\\x%02x", one));
+      }
+    }
+    return text.append('"').toString();
+  }
+}

@@ -1,0 +1,498 @@
+package io.natrium.shared.log.wal;
+
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.RecordType;
+import io.natrium.shared.log.files.Chunk;
+import io.natrium.shared.log.files.ChunkFile;
+import io.natrium.shared.log.files.Chunks;
+import io.natrium.shared.log.files.Erasure;
+import io.natrium.shared.log.files.Segment;
+import io.natrium.shared.log.files.SegmentIndex;
+import io.natrium.shared.log.files.Segments;
+import io.natrium.shared.log.files.StoreFiles;
+import io.natrium.shared.log.format.BatchHeader;
+import io.natrium.shared.log.format.BatchReader;
+import io.natrium.shared.log.format.CheckpointTypes;
+import io.natrium.shared.log.format.Position;
+import io.natrium.shared.log.format.RecordFormat;
+import io.natrium.shared.log.format.RecordScanner;
+import io.natrium.shared.log.format.SegmentInput;
+import io.natrium.spi.store.Journal;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings a log back to where it was. It restores the last checkpoint, and applies what came after
+ * it.
+ *
+ * <p>Damage below the last batch that was on stable storage is loss: it is reported, and the rest
+ * is applied. Above it, it ends the log, since nobody was promised more. Batches that do not count
+ * are cleared, so that from then on each batch in a segment counts. A failed read is not damage: it
+ * ends the recovery with an exception.
+ */
+public final class Recovery {
+
+  /** Takes the records as they are stored. The methods are those of {@link RecordLog.Applier}. */
+  public interface Receiver {
+    void restore(Record stored, long position);
+
+    /** Takes a chunk with live messages, before the messages of the segments. */
+    void restore(Chunk chunk) throws IOException;
+
+    void apply(Record stored, long position);
+
+    default void restored(boolean isWhole) {}
+
+    default void lost() {}
+
+    default void lost(long stream, long sequence) {}
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
+
+  private final StoreFiles files;
+  private final Segments segments;
+  private final Chunks chunks;
+
+  private final Record record = new Record();
+
+  /** Where the records of the checkpoint are, and all later ones. */
+  private List<Journal.Segment> recent = List.of();
+
+  /** The batches in them. */
+  private List<FoundBatch> batches = new ArrayList<>();
+
+  private Checkpoint.Found checkpoint;
+
+  /** The batches after the checkpoint that count. */
+  private List<FoundBatch> counted = List.of();
+
+  private Receiver applier;
+  private long secret;
+  private long durable;
+  private long highest;
+  private long last;
+  private int losses;
+  private boolean isForeign;
+
+  public Recovery(StoreFiles files, Segments segments, Chunks chunks) {
+    this.files = files;
+    this.chunks = chunks;
+    this.segments = segments;
+
+    secret = files.directory().secret();
+  }
+
+  /** The secret of the store, 0 if it is new. */
+  public long secret() {
+    return secret;
+  }
+
+  /** The highest number that a batch has. */
+  public long highest() {
+    return highest;
+  }
+
+  /** The last batch that counts. */
+  public long last() {
+    return last;
+  }
+
+  /** The erasures that may not be done yet. */
+  public List<Erasure> erasures() {
+    return checkpoint == null ? List.of() : checkpoint.erasures(segments.order());
+  }
+
+  /** Finds what counts. */
+  public void find() throws IOException {
+    durable = files.directory().noted();
+    highest = durable;
+    checkpoint = findCheckpoint();
+    if (checkpoint != null) {
+      last = checkpoint.last;
+      batches.removeIf(batch -> batch.number <= checkpoint.last);
+    }
+    counted = counted();
+    clearOthers();
+  }
+
+  /** Gives it to a receiver. */
+  public void apply(Receiver receiver) throws IOException {
+    applier = receiver;
+    restore();
+    applier.restored(checkpoint == null || checkpoint.isWhole());
+    applyRecent();
+    deleteUnknownChunks(checkpoint == null || losses > 0);
+    if (losses > 0) {
+      LOG.error(
+          "The store {} is damaged: records are lost in {} places; see natrium store repair",
+          files.directory().path(),
+          losses);
+    }
+  }
+
+  /** Reads segments from the last one back to one with a checkpoint. */
+  private Checkpoint.Found findCheckpoint() throws IOException {
+    List<Journal.Segment> all = files.journal().segments();
+    for (int i = all.size() - 1; i >= 0; i--) {
+      List<FoundBatch> found = find(all.get(i));
+      batches.addAll(0, found);
+      recent = all.subList(i, all.size());
+      Checkpoint.Found one = Checkpoint.read(files.journal(), all.get(i), secret, found);
+      if (one != null) {
+        if (one.isWhole() && isFounded(one, all.subList(0, i))) {
+          return one;
+        }
+        if (one.last <= durable) {
+          return one; // older ones speak of segments that are gone since
+        }
+      }
+    }
+    if (batches.isEmpty() && (isForeign || secret == 0 && !all.isEmpty())) {
+      throw new IOException(
+          "The store " + files.directory().path() + " holds data, but none that can be read");
+    }
+    return null;
+  }
+
+  private List<FoundBatch> find(Journal.Segment segment) throws IOException {
+    List<FoundBatch> found = new ArrayList<>();
+    BatchReader reader = new BatchReader(files.journal(), segment, 0, secret);
+    while (reader.next()) {
+      found.add(new FoundBatch(segment.number(), reader));
+      secret = reader.secret();
+      highest = Math.max(highest, reader.header().number);
+      durable = Math.max(durable, reader.header().durable);
+    }
+    isForeign |= reader.isForeign();
+    return found;
+  }
+
+  /**
+   * True if all is there on which a checkpoint builds. It is, unless the power went while batches
+   * before it were written and not forced.
+   */
+  private boolean isFounded(Checkpoint.Found one, List<Journal.Segment> before) throws IOException {
+    List<FoundBatch> basis = new ArrayList<>();
+    long number = one.before;
+    for (int i = before.size() - 1; i >= 0 && number > durable; i--) {
+      List<FoundBatch> found = find(before.get(i));
+      for (int k = found.size() - 1; k >= 0 && number > durable; k--) {
+        if (found.get(k).number == number) {
+          basis.add(found.get(k));
+          number = found.get(k).previous;
+        }
+      }
+    }
+    Collections.reverse(basis);
+    Soundness soundness = new Soundness();
+    for (FoundBatch batch : basis) {
+      if (!soundness.test(batch)) {
+        return false;
+      }
+    }
+    return number <= durable;
+  }
+
+  /** Checks batches, of which many lie in one segment. */
+  private final class Soundness {
+    private final int key = RecordFormat.key(secret);
+    private SegmentInput input;
+    private int segment;
+
+    boolean test(FoundBatch batch) throws IOException {
+      if (input == null || segment != batch.segment) {
+        segment = batch.segment;
+        input = new SegmentInput(files.journal(), segment, Long.MAX_VALUE);
+      }
+      long offset = batch.offset + BatchHeader.LENGTH;
+      while (offset < batch.end) {
+        int length = input.recordLength(offset, batch.end, key);
+        if (length < 0) {
+          return false;
+        }
+        offset += RecordFormat.padded(length);
+      }
+      return true;
+    }
+  }
+
+  /** The batches after the checkpoint that count. */
+  private List<FoundBatch> counted() throws IOException {
+    List<FoundBatch> chain = new ArrayList<>();
+    long bound = Long.MAX_VALUE;
+    for (int i = batches.size() - 1; i >= 0; i--) {
+      FoundBatch batch = batches.get(i);
+      if (batch.number <= bound) { // else a later one says that it never counted
+        chain.add(batch);
+        bound = batch.previous;
+      }
+    }
+    Collections.reverse(chain);
+    Soundness soundness = new Soundness();
+    int count = 0;
+    while (count < chain.size()) {
+      FoundBatch batch = chain.get(count);
+      if (batch.previous > last && batch.previous > durable) {
+        break; // those before it are missing, and nobody was promised them
+      }
+      int end = count + 1;
+      while (end < chain.size() && chain.get(end - 1).isPart()) {
+        end++;
+      }
+      if (batch.number > durable && !isWhole(chain.subList(count, end), soundness)) {
+        break;
+      }
+      count = end;
+      last = chain.get(end - 1).number;
+    }
+    return chain.subList(0, count);
+  }
+
+  private static boolean isWhole(List<FoundBatch> group, Soundness soundness) throws IOException {
+    long previous = group.get(0).previous;
+    for (FoundBatch batch : group) {
+      if (batch.previous != previous || !soundness.test(batch)) {
+        return false;
+      }
+      previous = batch.number;
+    }
+    return !group.get(group.size() - 1).isPart();
+  }
+
+  /** Overwrites the other batches, those that follow each other at once. */
+  private void clearOthers() throws IOException {
+    int next = 0;
+    for (int i = 0; i < batches.size(); i++) {
+      FoundBatch first = batches.get(i);
+      if (next < counted.size() && first == counted.get(next)) {
+        next++;
+        continue;
+      }
+      long end = first.end;
+      while (i + 1 < batches.size()
+          && batches.get(i + 1).segment == first.segment
+          && (next == counted.size() || batches.get(i + 1) != counted.get(next))) {
+        end = batches.get(++i).end;
+      }
+      clear(first.segment, first.offset, end);
+    }
+  }
+
+  private void clear(int segment, long from, long to) throws IOException {
+    long size = 0;
+    for (Journal.Segment one : recent) {
+      size = one.number() == segment ? one.size() : size;
+    }
+    long end = Math.min(to, size);
+    ByteBuffer zeros = ByteBuffer.allocate((int) Math.min(end - from, 1 << 20));
+    for (long at = from; at < end; at += zeros.capacity()) {
+      zeros.clear().limit((int) Math.min(end - at, zeros.capacity()));
+      files.journal().overwrite(Journal.position(segment, at), zeros);
+    }
+  }
+
+  /** Restores states and messages, and deletes segments that the checkpoint does not know. */
+  private void restore() throws IOException {
+    Map<Integer, Long> journal = new HashMap<>();
+    files.journal().segments().forEach(one -> journal.put(one.number(), one.size()));
+    recent.forEach(one -> journal.remove(one.number()));
+    Map<Integer, Long> compacted = new HashMap<>();
+    if (files.hasCompacted()) {
+      files.compacted().segments().forEach(one -> compacted.put(one.number(), one.size()));
+    }
+    if (checkpoint != null) {
+      if (!checkpoint.isWhole()) {
+        lost();
+      }
+      for (RecordType type :
+          new RecordType[] {
+            RecordType.STREAM, RecordType.CONSUMER, RecordType.GROUP, RecordType.GROUP_DATA
+          }) {
+        for (byte[] state : checkpoint.states(type)) {
+          int length = RecordFormat.getInt(state, 0);
+          applier.restore(RecordFormat.read(state, 0, length, record), -1);
+        }
+      }
+      checkpoint.chunkFiles(chunks);
+      for (Chunk chunk : chunks.streams().values().stream().flatMap(Set::stream).toList()) {
+        applier.restore(chunk);
+      }
+      for (Segment segment : checkpoint.segments(segments)) {
+        Long size = (segment.isCompacted ? compacted : journal).remove(segment.number);
+        restore(segment, size == null ? 0 : size);
+      }
+    }
+    for (int number : journal.keySet()) {
+      files.delete(false, number);
+    }
+    for (int number : compacted.keySet()) {
+      files.delete(true, number);
+    }
+  }
+
+  /**
+   * Deletes the files of a sealing that no checkpoint has put into effect.
+   *
+   * @param isInDoubt whether damage may have taken the checkpoint that knew them
+   */
+  private void deleteUnknownChunks(boolean isInDoubt) throws IOException {
+    if (!files.hasChunks() || files.isReadOnly()) {
+      return;
+    }
+    Set<Integer> present = new HashSet<>();
+    files.chunks().segments().forEach(file -> present.add(file.number()));
+    boolean lacksFiles =
+        chunks.files().values().stream()
+            .anyMatch(file -> !file.chunks.isEmpty() && !present.contains(file.number));
+    for (Journal.Segment file : files.chunks().segments()) {
+      if (chunks.files().containsKey(file.number())) {
+        continue;
+      }
+      if (isInDoubt || lacksFiles) {
+        LOG.error(
+            "No checkpoint knows the chunk file {}; it is kept in {}",
+            file.number(),
+            files.quarantine(file.number(), file.size()));
+      }
+      files.chunks().delete(file.number());
+    }
+    for (ChunkFile file : List.copyOf(chunks.files().values())) {
+      if (file.liveChunks == 0 && !present.contains(file.number)) {
+        chunks.drop(file); // a new file may get its number
+        chunks.deleted(file);
+      }
+    }
+  }
+
+  private void restore(Segment segment, long size) throws IOException {
+    segment.isSettled = true;
+    SegmentIndex.Receiver receiver =
+        (offset, bytes, at, length) -> {
+          if (segment.dead.contains(offset)) {
+            return;
+          }
+          RecordFormat.read(bytes, at, length, record);
+          if (offset + length <= size) {
+            long position = Position.of(segment.slot, offset, length);
+            segment.live += Position.size(position);
+            applier.restore(record, position);
+          } else {
+            applier.lost(record.stream(), record.sequence());
+          }
+        };
+    long reached = SegmentIndex.read(files.index(segment), segment, secret, receiver);
+    boolean isIndexed = reached == segment.size;
+    if (size < segment.size) {
+      segment.isDamaged = true;
+      segment.size = size;
+      lost();
+    }
+    if (size == 0) {
+      segments.forget(segment); // a new segment may get its number
+      return;
+    }
+    segments.order().add(segment);
+    if (!isIndexed) {
+      scan(segment, 0, reached, receiver);
+    }
+  }
+
+  private void scan(Segment segment, long from, long reached, SegmentIndex.Receiver receiver)
+      throws IOException {
+    new RecordScanner(
+            files.of(segment),
+            new Journal.Segment(segment.number, segment.size),
+            from,
+            secret,
+            new RecordScanner.Receiver() {
+              @Override
+              public void record(long offset, byte[] bytes, int at, int length) {
+                if (offset >= reached && RecordFormat.isMessage(bytes, at)) {
+                  receiver.message(offset, bytes, at, length);
+                }
+              }
+
+              @Override
+              public void lost() {
+                segment.isDamaged = true;
+                Recovery.this.lost();
+              }
+            })
+        .run(from, segment.before, segment.last);
+  }
+
+  /** Applies what came after the checkpoint. */
+  private void applyRecent() throws IOException {
+    long number = checkpoint == null ? 0 : checkpoint.last;
+    int next = 0;
+    for (Journal.Segment one : recent) {
+      boolean hasCheckpoint = checkpoint != null && one == recent.get(0);
+      long from = hasCheckpoint ? checkpoint.end : 0;
+      Segment segment = segments.create(false, one.number(), number);
+      segment.size = from;
+      for (; next < counted.size() && counted.get(next).segment == one.number(); next++) {
+        segment.size = counted.get(next).end;
+        number = counted.get(next).number;
+      }
+      // batches before the next one that counts may be here, without their headers
+      long expected = next < counted.size() ? counted.get(next).previous : durable;
+      boolean isMore = expected > number;
+      segment.last = isMore ? expected : number;
+      segment.size = isMore ? one.size() : segment.size;
+      if (segment.size == 0) {
+        segments.forget(segment);
+        files.journal().delete(one.number());
+      } else {
+        segments.order().add(segment);
+        apply(segment, from, segment.size);
+      }
+    }
+    if (recent.isEmpty() && durable > 0) {
+      lost();
+    }
+  }
+
+  private void apply(Segment segment, long from, long size) throws IOException {
+    new RecordScanner(
+            files.journal(),
+            new Journal.Segment(segment.number, size),
+            from,
+            secret,
+            new RecordScanner.Receiver() {
+              @Override
+              public void record(long offset, byte[] bytes, int at, int length) {
+                if (CheckpointTypes.contains(bytes[at + 8])) {
+                  return;
+                }
+                long position = Position.of(segment.slot, offset, length);
+                if (RecordFormat.isMessage(bytes, at)) {
+                  segment.live += Position.size(position);
+                }
+                applier.apply(RecordFormat.read(bytes, at, length, record), position);
+              }
+
+              @Override
+              public void lost() {
+                segment.isDamaged = true;
+                Recovery.this.lost();
+              }
+            })
+        .run(from, segment.before, segment.last);
+  }
+
+  private void lost() {
+    losses++;
+    applier.lost();
+  }
+}
