@@ -28,6 +28,8 @@ final class Leadership {
     SERVING,
     /** A transfer has begun; the state deals with the work that it has taken. */
     WITHDRAWN,
+    /** The last deliveries have left with their commit; their acks have the time of one more. */
+    DRAINED,
     /** The state has added its last records. */
     FINISHED,
     /** The successor has been asked to begin an election. */
@@ -292,6 +294,9 @@ final class Leadership {
       changes.run(feeds);
       followMembers();
     } else if (phase == Phase.WITHDRAWN && drained.isDone()) {
+      phase = Phase.DRAINED;
+      drain();
+    } else if (phase == Phase.DRAINED && drained.isDone()) {
       phase = Phase.FINISHED;
       group.state().finish();
       group.succession().begin();
@@ -376,6 +381,10 @@ final class Leadership {
     phase = Phase.WITHDRAWN;
     transferEnd = host.now() + host.timeout();
     group.state().withdraw();
+    drain();
+  }
+
+  private void drain() {
     drained = new CompletableFuture<>();
     proposals.add(Records.NONE, drained);
   }
