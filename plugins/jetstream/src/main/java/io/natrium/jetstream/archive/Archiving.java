@@ -27,6 +27,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +37,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,12 +45,20 @@ import org.slf4j.LoggerFactory;
 public final class Archiving implements HealthCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Archiving.class);
 
+  /** Unlike a new {@code SecureRandom}, it costs the start of the server nothing. */
+  public static final RandomGenerator SECURE_RANDOM =
+      () -> {
+        UUID drawn = UUID.randomUUID();
+        return drawn.getMostSignificantBits() ^ drawn.getLeastSignificantBits();
+      };
+
   private record Use(String archive, String account) {}
 
   private final Buckets buckets;
   private final Supplier<JetStreamOptions> options;
   private final Function<String, StorageUsage> usages;
   private final Disposals disposals;
+  private final RandomGenerator random;
   private final ScheduledExecutorService workers;
   private final Map<String, Slots> slots = new ConcurrentHashMap<>();
   private final Map<Use, AccountShare> shares = new ConcurrentHashMap<>();
@@ -67,13 +77,16 @@ public final class Archiving implements HealthCheck {
    * @param workers two threads that may wait for the local disk
    * @param usages of each account
    * @param store the directory of streams in files
+   * @param random for the names of objects and for jitter; used by all shards
    */
   public Archiving(
       Archives archives,
       ScheduledExecutorService workers,
       Supplier<JetStreamOptions> options,
       Function<String, StorageUsage> usages,
-      Path store) {
+      Path store,
+      RandomGenerator random) {
+    this.random = random;
     this.usages = usages;
     this.options = options;
     this.workers = workers;
@@ -115,6 +128,10 @@ public final class Archiving implements HealthCheck {
 
   Buckets buckets() {
     return buckets;
+  }
+
+  RandomGenerator random() {
+    return random;
   }
 
   Set<Archiver> working() {

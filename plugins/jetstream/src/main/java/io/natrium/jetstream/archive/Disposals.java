@@ -22,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +78,7 @@ final class Disposals {
       return;
     }
     try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
-      for (Path file : files) {
+      for (Path file : StreamSupport.stream(files.spliterator(), false).sorted().toList()) {
         Matcher parts = FILE.matcher(file.getFileName().toString());
         if (parts.matches()) {
           Duty duty = new Duty(read(file), parts.group(1));

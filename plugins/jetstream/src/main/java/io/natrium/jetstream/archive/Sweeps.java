@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /**
@@ -160,7 +159,10 @@ final class Sweeps {
       this.terms = terms;
       this.isFull = isFull;
       Lineage lineage = catalog.lineage();
-      prefix = lineage.exists() ? lineage.prefix() : Lineage.newPrefix(archiver.stream.account());
+      prefix =
+          lineage.exists()
+              ? lineage.prefix()
+              : Lineage.newPrefix(archiver.stream.account(), archiver.server.random());
     }
 
     void list() {
@@ -202,7 +204,7 @@ final class Sweeps {
         shelf.nextFull = 0;
         end(MAX_BACKOFF / 3);
       } else if (hasWork || !chunks.isEmpty() || manifests.size() != (isWanted ? 1 : 0)) {
-        long mark = ThreadLocalRandom.current().nextLong();
+        long mark = archiver.server.random().nextLong();
         long number = archiver.stream.number();
         archiver.commit(
             ticket -> ArchiveRecord.mark(number, ticket, prefix, shelf.archive, mark),

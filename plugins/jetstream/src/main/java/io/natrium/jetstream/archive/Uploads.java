@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -284,7 +283,7 @@ final class Uploads {
     }
     NavigableMap<Long, ArchivedChunk> known = archiver.catalog.byId();
     lastId = Math.max(lastId, known.isEmpty() ? 0 : known.lastKey());
-    long random = ThreadLocalRandom.current().nextInt(1 << RANDOM_ID_BITS);
+    long random = archiver.server.random().nextInt(1 << RANDOM_ID_BITS);
     lastId = ((lastId >> RANDOM_ID_BITS) + 1) << RANDOM_ID_BITS | random;
     long id = lastId;
     ChunkEncoder encoder =
@@ -372,7 +371,7 @@ final class Uploads {
     } else {
       isCareful = upload.object == null;
       backoff = Math.min(MAX_BACKOFF, Math.max(SECOND / 8, 2 * backoff));
-      notBefore = now + backoff / 2 + ThreadLocalRandom.current().nextLong(backoff / 2);
+      notBefore = now + backoff / 2 + archiver.server.random().nextLong(backoff / 2);
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
+import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -46,8 +47,8 @@ public record Lineage(String prefix, List<String> archives, long generation, Lis
   }
 
   /** Draws the prefix for a stream. */
-  public static String newPrefix(String account) {
-    return prefixOf(account) + UUID.randomUUID() + "/";
+  public static String newPrefix(String account, RandomGenerator random) {
+    return prefixOf(account) + new UUID(random.nextLong(), random.nextLong()) + "/";
   }
 
   /** Whether the stream has ever used an archive. */

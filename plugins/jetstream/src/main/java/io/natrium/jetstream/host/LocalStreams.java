@@ -59,6 +59,17 @@ final class LocalStreams implements AccountStreams {
     Shard of(StreamConfig config);
   }
 
+  /** Runs a task after a delay, on any thread. */
+  @FunctionalInterface
+  interface Timer {
+    Timer SYSTEM =
+        (millis, task) ->
+            CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(task);
+
+    void after(long millis, Runnable task);
+  }
+
   /** Bytes of heap that an empty stream takes. */
   private static final int EMPTY_STREAM = 12 << 10;
 
@@ -67,6 +78,7 @@ final class LocalStreams implements AccountStreams {
   private final Access access;
   private final StorageUsage bytes;
   private final Shards shards;
+  private final Timer timer;
 
   /** Deletes a stream for good, on the thread of its shard. */
   private final BiFunction<Shard, Stream, CompletionStage<Long>> deletion;
@@ -77,7 +89,9 @@ final class LocalStreams implements AccountStreams {
       String account,
       StorageUsage bytes,
       Shards shards,
-      BiFunction<Shard, Stream, CompletionStage<Long>> deletion) {
+      BiFunction<Shard, Stream, CompletionStage<Long>> deletion,
+      Timer timer) {
+    this.timer = timer;
     this.deletion = deletion;
     this.account = account;
     this.bytes = bytes;
@@ -93,6 +107,7 @@ final class LocalStreams implements AccountStreams {
     account = same.account;
     bytes = same.bytes;
     shards = same.shards;
+    timer = same.timer;
     loading = same.loading;
     places = same.places;
   }
@@ -304,10 +319,13 @@ final class LocalStreams implements AccountStreams {
                       ? answer.apply(place)
                       : null,
               loaded ->
-                  loaded
-                      .completeOnTimeout(null, FIRST_TIME_MILLIS, TimeUnit.MILLISECONDS)
-                      .thenCompose(done -> place.ask(() -> answer.apply(place))));
+                  orTimeout(loaded).thenCompose(done -> place.ask(() -> answer.apply(place))));
         });
+  }
+
+  private CompletableFuture<Void> orTimeout(CompletableFuture<Void> loaded) {
+    timer.after(FIRST_TIME_MILLIS, () -> loaded.complete(null));
+    return loaded;
   }
 
   @Override

@@ -140,7 +140,8 @@ public final class StreamHost implements HealthCheck {
             executors.pool("archive", 2),
             options,
             name -> local(name).bytes(),
-            directory);
+            directory,
+            Archiving.SECURE_RANDOM);
     settings =
         new ShardSettings(options, clients, this::local, batches, archiving, consumers, sources);
   }
@@ -301,7 +302,11 @@ public final class StreamHost implements HealthCheck {
         account,
         name ->
             new LocalStreams(
-                name, usageOf(name), config -> shard(name, config), archiving::delete));
+                name,
+                usageOf(name),
+                config -> shard(name, config),
+                archiving::delete,
+                LocalStreams.Timer.SYSTEM));
   }
 
   private StorageUsage usageOf(String account) {

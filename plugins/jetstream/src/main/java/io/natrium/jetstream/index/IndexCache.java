@@ -50,7 +50,7 @@ public final class IndexCache {
   private final Queue used;
 
   /** Makes a cache for max numbers of messages. */
-  IndexCache(long maxFresh, long maxUsed) {
+  public IndexCache(long maxFresh, long maxUsed) {
     fresh = new Queue(maxFresh);
     used = new Queue(maxUsed);
   }

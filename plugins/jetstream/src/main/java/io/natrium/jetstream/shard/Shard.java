@@ -75,6 +75,11 @@ public final class Shard implements Executor {
       return null;
     }
 
+    /** Makes the limit for the index entries of sealed messages. */
+    default IndexCache indexCache() {
+      return IndexCache.forHeap(fileShards());
+    }
+
     /** Makes the clock, in ns since 1970. */
     default LongSupplier clock() {
       return new SteadyClock();
@@ -181,7 +186,7 @@ public final class Shard implements Executor {
     journal = setting.open(this);
     replicas = setting.replicas(this, journal);
     log = replicas == null ? journal : replicas.log();
-    table = new StreamTable(log, answers, setting.listener(this), IndexCache.forHeap(fileShards()));
+    table = new StreamTable(log, answers, setting.listener(this), setting.indexCache());
     consumers = setting.consumers(this);
     sources = setting.sources(this);
     table.consumers(consumers);
