@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,7 +42,7 @@ class ChangesInFlightTest {
   private static final String GET = "$JS.API.DIRECT.GET.S.s.a";
   private static final String PULL = "$JS.API.CONSUMER.MSG.NEXT.S.C";
 
-  private final SimulatedWorld world = new SimulatedWorld(1);
+  @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedClients clients = new SimulatedClients(world);
   private final List<String> answers = new ArrayList<>();
   private SimulatedCluster cluster;
@@ -96,7 +97,7 @@ class ChangesInFlightTest {
   }
 
   private void hang(boolean isHanging) {
-    SimulatedCluster.NAMES.forEach(name -> cluster.server(name).journal.isHanging = isHanging);
+    SimulatedCluster.NAMES.forEach(name -> cluster.server(name).store.isHanging = isHanging);
   }
 
   /** Lets a request begin, and holds its fsync until {@link #release}. */
@@ -152,10 +153,10 @@ class ChangesInFlightTest {
   @Test
   void shouldServeAStreamWhoseDeletionIsNotStored() {
     found(1, SimulatedCluster.stream());
+    server.store.full(true);
     CompletableFuture<?> deletion = hold(server.streams.delete("S"));
-    server.journal.isFull = true;
     release();
-    server.journal.isFull = false;
+    server.store.full(false);
     assertEquals(10023, errorOf(deletion));
     assertEquals(List.of("seq 1"), ask("s.a", ""));
     await(server.streams.delete("S"));
@@ -167,7 +168,7 @@ class ChangesInFlightTest {
     found(replicas, SimulatedCluster.stream());
     await(createConsumer());
     ask("s.a", "");
-    server.journal.slowness = 1;
+    server.store.slowness = 1;
     send(GET, "");
     send(PULL, "");
     server.ask(server.streams.delete("S"));
@@ -298,7 +299,7 @@ class ChangesInFlightTest {
   void shouldServeOtherStreamsWhileOneWaitsForItsQuorum() {
     found(3, SimulatedCluster.stream().maxMsgs(1).discard(Discard.NEW));
     hang(true);
-    server.journal.isHanging = false;
+    server.store.isHanging = false;
     send("s.a", "");
     ask("s.a", "");
     CompletableFuture<?> waiting = server.ask(server.streams.info("S")).toCompletableFuture();
@@ -312,7 +313,7 @@ class ChangesInFlightTest {
   void shouldConfirmNothingOfAFailedBatch() {
     found(1, SimulatedCluster.stream());
     ask("s.a", "");
-    server.journal.isFull = true;
+    server.store.full(true);
     CompletableFuture<?> first = hold(createConsumer());
     CompletableFuture<?> repeated = hold(createConsumer());
     send("s.b", "");
@@ -350,7 +351,7 @@ class ChangesInFlightTest {
   void shouldFailOnlyTheReadThatMeetsAnError() {
     found(1, SimulatedCluster.stream());
     ask("s.a", "");
-    server.journal.readError = new OutOfMemoryError("as the test wants");
+    server.store.probe.readError = new OutOfMemoryError("as the test wants");
     CompletableFuture<?> get =
         server
             .streams
@@ -358,7 +359,7 @@ class ChangesInFlightTest {
             .toCompletableFuture();
     assertEquals(List.of("500"), ask(GET, ""));
     assertEquals(10051, errorOf(get));
-    server.journal.readError = null;
+    server.store.probe.readError = null;
     assertEquals(List.of("ok"), ask(GET, ""));
   }
 
@@ -387,7 +388,7 @@ class ChangesInFlightTest {
     await(createConsumer());
     ask(PULL, "");
     hang(true);
-    server.journal.isHanging = false;
+    server.store.isHanging = false;
     ask("s.a", "");
     server.ask(server.streams.info("S"));
     assertEquals("", stallAfter(40));

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,7 +28,7 @@ class ConsumerFailoverTest {
 
   private static final String CHANGE = "409 Leadership Change";
 
-  private final SimulatedWorld world = new SimulatedWorld(1);
+  @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedClients clients = new SimulatedClients(world);
   private final List<Message> got = new ArrayList<>();
   private SimulatedCluster cluster;
@@ -148,7 +149,7 @@ class ConsumerFailoverTest {
     SimulatedServer first = leader();
     killLeader();
     assertEquals(List.of(CHANGE), take());
-    cluster.start(first.name(), first.journal);
+    cluster.start(first.name(), first.store);
     cluster.awaitHealth();
     killLeader();
     assertEquals(List.of(), take());

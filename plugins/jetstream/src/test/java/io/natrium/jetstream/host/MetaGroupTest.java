@@ -3,6 +3,7 @@ package io.natrium.jetstream.host;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupHost;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +45,7 @@ class MetaGroupTest {
     }
   }
 
-  private final SimulatedWorld world = new SimulatedWorld(1);
+  @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedCluster cluster =
       new SimulatedCluster(world, SimulatedCluster.stream().build(), new GroupHost.Limits(0, 500));
   private final Map<String, Text> machines = new HashMap<>();
@@ -72,7 +74,7 @@ class MetaGroupTest {
 
   private void restart(String name) {
     cluster.server(name).crash();
-    cluster.start(name, cluster.server(name).journal);
+    cluster.start(name, cluster.server(name).store);
     open(name, List.of());
   }
 
@@ -92,6 +94,7 @@ class MetaGroupTest {
   @Test
   void appliesEachCommandOnceAcrossCheckpointsAndRestarts() {
     IntStream.range(0, 1200).forEach(any -> propose("a", "."));
+    assertTrue(world.coverage.count(Coverage.Event.CHECKPOINT_WRITTEN) >= 3);
     List.of("a", "b", "c").forEach(this::restart);
     awaitEverywhere("first" + ".".repeat(1200));
   }

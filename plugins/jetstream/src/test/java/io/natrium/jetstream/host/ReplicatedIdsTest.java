@@ -8,6 +8,7 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.shared.raft.GroupHost;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,7 +18,7 @@ class ReplicatedIdsTest {
 
   private static final long SECOND = SimulatedWorld.SECOND;
 
-  private final SimulatedWorld world = new SimulatedWorld(1);
+  @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedClients clients = new SimulatedClients(world);
   private SimulatedCluster cluster;
 
@@ -40,9 +41,9 @@ class ReplicatedIdsTest {
     return cluster.members().stream().filter(each -> each != leader).findFirst().orElseThrow();
   }
 
-  private void restart(SimulatedServer server, SimulatedJournal journal) {
+  private void restart(SimulatedServer server, SimulatedStore store) {
     server.crash();
-    cluster.start(server.name(), journal);
+    cluster.start(server.name(), store);
   }
 
   private void assertAllKnowAllIds() {
@@ -54,23 +55,23 @@ class ReplicatedIdsTest {
   @EnumSource(names = {"LIMITS", "INTEREST"})
   void keepsIdsThroughCrashesAndSnapshotsWithSmallCheckpoints(Retention retention) {
     found(SimulatedCluster.stream().retention(retention).maxMsgs(1));
-    cluster.members().forEach(each -> assertTrue(each.journal.checkpointNow() < 30_000));
+    cluster.members().forEach(each -> assertTrue(each.checkpointNow() < 30_000));
     publish(100);
-    cluster.members().forEach(each -> restart(each, each.journal));
+    cluster.members().forEach(each -> restart(each, each.store));
     assertAllKnowAllIds();
 
-    restart(follower(), new SimulatedJournal(world));
+    restart(follower(), new SimulatedStore(world));
     assertAllKnowAllIds();
     SimulatedServer away = follower();
     away.crash();
     publish(3_000);
-    cluster.start(away.name(), away.journal);
+    cluster.start(away.name(), away.store);
     assertAllKnowAllIds();
 
-    cluster.members().forEach(each -> each.journal.checkpointNow());
+    cluster.members().forEach(each -> each.checkpointNow());
     world.pass(2 * SECOND);
-    cluster.members().forEach(each -> assertTrue(each.journal.checkpointNow() < 2_000));
-    cluster.members().forEach(each -> restart(each, each.journal));
+    cluster.members().forEach(each -> assertTrue(each.checkpointNow() < 2_000));
+    cluster.members().forEach(each -> restart(each, each.store));
     assertAllKnowAllIds();
   }
 
@@ -78,18 +79,18 @@ class ReplicatedIdsTest {
   void fetchesIdsThatDamageHasTaken() {
     found(SimulatedCluster.stream().maxMsgs(1));
     SimulatedServer damaged = follower();
-    damaged.journal.checkpointNow();
-    damaged.journal.damageIdRun();
-    restart(damaged, damaged.journal);
+    damaged.checkpointNow();
+    damaged.store.disk.damage(damaged.store.probe.lastIdRun);
+    restart(damaged, damaged.store);
     assertAllKnowAllIds();
   }
 
   @Test
   void releasesTheRecordsOfExpiredIds() {
     found(SimulatedCluster.stream().maxMsgs(1));
-    cluster.members().forEach(each -> assertTrue(each.journal.idRunCount() > 0));
+    cluster.members().forEach(each -> assertTrue(each.store.probe.idRunCount() > 0));
     world.pass(122 * SECOND);
-    cluster.members().forEach(each -> assertEquals(0, each.journal.idRunCount()));
+    cluster.members().forEach(each -> assertEquals(0, each.store.probe.idRunCount()));
   }
 
   @Test
@@ -97,6 +98,6 @@ class ReplicatedIdsTest {
     found(SimulatedCluster.stream().maxMsgs(1));
     SimulatedServer server = follower();
     world.await(server.ask(server.streams.delete(SimulatedServer.STREAM)));
-    assertEquals(0, server.journal.idRunCount());
+    assertEquals(0, server.store.probe.idRunCount());
   }
 }

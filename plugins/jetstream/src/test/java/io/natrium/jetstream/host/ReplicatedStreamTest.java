@@ -31,12 +31,15 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Single events in the life of a replicated stream, on simulated servers. */
 class ReplicatedStreamTest {
 
-  private final SimulatedWorld world = new SimulatedWorld(1);
+  @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedClients clients = new SimulatedClients(world);
   private SimulatedCluster cluster;
 
@@ -64,12 +67,12 @@ class ReplicatedStreamTest {
 
   private void restart(String name) {
     cluster.server(name).crash();
-    cluster.start(name, cluster.server(name).journal);
+    cluster.start(name, cluster.server(name).store);
   }
 
   private void wipe(String name) {
     cluster.server(name).crash();
-    cluster.start(name, new SimulatedJournal(world));
+    cluster.start(name, new SimulatedStore(world));
   }
 
   private void transferTo(String name) {
@@ -172,14 +175,15 @@ class ReplicatedStreamTest {
     assertAllHave(Map.of(3L, ""));
   }
 
-  @Test
-  void losesNoPromptAcknowledgementInATransfer() {
+  @ParameterizedTest
+  @ValueSource(ints = {46, 47, 48, 49, 50, 51, 52, 53})
+  void losesNoPromptAcknowledgementInATransfer(int millis) {
     found(SimulatedCluster.stream());
     createWorker();
     world.latency = 10 * MILLISECOND;
     clients.pull();
     LongStream.range(0, 15).forEach(at -> world.after(4 * at * MILLISECOND, clients::publish));
-    world.pass(50 * MILLISECOND);
+    world.pass(millis * MILLISECOND);
 
     world.await(leader().ask(leader().group().orElseThrow().transferLeadership("b")));
 
@@ -280,7 +284,7 @@ class ReplicatedStreamTest {
     found(SimulatedCluster.stream());
     createWorker();
     publish(10);
-    leader().journal.damage(4);
+    leader().store.damage(clients.stored().get(4L));
 
     world.await(
         "all deliveries",
@@ -328,8 +332,8 @@ class ReplicatedStreamTest {
     world.pass(SECOND);
     long sequence = 0;
     for (SimulatedServer each : cluster.members()) {
-      each.journal.damage(sequence += 7);
-      each.journal.scrub();
+      each.store.damage(clients.stored().get(sequence += 7));
+      each.store.scrub();
     }
     world.pass(SECOND);
     assertAllHave(clients.stored());
@@ -344,8 +348,8 @@ class ReplicatedStreamTest {
     publish(30);
     world.pass(SECOND);
     for (SimulatedServer each : cluster.members()) {
-      each.journal.damage(7);
-      each.journal.scrub();
+      each.store.damage(clients.stored().get(7L));
+      each.store.scrub();
     }
     world.pass(SECOND);
     clients.stored().remove(7L);
@@ -356,12 +360,12 @@ class ReplicatedStreamTest {
   void stopsTakingPublishesWhileNoFollowerStoresThem() {
     found(SimulatedCluster.stream());
     cluster.server("b").crash();
-    cluster.server("c").journal.isFull = true;
+    cluster.server("c").store.full(true);
     clients.publish();
     world.await("the leader to stop", () -> cluster.leader().isEmpty());
     assertEquals(Map.of(), clients.stored());
 
-    cluster.server("c").journal.isFull = false;
+    cluster.server("c").store.full(false);
 
     leader();
     publish(1);
@@ -383,7 +387,7 @@ class ReplicatedStreamTest {
     publish(60);
     transferTo("c");
     cluster.awaitHealth();
-    cluster.server("c").journal.damage(30);
+    cluster.server("c").store.damage(clients.stored().get(30L));
     wipe("a");
     wipe("b");
     clients.stored().remove(30L);
@@ -394,16 +398,16 @@ class ReplicatedStreamTest {
   @Test
   void leavesANearlyFullDiskAndRefusesOnlyMessagesWithoutAMajorityThatHasRoom() {
     found(SimulatedCluster.stream());
-    cluster.server("a").journal.isLowOnSpace = true;
+    cluster.server("a").store.probe.isLowOnSpace = true;
     world.await("another leader", () -> !leader().name().equals("a"));
     publish(3);
-    cluster.members().forEach(each -> each.journal.isLowOnSpace = each != leader());
+    cluster.members().forEach(each -> each.store.probe.isLowOnSpace = each != leader());
     world.pass(SECOND);
     assertTrue(request("s.1", "").contains("10023"));
     assertEquals(
         3,
         world.await(leader().ask(leader().streams.purge("S", new AccountStreams.Purge("", 0, 0)))));
-    cluster.server("a").journal.isLowOnSpace = false;
+    cluster.server("a").store.probe.isLowOnSpace = false;
     world.pass(SECOND);
     publish(1);
   }
@@ -416,11 +420,11 @@ class ReplicatedStreamTest {
             SimulatedCluster.stream().build(),
             new GroupHost.Limits(1 << 20, 3000, 500, 48 << 20, 0, 0));
     cluster.found(3);
-    SimulatedJournal slow = cluster.server("c").journal;
+    SimulatedStore slow = cluster.server("c").store;
     slow.slowness = 20 * SECOND;
     for (int i = 0; i < 30; i++) {
       publish(3);
-      assertTrue(slow.waiting() < 4000);
+      assertTrue(cluster.server("c").shard().log().waiting() < 4000);
     }
     slow.slowness = MILLISECOND;
     assertAllHave(clients.stored());
@@ -458,15 +462,15 @@ class ReplicatedStreamTest {
     }
     wipe("a");
     world.cuts.clear();
-    cluster.server("b").journal.damage(2);
-    cluster.server("b").journal.scrub();
+    cluster.server("b").store.damage(clients.stored().get(2L));
+    cluster.server("b").store.awaitScrub();
     assertAllHave(clients.stored());
   }
 
   @Test
   void leavesADiskThatIsMuchSlowerThanTheOthers() {
     found(SimulatedCluster.stream());
-    leader().journal.slowness = 2 * SECOND;
+    leader().store.slowness = 2 * SECOND;
     world.await(
         "another leader",
         () -> {
@@ -485,10 +489,14 @@ class ReplicatedStreamTest {
       world.await(leader().ask(leader().streams.deleteMessage("S", sequence, sequence == 3)));
       clients.stored().remove(sequence);
     }
-    IntStream.range(0, 200).forEach(any -> publish(1)); // so that checkpoints replace the records
+    publish(200);
+    List.of("a", "b")
+        .forEach(
+            name ->
+                cluster.server(name).checkpointNow()); // so that checkpoints replace the records
     List.of("a", "b", "c").forEach(this::restart);
     assertAllHave(clients.stored());
-    assertEquals(List.of(3L), cluster.server("c").journal.erased);
+    assertEquals(List.of(3L), cluster.server("c").store.probe.erased);
   }
 
   @Test
@@ -500,7 +508,7 @@ class ReplicatedStreamTest {
     publish(100);
     world.pass(SECOND);
     wipe("c");
-    cluster.server("c").journal.slowness = 200 * MILLISECOND;
+    cluster.server("c").store.slowness = 200 * MILLISECOND;
     publishWithoutEnd();
     world.pass(5 * SECOND);
     world.await(
@@ -528,7 +536,7 @@ class ReplicatedStreamTest {
   /** Restarts a server with a store in which a word of a configuration is another one. */
   private void restartWith(String name, String word, String replacement) {
     world.pass(2 * SECOND);
-    cluster.server(name).journal.rewrite(word, replacement);
+    cluster.server(name).store.probe.recoveredStates = state -> state.replace(word, replacement);
     restart(name);
   }
 
@@ -558,7 +566,11 @@ class ReplicatedStreamTest {
     assertEquals("c", leader().name());
     publish(3);
 
+    // A snapshot may have given the others the consumer as c has it.
+    world.pass(2 * SECOND);
+    List.of("a", "b").forEach(name -> cluster.server(name).crash());
     restartWith("c", "explicit", "implicit");
+    List.of("a", "b").forEach(this::restart);
     assertEquals(
         Set.of("C"),
         world.await(leader().ask(leader().consumers.list("S", 0, 10))).offline().keySet());

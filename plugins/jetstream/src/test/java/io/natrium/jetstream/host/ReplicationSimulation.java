@@ -88,7 +88,7 @@ final class ReplicationSimulation {
     return this;
   }
 
-  /** Lets every read that is not cached take a while, and empties the caches now and then. */
+  /** Lets every read that is not cached take a while. */
   ReplicationSimulation withSlowReads() {
     hasSlowReads = true;
     return this;
@@ -96,9 +96,8 @@ final class ReplicationSimulation {
 
   private void slowReads() {
     for (String name : SimulatedCluster.NAMES) {
-      SimulatedJournal journal = cluster.server(name).journal;
-      journal.loadTime = world.any(List.of(MILLISECOND, 5 * MILLISECOND, 40 * MILLISECOND));
-      journal.evict();
+      SimulatedStore store = cluster.server(name).store;
+      store.loadTime = world.any(List.of(MILLISECOND, 5 * MILLISECOND, 40 * MILLISECOND));
     }
   }
 
@@ -107,8 +106,8 @@ final class ReplicationSimulation {
     for (SimulatedServer each : cluster.members()) {
       if (isEverywhere || random.nextBoolean()) {
         world.note("reads fail at " + each.name());
-        each.journal.isUnreadable = true;
-        later(() -> each.journal.isUnreadable = false);
+        each.store.isUnreadable = true;
+        later(() -> each.store.isUnreadable = false);
       }
     }
   }
@@ -161,8 +160,8 @@ final class ReplicationSimulation {
   private void inject(Fault fault, SimulatedServer server) {
     world.note(fault + " " + server.name());
     switch (fault) {
-      case CRASH -> crash(server, server.journal);
-      case POWER_LOSS -> cluster.members().forEach(each -> crash(each, each.journal));
+      case CRASH -> crash(server, server.store);
+      case POWER_LOSS -> cluster.members().forEach(each -> crash(each, each.store));
       case PAUSE -> server.pause(later(() -> {}));
       case ISOLATION ->
           cut(
@@ -177,12 +176,12 @@ final class ReplicationSimulation {
         later(() -> world.latency = MILLISECOND);
       }
       case SLOW_DISK -> {
-        server.journal.slowness = 2 * SECOND;
-        later(() -> server.journal.slowness = 4 * MILLISECOND);
+        server.store.slowness = 2 * SECOND;
+        later(() -> server.store.slowness = 4 * MILLISECOND);
       }
       case FULL_DISK -> {
-        server.journal.isFull = true;
-        later(() -> server.journal.isFull = false);
+        server.store.full(true);
+        later(() -> server.store.full(false));
       }
       case TRANSFER -> server.group().ifPresent(group -> server.ask(group.transferLeadership("")));
       case MOVE -> move();
@@ -198,10 +197,10 @@ final class ReplicationSimulation {
     return time;
   }
 
-  private void crash(SimulatedServer server, SimulatedJournal journal) {
+  private void crash(SimulatedServer server, SimulatedStore store) {
     if (server.isUp()) {
       server.crash();
-      later(() -> cluster.start(server.name(), journal));
+      later(() -> cluster.start(server.name(), store));
     }
   }
 
@@ -232,19 +231,24 @@ final class ReplicationSimulation {
     SimulatedServer server = world.any(cluster.members());
     world.note("hits " + server.name());
     if (fault == Fault.DAMAGED_MESSAGE) {
-      server.journal.damage(
-          random.nextLong(server.stream().orElseThrow().messages().lastSequence() + 1));
-      server.journal.scrub();
+      server.store.damage(anyId(Long.MAX_VALUE));
+      server.store.awaitScrub();
     } else {
-      server.journal.damageTail();
-      crash(server, fault == Fault.EMPTY_DISK ? new SimulatedJournal(world) : server.journal);
+      server.store.damageTail();
+      crash(server, fault == Fault.EMPTY_DISK ? new SimulatedStore(world) : server.store);
     }
     if (isHarsh && fault == Fault.EMPTY_DISK && cluster.members().size() > 2) {
       SimulatedServer second = world.any(cluster.members());
       world.note("and " + second.name());
-      second.journal.damage(random.nextLong(everywhere + 1));
-      second.journal.scrub();
+      second.store.damage(anyId(everywhere));
+      second.store.scrub();
     }
+  }
+
+  private String anyId(long maxSequence) {
+    return clients
+        .stored()
+        .getOrDefault(random.nextLong(Math.min(maxSequence, clients.stored().size()) + 1), "");
   }
 
   private void awaitCalm() {
@@ -277,9 +281,11 @@ final class ReplicationSimulation {
     for (SimulatedServer each : cluster.members()) {
       assertEquals(messages, each.messages(), "replica " + each.name());
       clients.assertIdsKnownTo(each);
-      assertEquals(0, each.journal.blockingReads, "blocking reads at " + each.name());
+      assertEquals(0, each.store.probe.blockingReads, "blocking reads at " + each.name());
       assertEquals(
-          messages.size(), each.journal.live(), "messages in the journal of " + each.name());
+          messages.size(),
+          each.store.probe.live(each.stream().orElseThrow().number()),
+          "messages in the journal of " + each.name());
     }
   }
 

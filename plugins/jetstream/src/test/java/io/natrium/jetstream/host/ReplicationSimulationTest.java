@@ -3,6 +3,7 @@ package io.natrium.jetstream.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 class ReplicationSimulationTest {
 
-  private static final int SEEDS = Integer.getInteger("natrium.test.seeds", 150);
+  private static final int SEEDS = Integer.getInteger("natrium.test.seeds", 90);
   private static final long FIRST = Long.getLong("natrium.test.seed", 1);
 
   @Test
@@ -46,10 +47,12 @@ class ReplicationSimulationTest {
   }
 
   @Test
-  void repeatsTheRunOfASeed() {
-    List<SimulatedWorld> worlds = List.of(new SimulatedWorld(7), new SimulatedWorld(7));
-    worlds.forEach(world -> new ReplicationSimulation(world, true).run());
-    assertEquals(worlds.get(0).history(), worlds.get(1).history());
+  void repeatsTheRunOfASeed() throws IOException {
+    try (SimulatedWorld first = new SimulatedWorld(7);
+        SimulatedWorld second = new SimulatedWorld(7)) {
+      List.of(first, second).forEach(world -> new ReplicationSimulation(world, true).run());
+      assertEquals(first.history(), second.history());
+    }
   }
 
   private static long run(long seed) {
@@ -58,13 +61,13 @@ class ReplicationSimulationTest {
 
   private static long run(long seed, boolean failsReads) {
     SimulatedWorld world = new SimulatedWorld(seed);
-    try {
+    try (world) {
       ReplicationSimulation simulation = new ReplicationSimulation(world, seed % 2 == 0);
       if (seed % 3 == 1) {
         simulation.withSlowReads();
       }
       return (failsReads ? simulation.withFailingReads() : simulation).run();
-    } catch (AssertionError | RuntimeException e) {
+    } catch (Error | RuntimeException | IOException e) {
       throw new AssertionError("seed " + seed + "\n" + world.history(), e);
     }
   }

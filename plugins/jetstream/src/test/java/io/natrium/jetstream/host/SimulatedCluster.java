@@ -40,7 +40,7 @@ public final class SimulatedCluster {
     this.world = world;
     this.config = config;
     this.limits = limits;
-    NAMES.forEach(name -> start(name, new SimulatedJournal(world)));
+    NAMES.forEach(name -> start(name, new SimulatedStore(world)));
   }
 
   /** A stream that keeps everything on the subjects {@code s.*}. */
@@ -74,11 +74,11 @@ public final class SimulatedCluster {
   }
 
   /** Starts a server unless it runs. */
-  void start(String name, SimulatedJournal journal) {
+  void start(String name, SimulatedStore store) {
     if (!servers.containsKey(name) || !server(name).isUp()) {
       world.note(name + " starts");
       servers.put(
-          name, new SimulatedServer(world, name, journal, limits, status -> watch(name, status)));
+          name, new SimulatedServer(world, name, store, limits, status -> watch(name, status)));
     }
   }
 

@@ -7,6 +7,8 @@ import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.ConsumerRequests;
 import io.natrium.jetstream.consumer.HostedConsumers;
+import io.natrium.jetstream.index.DuplicateWindow;
+import io.natrium.jetstream.index.IndexCache;
 import io.natrium.jetstream.ingest.OpenBatches;
 import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.messages.ReadResult;
@@ -35,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,7 +54,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
 
   private static final long EPOCH = 1_800_000_000 * SimulatedWorld.SECOND;
 
-  final SimulatedJournal journal;
+  final SimulatedStore store;
   final LocalStreams streams;
   final AccountConsumers consumers;
 
@@ -89,12 +92,12 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   SimulatedServer(
       SimulatedWorld world,
       String name,
-      SimulatedJournal journal,
+      SimulatedStore store,
       GroupHost.Limits limits,
       Consumer<GroupStatus> listener) {
     this.world = world;
     this.name = name;
-    this.journal = journal;
+    this.store = store;
     this.limits = limits;
     this.listener = listener;
     shard =
@@ -110,7 +113,11 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
                 });
     streams =
         new LocalStreams(
-            "A", new StorageUsage(null, (kind, copies) -> -1), config -> shard, Shard::delete);
+            "A",
+            new StorageUsage(null, (kind, copies) -> -1),
+            config -> shard,
+            Shard::delete,
+            (millis, task) -> later(millis * SimulatedWorld.MILLISECOND, task));
     consumers = new ConsumerRequests(streams, directory);
     try {
       shard.open();
@@ -129,13 +136,36 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     return shard;
   }
 
-  boolean isUp() {
+  @Override
+  public boolean isUp() {
     return isUp;
   }
 
+  /** Ends the process, and every other time the power too. */
   void crash() {
+    crash(world.random.nextBoolean());
+  }
+
+  void crash(boolean losesPower) {
     isUp = false;
     world.disconnect(this);
+    store.disk.beforeChange = () -> {};
+    if (losesPower) {
+      store.disk.cutPower(world.random);
+    } else {
+      store.disk.kill();
+    }
+  }
+
+  private void later(long delay, Runnable task) {
+    world.after(delay, () -> run(task));
+  }
+
+  /** Waits for a new checkpoint; returns the bytes of its states. */
+  int checkpointNow() {
+    CompletableFuture<Integer> written = new CompletableFuture<>();
+    run(() -> shard.log().whenCheckpointed(() -> written.complete(store.probe.checkpointBytes)));
+    return world.await(written);
   }
 
   void pause(long time) {
@@ -197,24 +227,34 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     return stream().map(Stream::replica).map(replica -> replica.group().handle());
   }
 
-  /** The payloads of the replica by sequence. */
   Map<Long, String> messages() {
+    return messages(STREAM);
+  }
+
+  /** The payloads of a stream by sequence. Time passes if an index or an archive has to be read. */
+  Map<Long, String> messages(String stream) {
     Map<Long, String> all = new TreeMap<>();
-    StreamMessages messages = stream().orElseThrow().messages();
+    StreamMessages messages = streams.find(stream).orElseThrow().messages();
     Record record = new Record();
-    int blockingReads = journal.blockingReads;
-    for (long sequence = 1; sequence <= messages.lastSequence(); sequence++) {
-      if (messages.read(sequence, record) == ReadResult.FOUND) {
+    for (long next = 1; next <= messages.lastSequence(); next++) {
+      long sequence = next;
+      world.await("a load", () -> store.probe.inspect(() -> messages.load(sequence, () -> {})));
+      if (store.probe.inspect(() -> messages.read(sequence, record)) == ReadResult.FOUND) {
         all.put(sequence, new String(record.message().payload(), UTF_8));
       }
     }
-    journal.blockingReads = blockingReads; // these were the test's own
     return all;
   }
 
   @Override
-  public RecordLog open(Executor owner) {
-    return journal.open(task -> run(() -> owner.execute(task)));
+  public RecordLog open(Executor owner) throws IOException {
+    return store.open(this, owner);
+  }
+
+  /** Keeps one new index and one that was needed again. */
+  @Override
+  public IndexCache indexCache() {
+    return new IndexCache(1, 1);
   }
 
   @Override
@@ -230,8 +270,10 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   @Override
   public StreamTable.Listener listener(Shard of) {
     JetStreamOptions options = JetStreamOptions.DISABLED;
-    return new Subscriptions(
-        of, account -> streams, () -> options, new OpenBatches(options.limits()::batches));
+    return new SeededIds(
+        new Subscriptions(
+            of, account -> streams, () -> options, new OpenBatches(options.limits()::batches)),
+        world.random);
   }
 
   @Override
@@ -248,5 +290,36 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   public LongSupplier clock() {
     long skew = world.random.nextLong(SimulatedWorld.SECOND);
     return () -> EPOCH + skew + ahead + world.now();
+  }
+
+  /** Seeds the hashes of message IDs. They are stored as varints, so file sizes depend on them. */
+  private record SeededIds(StreamTable.Listener next, Random random)
+      implements StreamTable.Listener {
+    @Override
+    public Stream make(long number, StreamState state) {
+      Stream stream = next.make(number, state);
+      stream.ids().window().clear(new DuplicateWindow.Seeds(random.nextLong(), random.nextLong()));
+      return stream;
+    }
+
+    @Override
+    public void changed(Stream stream) {
+      next.changed(stream);
+    }
+
+    @Override
+    public void removed(Stream stream) {
+      next.removed(stream);
+    }
+
+    @Override
+    public void rejected() {
+      next.rejected();
+    }
+
+    @Override
+    public void alarm(Stream stream, long time) {
+      next.alarm(stream, time);
+    }
   }
 }

@@ -10,8 +10,14 @@ import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.PublishResult;
 import io.natrium.spi.session.Subscription;
 import io.natrium.spi.subject.Subjects;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -26,7 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /** The clock, the events and the network of a simulation. All chance comes from one seed. */
-final class SimulatedWorld {
+final class SimulatedWorld implements Closeable {
 
   static final long MILLISECOND = 1_000_000;
   static final long SECOND = 1000 * MILLISECOND;
@@ -37,6 +43,10 @@ final class SimulatedWorld {
 
     /** Runs a task in the process, unless it has ended; later if it is paused. */
     void run(Runnable task);
+
+    default boolean isUp() {
+      return true;
+    }
   }
 
   private record Event(long time, long number, Runnable task) {}
@@ -45,6 +55,7 @@ final class SimulatedWorld {
       implements Subscription {}
 
   final Random random;
+  final Coverage coverage = new Coverage();
 
   /** Directions in which servers cannot reach each other, as {@code from + to}. */
   final Set<String> cuts = new HashSet<>();
@@ -60,6 +71,8 @@ final class SimulatedWorld {
   private final StringBuilder history = new StringBuilder();
   private long now;
   private long numbered;
+  private long digest;
+  private final ArrayDeque<Closeable> resources = new ArrayDeque<>();
 
   /** The subjects of the advisories that servers would have published. */
   final List<String> advisories = new ArrayList<>();
@@ -76,8 +89,46 @@ final class SimulatedWorld {
     history.append(now / MILLISECOND).append(' ').append(line).append('\n');
   }
 
+  /** Adds a detail to the trace that is too frequent for a line. */
+  void trace(long detail) {
+    digest = 31 * digest + detail;
+  }
+
+  /** The notes, and a digest of the times of all events and of the other details. */
   String history() {
-    return history.toString();
+    return history + "digest " + Long.toHexString(digest);
+  }
+
+  /** Makes a directory until {@link #close}; in memory if possible, where an fsync is free. */
+  Path newDirectory() {
+    Path memory = Path.of("/dev/shm");
+    Path parent = Files.isWritable(memory) ? memory : Path.of(System.getProperty("java.io.tmpdir"));
+    try {
+      Path directory = Files.createTempDirectory(parent, "natrium-simulation").toRealPath();
+      onClose(() -> delete(directory));
+      return directory;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void delete(Path directory) throws IOException {
+    try (var files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  void onClose(Closeable resource) {
+    resources.push(resource);
+  }
+
+  @Override
+  public void close() throws IOException {
+    while (!resources.isEmpty()) {
+      resources.pop().close();
+    }
   }
 
   <T> T any(List<T> choices) {
@@ -92,6 +143,7 @@ final class SimulatedWorld {
     long end = now + time;
     while (!events.isEmpty() && events.peek().time() <= end) {
       now = events.peek().time();
+      trace(now);
       events.poll().task().run();
       assertTrue(numbered < 2_000_000, "the servers never come to rest");
     }
@@ -124,6 +176,10 @@ final class SimulatedWorld {
 
   /** Sends a message that nobody changes any more. Only frames of groups meet faults. */
   PublishResult publish(Node from, String to, Message message) {
+    if (!from.isUp()) {
+      return PublishResult.DENIED;
+    }
+    trace(message.payloadLength());
     byte[] subject = to.getBytes(UTF_8);
     boolean isFrame = to.startsWith(SimulatedServer.PREFIX);
     interests.forEach(

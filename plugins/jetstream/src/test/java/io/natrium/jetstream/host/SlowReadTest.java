@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Every reader of stored messages, on a server whose loads end when the test says so. */
@@ -32,7 +33,7 @@ class SlowReadTest {
   private static final long SECOND = SimulatedWorld.SECOND;
   private static final String GET = "$JS.API.DIRECT.GET.S";
 
-  private final SimulatedWorld world = new SimulatedWorld(1);
+  @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedClients clients = new SimulatedClients(world);
   private final List<String> answers = new ArrayList<>();
   private SimulatedCluster cluster;
@@ -42,7 +43,7 @@ class SlowReadTest {
     cluster = new SimulatedCluster(world, config.build(), new GroupHost.Limits(0, 500));
     cluster.found(3);
     server = cluster.leader().orElseThrow();
-    server.journal.holdsLoads = true;
+    server.store.probe.holdsLoads = true;
   }
 
   private void foundWithMessages() {
@@ -53,7 +54,7 @@ class SlowReadTest {
 
   @AfterEach
   void neverBlocked() {
-    assertEquals(0, server.journal.blockingReads);
+    assertEquals(0, server.store.probe.blockingReads);
   }
 
   /** Notes the payload of each answer, or else its status. */
@@ -78,10 +79,10 @@ class SlowReadTest {
 
   private void endLoads() {
     world.pass(SECOND / 100);
-    assertTrue(server.journal.endLoads() > 0, "nothing was loaded");
+    assertTrue(server.store.probe.endLoads() > 0, "nothing was loaded");
     do {
       world.pass(SECOND / 100);
-    } while (server.journal.endLoads() > 0);
+    } while (server.store.probe.endLoads() > 0);
   }
 
   private <T> T afterLoads(CompletionStage<T> request) {
@@ -89,7 +90,7 @@ class SlowReadTest {
     endLoads();
     world.await(
         "an answer",
-        () -> server.journal.endLoads() == 0 && request.toCompletableFuture().isDone());
+        () -> server.store.probe.endLoads() == 0 && request.toCompletableFuture().isDone());
     return world.await(request);
   }
 
@@ -190,13 +191,13 @@ class SlowReadTest {
     }
     world.pass(SECOND);
     long first = afterLoads(time(1));
-    server.journal.evict();
+    server.store.probe.evict();
     assertEquals(first, afterLoads(server.streams.info("S")).state().firstTime());
     long time = afterLoads(time(25));
-    server.journal.evict();
+    server.store.probe.evict();
     AccountStreams.Get since = new AccountStreams.Get(0, "", "", time);
     assertEquals(25, afterLoads(server.streams.get("S", since, Record::sequence)));
-    server.journal.evict();
+    server.store.probe.evict();
     ConsumerConfig config =
         SimulatedClients.worker().toBuilder()
             .deliverPolicy(DeliverPolicy.BY_START_TIME)
@@ -280,9 +281,9 @@ class SlowReadTest {
     SimulatedServer wiped =
         cluster.members().stream().filter(each -> each != server).findFirst().orElseThrow();
     wiped.crash();
-    cluster.start(wiped.name(), new SimulatedJournal(world));
+    cluster.start(wiped.name(), new SimulatedStore(world));
     world.pass(20 * SECOND);
-    assertEquals(1, server.journal.endLoads(), "repeated fetches begin no more loads");
+    assertEquals(1, server.store.probe.endLoads(), "repeated fetches begin no more loads");
     endLoads();
     cluster.awaitHealth();
     assertEquals(server, cluster.leader().orElseThrow());

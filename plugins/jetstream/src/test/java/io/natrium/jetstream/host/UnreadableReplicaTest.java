@@ -11,10 +11,12 @@ import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.shared.raft.GroupHost;
 import io.natrium.shared.raft.UncleanElection;
 import io.natrium.spi.session.Message;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Replicas whose reads fail or whose messages are corrupt, on simulated servers. */
@@ -23,7 +25,7 @@ class UnreadableReplicaTest {
   private static final long SECOND = SimulatedWorld.SECOND;
   private static final int MESSAGES = 40;
 
-  private final SimulatedWorld world = new SimulatedWorld(1);
+  @AutoClose private final SimulatedWorld world = new SimulatedWorld(1);
   private final SimulatedClients clients = new SimulatedClients(world);
   private SimulatedCluster cluster;
 
@@ -57,8 +59,8 @@ class UnreadableReplicaTest {
   }
 
   private void corrupt(SimulatedServer server, long sequence) {
-    server.journal.damage(sequence);
-    server.journal.scrub();
+    server.store.damage(clients.stored().get(sequence));
+    server.store.scrub();
   }
 
   private void assertAllHave(Map<Long, String> messages) {
@@ -69,9 +71,9 @@ class UnreadableReplicaTest {
   @Test
   void losesNothingWhileReadsFailOnAllServers() {
     found(Retention.WORKQUEUE);
-    cluster.members().forEach(each -> each.journal.isUnreadable = true);
+    cluster.members().forEach(each -> each.store.isUnreadable = true);
     pullFor(30);
-    cluster.members().forEach(each -> each.journal.isUnreadable = false);
+    cluster.members().forEach(each -> each.store.isUnreadable = false);
 
     assertEquals(Set.of(), clients.delivered());
     assertAllHave(clients.stored());
@@ -84,7 +86,7 @@ class UnreadableReplicaTest {
   void handsOverToAServerThatCanRead() {
     found(Retention.LIMITS);
     SimulatedServer unreadable = leader();
-    unreadable.journal.isUnreadable = true;
+    unreadable.store.isUnreadable = true;
 
     pullFor(8);
 
@@ -97,13 +99,12 @@ class UnreadableReplicaTest {
     found(Retention.LIMITS);
     List<SimulatedServer> members = cluster.members();
     for (int i = 0; i < members.size(); i++) {
+      members.get(i).store.probe.readError = new IOException("Input/output error");
       corrupt(members.get(i), i + 1);
-      members.get(i).journal.isUnreadable = true;
     }
     world.pass(30 * SECOND);
     assertTrue(cluster.leader().isEmpty());
-
-    members.forEach(each -> each.journal.isUnreadable = false);
+    members.forEach(each -> each.store.probe.readError = null);
 
     assertAllHave(clients.stored());
   }
@@ -111,15 +112,15 @@ class UnreadableReplicaTest {
   @Test
   void sendsNoSnapshotWithHolesWhileItCannotRead() {
     found(Retention.LIMITS);
-    cluster.members().forEach(each -> each.journal.isUnreadable = true);
+    cluster.members().forEach(each -> each.store.isUnreadable = true);
     SimulatedServer leader = leader();
     SimulatedServer wiped =
         cluster.members().stream().filter(each -> each != leader).findFirst().orElseThrow();
     wiped.crash();
-    cluster.start(wiped.name(), new SimulatedJournal(world));
+    cluster.start(wiped.name(), new SimulatedStore(world));
     world.pass(20 * SECOND);
 
-    cluster.members().forEach(each -> each.journal.isUnreadable = false);
+    cluster.members().forEach(each -> each.store.isUnreadable = false);
 
     assertAllHave(clients.stored());
   }
@@ -165,11 +166,11 @@ class UnreadableReplicaTest {
     world.publish(clients, pull, Message.of(pull, "worker", null, "100".getBytes(UTF_8)));
     world.pass(SECOND);
     assertEquals(MESSAGES / 5, clients.delivered().size());
-    cluster.members().forEach(each -> each.journal.reads = 0);
+    cluster.members().forEach(each -> each.store.probe.reads = 0);
 
     world.await(former.ask(former.group().orElseThrow().transferLeadership("")));
 
     assertNotEquals(former, leader());
-    assertEquals(0, leader().journal.reads);
+    assertEquals(0, leader().store.probe.reads);
   }
 }

@@ -4,6 +4,7 @@ import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -11,27 +12,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A disk in memory on which a process can be killed and the power can go: then a page that was
  * written since the last force is there as it is now or as it was forced, at random.
  */
-final class SimulatedDisk implements JournalProvider {
+public final class SimulatedDisk implements JournalProvider {
 
   private static final int PAGE = 4096;
 
   private static final class File {
     byte[] bytes = new byte[PAGE];
     int size;
-    byte[] forced = {};
+
+    /** Bytes from the start that are on stable storage. */
+    int forced;
   }
 
-  private final Map<Path, TreeMap<Integer, File>> directories = new ConcurrentHashMap<>();
+  private final Map<Path, TreeMap<Integer, File>> directories = new TreeMap<>();
   private int generation;
 
   /** Bytes that can still be written. */
-  long room = Long.MAX_VALUE;
+  public long room = Long.MAX_VALUE;
 
   /** A file on the true disk whose size can be written too once it shrinks. */
   Path reserve;
@@ -39,6 +41,10 @@ final class SimulatedDisk implements JournalProvider {
   long reserved;
 
   boolean isForceFailing;
+  public boolean isReadFailing;
+
+  /** Runs before each change, so that a test can end the process between any two. */
+  public Runnable beforeChange = () -> {};
 
   /** Offset of a page that cannot be read, in any file, or -1. */
   long badPage = -1;
@@ -53,23 +59,24 @@ final class SimulatedDisk implements JournalProvider {
   }
 
   @Override
-  public Journal open(Path directory, long segmentSize) {
-    return new SimulatedJournal(directories.computeIfAbsent(directory, path -> new TreeMap<>()));
+  public synchronized Journal open(Path directory, long segmentSize) {
+    return new Folder(directories.computeIfAbsent(directory, path -> new TreeMap<>()));
   }
 
   /** Ends the process: what it has open is of no effect any more. */
-  synchronized void kill() {
+  public synchronized void kill() {
     generation++;
   }
 
   /** Ends the process and the system. */
-  synchronized void cutPower(Random random) {
+  public synchronized void cutPower(Random random) {
     generation++;
     for (TreeMap<Integer, File> files : directories.values()) {
-      files.values().removeIf(file -> file.forced.length == 0 && random.nextBoolean());
+      files.values().removeIf(file -> file.forced == 0 && random.nextBoolean());
       for (File file : files.values()) {
-        byte[] image = Arrays.copyOf(file.forced, file.size);
-        int size = file.forced.length;
+        byte[] image = Arrays.copyOf(file.bytes, file.size);
+        Arrays.fill(image, file.forced, file.size, (byte) 0);
+        int size = file.forced;
         for (int page = 0; page < file.size; page += PAGE) {
           int end = Math.min(page + PAGE, file.size);
           if (random.nextBoolean()) {
@@ -79,7 +86,7 @@ final class SimulatedDisk implements JournalProvider {
         }
         file.bytes = Arrays.copyOf(image, Math.max(size, PAGE));
         file.size = size;
-        file.forced = Arrays.copyOf(image, size);
+        file.forced = size;
       }
     }
   }
@@ -92,20 +99,60 @@ final class SimulatedDisk implements JournalProvider {
         File last = files.lastEntry().getValue();
         last.size = Math.max(0, last.size - bytes);
         last.bytes = Arrays.copyOf(last.bytes, Math.max(last.size, PAGE));
-        last.forced = Arrays.copyOf(last.bytes, last.size);
+        last.forced = last.size;
       }
     }
   }
 
-  private final class SimulatedJournal implements Journal {
+  private List<File> files() {
+    return directories.values().stream().flatMap(files -> files.values().stream()).toList();
+  }
+
+  public synchronized int fileCount() {
+    return files().size();
+  }
+
+  /** Whether any file has a text in ISO 8859-1. */
+  public synchronized boolean contains(String text) {
+    return files().stream().anyMatch(file -> text(file).contains(text));
+  }
+
+  /** Damages every copy of a text in ISO 8859-1. */
+  public synchronized void damage(String text) {
+    for (File file : files()) {
+      String content = text(file);
+      for (int at = content.indexOf(text); at >= 0; at = content.indexOf(text, at + 1)) {
+        file.bytes[at] ^= 1;
+      }
+    }
+  }
+
+  /** Damages a few neighbouring bytes in the last file of a directory. */
+  public synchronized void damageLastFile(Path directory, Random random) {
+    Map.Entry<Integer, File> last = directories.get(directory).lastEntry();
+    if (last != null && last.getValue().size > 0) {
+      File file = last.getValue();
+      int from = random.nextInt(file.size);
+      int to = Math.min(file.size, from + 1 + random.nextInt(200));
+      for (int at = from; at < to; at++) {
+        file.bytes[at] ^= 1;
+      }
+    }
+  }
+
+  private static String text(File file) {
+    return new String(file.bytes, 0, file.size, StandardCharsets.ISO_8859_1);
+  }
+
+  private final class Folder implements Journal {
     private final TreeMap<Integer, File> files;
     private final int born = generation;
     private int current;
 
-    SimulatedJournal(TreeMap<Integer, File> files) {
+    Folder(TreeMap<Integer, File> files) {
       this.files = files;
       synchronized (SimulatedDisk.this) {
-        files.values().forEach(file -> file.forced = Arrays.copyOf(file.bytes, file.size));
+        files.values().forEach(file -> file.forced = file.size);
       }
     }
 
@@ -127,6 +174,7 @@ final class SimulatedDisk implements JournalProvider {
     @Override
     public long append(ByteBuffer batch) throws IOException {
       synchronized (SimulatedDisk.this) {
+        beforeChange.run();
         check();
         if (batch.remaining() > room()) {
           throw new IOException("No space left on device");
@@ -155,13 +203,12 @@ final class SimulatedDisk implements JournalProvider {
     @Override
     public void force() throws IOException {
       synchronized (SimulatedDisk.this) {
+        beforeChange.run();
         check();
         if (isForceFailing) {
           throw new IOException("Input/output error");
         }
-        files.values().stream()
-            .filter(file -> file.forced.length != file.size)
-            .forEach(file -> file.forced = Arrays.copyOf(file.bytes, file.size));
+        files.values().forEach(file -> file.forced = file.size);
       }
     }
 
@@ -175,7 +222,7 @@ final class SimulatedDisk implements JournalProvider {
           return -1;
         }
         int length = Math.min(into.remaining(), file.size - from);
-        if (badPage >= 0 && from < badPage + PAGE && from + length > badPage) {
+        if (isReadFailing || badPage >= 0 && from < badPage + PAGE && from + length > badPage) {
           throw new IOException("Input/output error");
         }
         into.put(file.bytes, from, length);
@@ -186,20 +233,19 @@ final class SimulatedDisk implements JournalProvider {
     @Override
     public void overwrite(long position, ByteBuffer with) throws IOException {
       synchronized (SimulatedDisk.this) {
+        beforeChange.run();
         check();
         File file = files.get(Journal.segment(position));
         int from = (int) Journal.offset(position);
         int length = with.remaining();
         with.get(file.bytes, from, length);
-        if (file.forced.length >= from + length) {
-          System.arraycopy(file.bytes, from, file.forced, from, length);
-        }
       }
     }
 
     @Override
     public void delete(int segment) throws IOException {
       synchronized (SimulatedDisk.this) {
+        beforeChange.run();
         check();
         File file = files.remove(segment);
         room += file == null || room == Long.MAX_VALUE ? 0 : file.size;

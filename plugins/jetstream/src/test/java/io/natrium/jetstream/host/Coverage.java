@@ -1,0 +1,34 @@
+package io.natrium.jetstream.host;
+
+import java.util.EnumMap;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** Counts what simulated runs have reached. Owner: the thread of the test. */
+@NullMarked
+final class Coverage {
+
+  enum Event {
+    CHUNK_SEALED,
+    INDEX_PAGED_OUT,
+    INDEX_PAGED_IN,
+    CHECKPOINT_WRITTEN,
+    READ_FAILED,
+    CRASH_DURING_WRITE
+  }
+
+  private final Map<Event, Long> counts = new EnumMap<>(Event.class);
+
+  void add(Event event) {
+    counts.merge(event, 1L, Long::sum);
+  }
+
+  long count(Event event) {
+    return counts.getOrDefault(event, 0L);
+  }
+
+  @Override
+  public String toString() {
+    return counts.toString();
+  }
+}
