@@ -103,7 +103,8 @@ final class StreamSnapshot {
         ReadResult read = messages.reader().readOwnCopy(sequence, record);
         if (read == ReadResult.CORRUPT) {
           messages.remove(sequence, false);
-        } else if (read == ReadResult.FOUND) {
+        } else if (read == ReadResult.FOUND && mayBlock) {
+          // Else the leader replaces it: the intact copy may be only in the cache.
           messages.losses().remove(sequence);
         }
         from = sequence + 1;

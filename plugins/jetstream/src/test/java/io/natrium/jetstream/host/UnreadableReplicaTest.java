@@ -173,4 +173,15 @@ class UnreadableReplicaTest {
     assertNotEquals(former, leader());
     assertEquals(0, leader().store.probe.reads);
   }
+
+  @Test
+  void replacesADamagedMessageThatIsStillCached() {
+    found(Retention.LIMITS);
+    SimulatedServer damaged = leader();
+    assertEquals(clients.stored(), damaged.messages());
+    corrupt(damaged, 7);
+    world.pass(SECOND);
+    cluster.awaitHealth();
+    assertTrue(damaged.store.disk.contains("Nats-Msg-Id: " + clients.stored().get(7L) + "\r\n"));
+  }
 }
