@@ -308,7 +308,7 @@ public final class StoredIds {
     nextRun = Math.max(nextRun, from.get());
     long lost = from.get() - stored.size();
     isDamaged = from.getFlag() || lost > 0;
-    isSuspect |= from.getFlag();
+    isSuspect = from.getFlag(); // the checkpoint has the ids of damaged messages before it
     if (lost > 0) {
       LOG.error(
           "Damage has taken {} records of message ids of stream '{} > {}'",

@@ -100,4 +100,26 @@ class ReplicatedIdsTest {
     world.await(server.ask(server.streams.delete(SimulatedServer.STREAM)));
     assertEquals(0, server.store.probe.idRunCount());
   }
+
+  @Test
+  void keepsIdsAtAStartThatFindsRepairedDamage() {
+    cluster =
+        new SimulatedCluster(
+            world, SimulatedCluster.stream().build(), new GroupHost.Limits(0, 20_000));
+    cluster.found(3);
+    publish(10);
+    String name = follower().name();
+    SimulatedStore store = follower().store;
+    store.damage("m3");
+    store.awaitScrub();
+    cluster.awaitHealth();
+    cluster.server(name).checkpointNow();
+    cluster.server(name).crash();
+    publish(10);
+    cluster.start(name, store);
+    cluster.awaitHealth();
+    restart(cluster.server(name), store);
+    assertTrue(cluster.server(name).stream().orElseThrow().ids().canContinue());
+    clients.assertIdsKnownTo(cluster.server(name));
+  }
 }

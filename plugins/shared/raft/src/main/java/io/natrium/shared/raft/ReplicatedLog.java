@@ -358,12 +358,17 @@ public final class ReplicatedLog implements RecordLog {
     @Override
     public void restored(boolean isWhole) {
       isRestored = true;
+      boolean lacksEntries = false;
       for (Group group : all()) {
         if (!group.log().stored().restored() || !isWhole) {
           group.journal().missed();
+          lacksEntries = true;
         }
       }
       applier.restored(isWhole);
+      if (lacksEntries) {
+        applier.lost(); // they would have been applied after the checkpoint
+      }
     }
 
     @Override
