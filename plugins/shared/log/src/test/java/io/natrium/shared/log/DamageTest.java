@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -216,6 +217,25 @@ class DamageTest {
     ModelStreams streams = open(copy, new OwnerThread());
     streams.log.close();
     assertTrue(streams.losses > 0);
+  }
+
+  @Test
+  void readsTheSecondCopyOfACheckpointWithoutItsHeader() throws IOException {
+    List<Path> files = copyAll();
+    Path last = copy.resolve(files.get(files.size() - 1));
+    byte[] bytes = Files.readAllBytes(last);
+    int secondCopy = BatchHeader.LENGTH;
+    while (RecordFormat.getInt(bytes, secondCopy) != BatchHeader.MAGIC) {
+      secondCopy++;
+    }
+    assertEquals(BatchHeader.CHECKPOINT, RecordFormat.getInt(bytes, secondCopy + 4));
+    Arrays.fill(bytes, secondCopy - 100, secondCopy + 8, (byte) 0);
+    Files.write(last, bytes);
+
+    ModelStreams streams = open(copy, new OwnerThread());
+    streams.log.close();
+    assertEquals(state, streams.state());
+    assertEquals(0, streams.losses);
   }
 
   private void deleteAll() throws IOException {

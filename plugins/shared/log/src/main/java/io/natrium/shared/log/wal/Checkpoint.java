@@ -83,6 +83,9 @@ public final class Checkpoint {
     /** Where it ends in its segment. */
     long end;
 
+    /** Where its records end; later than {@link #end} if the second copy has lost its header. */
+    long recordsEnd;
+
     private final Map<Key, byte[]> records = new HashMap<>();
     private final List<byte[]> ordered = new ArrayList<>();
     private long count = -1;
@@ -174,8 +177,10 @@ public final class Checkpoint {
   static Found read(Journal journal, Journal.Segment segment, long secret, List<FoundBatch> batches)
       throws IOException {
     Found found = new Found();
+    long nextBatch = segment.size();
     for (FoundBatch batch : batches) {
       if (!batch.isCheckpoint()) {
+        nextBatch = batch.offset;
         break;
       }
       if (found.last == 0) {
@@ -188,9 +193,11 @@ public final class Checkpoint {
     if (found.last == 0) {
       return null;
     }
+    found.recordsEnd =
+        lastEnd(journal, new Journal.Segment(segment.number(), nextBatch), secret, found);
     new RecordScanner(
             journal,
-            new Journal.Segment(segment.number(), found.end),
+            new Journal.Segment(segment.number(), found.recordsEnd),
             0,
             secret,
             new RecordScanner.Receiver() {
@@ -206,5 +213,31 @@ public final class Checkpoint {
             })
         .run(0, 0, Long.MAX_VALUE);
     return found;
+  }
+
+  /** Looks for the end of a copy among the records whose batch has no header any more. */
+  private static long lastEnd(Journal journal, Journal.Segment upTo, long secret, Found found)
+      throws IOException {
+    long[] end = {found.end};
+    new RecordScanner(
+            journal,
+            upTo,
+            found.end,
+            secret,
+            new RecordScanner.Receiver() {
+              @Override
+              public void record(long offset, byte[] bytes, int at, int length) {
+                if (bytes[at + 8] == CheckpointTypes.END) {
+                  end[0] = offset + RecordFormat.padded(length);
+                }
+              }
+
+              @Override
+              public void lost() {
+                // the recovery reports it
+              }
+            })
+        .run(found.end, found.last, Long.MAX_VALUE);
+    return end[0];
   }
 }

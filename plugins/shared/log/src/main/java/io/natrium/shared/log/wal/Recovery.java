@@ -455,7 +455,7 @@ public final class Recovery {
         files.journal().delete(one.number());
       } else {
         segments.order().add(segment);
-        apply(segment, from, segment.size);
+        apply(segment, from, hasCheckpoint ? checkpoint.recordsEnd : 0);
       }
     }
     if (recent.isEmpty() && durable > 0) {
@@ -463,16 +463,16 @@ public final class Recovery {
     }
   }
 
-  private void apply(Segment segment, long from, long size) throws IOException {
+  private void apply(Segment segment, long from, long checkpointEnd) throws IOException {
     new RecordScanner(
             files.journal(),
-            new Journal.Segment(segment.number, size),
+            new Journal.Segment(segment.number, segment.size),
             from,
             secret,
             new RecordScanner.Receiver() {
               @Override
               public void record(long offset, byte[] bytes, int at, int length) {
-                if (CheckpointTypes.contains(bytes[at + 8])) {
+                if (offset < checkpointEnd || CheckpointTypes.contains(bytes[at + 8])) {
                   return;
                 }
                 long position = Position.of(segment.slot, offset, length);
