@@ -21,7 +21,7 @@ public final class SegmentInput {
   private final int segment;
   private final long size;
   private final CRC32C crc = new CRC32C();
-  private byte[] bytes = new byte[WINDOW];
+  private byte[] bytes;
   private long from;
   private int filled;
 
@@ -32,6 +32,7 @@ public final class SegmentInput {
     this.journal = journal;
     this.segment = segment;
     this.size = size;
+    bytes = new byte[(int) Math.min(WINDOW, size)];
   }
 
   /** What the window holds. */

@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
  */
 public final class Batch {
 
-  private static final int FIRST_SIZE = 64 << 10;
+  private static final int FIRST_SIZE = 4 << 10;
 
   private final CRC32C crc = new CRC32C();
   private byte[] bytes = new byte[FIRST_SIZE];
