@@ -238,6 +238,30 @@ class DamageTest {
     assertEquals(0, streams.losses);
   }
 
+  @Test
+  void reportsAShortRecordThatIsLostInABatchWithoutAHeader() throws IOException {
+    JournalLog.Settings settings = TestLogs.neverSealing(SEGMENT, 0, Encryption.NONE);
+    SimulatedDisk disk = new SimulatedDisk();
+    try (JournalLog log =
+        new JournalLog(copy, disk, settings, new OwnerThread(), new DirectWorkers())) {
+      log.recover(new Applied());
+      for (int sequence = 1; sequence <= 3; sequence++) {
+        log.add(Applied.message(1, sequence, "s", "message " + sequence));
+      }
+      log.commit();
+    }
+    disk.damage("NRJ"); // the magic number of a batch
+    disk.damage("message 2");
+
+    Applied found = new Applied();
+    try (JournalLog log =
+        new JournalLog(copy, disk, settings, new OwnerThread(), new DirectWorkers())) {
+      log.recover(found);
+    }
+    assertEquals(List.of("1/1", "1/3"), List.copyOf(found.messages.keySet()));
+    assertTrue(found.events.contains("lost"));
+  }
+
   private void deleteAll() throws IOException {
     try (Stream<Path> all = Files.walk(copy)) {
       for (Path file : all.sorted((a, b) -> b.compareTo(a)).toList()) {

@@ -56,7 +56,7 @@ public final class RecordScanner {
     while (batches.next()) {
       BatchHeader header = batches.header();
       if (number >= 0 && header.previous > number) {
-        salvage(end, batches.offset());
+        salvage(end, batches.offset(), header.previous - number);
       }
       batch(batches.offset() + BatchHeader.LENGTH, Math.min(batches.end(), input.size()));
       number = header.number;
@@ -64,7 +64,7 @@ public final class RecordScanner {
     }
     if (last > number && number >= 0) {
       if (input.size() - end > MOST_BETWEEN) {
-        salvage(end, input.size());
+        salvage(end, input.size(), last - number);
       } else {
         receiver.lost(); // the segment ends before the first record of the missing batches
       }
@@ -85,15 +85,20 @@ public final class RecordScanner {
     }
   }
 
-  /** Goes through bytes where batches must have been whose headers are lost. */
-  private void salvage(long from, long to) throws IOException {
+  /**
+   * Goes through bytes where batches must have been whose headers are lost. A damaged record can be
+   * as short as a header, so only as many gaps pass for headers as batches are missing.
+   */
+  private void salvage(long from, long to, long missingBatches) throws IOException {
+    long gaps = 0;
     long offset = from;
     if (offset == to) {
       receiver.lost();
     }
     while (offset < to) {
       long next = nextSound(offset, to);
-      if (next - offset > MOST_BETWEEN) {
+      if (next - offset >= RecordFormat.HEADER && ++gaps > missingBatches
+          || next - offset > MOST_BETWEEN) {
         receiver.lost();
       }
       if (next == to) {
