@@ -17,6 +17,7 @@ final class ConsumerSubscriptions {
 
   private final Shard shard;
   private final AccountOutlet outlet;
+  private final long number;
   private final String stream;
   private final ConsumerTraffic traffic;
   private final List<Subscription> subscriptions = new ArrayList<>();
@@ -25,9 +26,11 @@ final class ConsumerSubscriptions {
   /** The subscription to pull requests during a transfer of leadership, else null. */
   private Subscription parking;
 
-  ConsumerSubscriptions(Shard shard, AccountOutlet outlet, String stream, ConsumerTraffic traffic) {
+  ConsumerSubscriptions(
+      Shard shard, AccountOutlet outlet, long number, String stream, ConsumerTraffic traffic) {
     this.shard = shard;
     this.outlet = outlet;
+    this.number = number;
     this.stream = stream;
     this.traffic = traffic;
   }
@@ -50,7 +53,8 @@ final class ConsumerSubscriptions {
 
   private void subscribe(String subject, Receiver receiver) {
     InternalClient client = outlet.outbox().client();
-    subscriptions.add(client.subscribe(subject, null, shard.sink(new Answered(receiver, traffic))));
+    subscriptions.add(
+        client.subscribe(subject, null, shard.sink(number, new Answered(receiver, traffic))));
   }
 
   /** Answers what the consumers never get to see. */

@@ -106,7 +106,8 @@ public final class HostedConsumers implements ShardConsumers {
     consumers.orderObstacle = () -> directory.orderObstacle(stream.account(), name);
     ConsumerTraffic traffic = new ConsumerTraffic(consumers, outlet);
     streams.put(
-        number, new Hosted(consumers, new ConsumerSubscriptions(shard, outlet, name, traffic)));
+        number,
+        new Hosted(consumers, new ConsumerSubscriptions(shard, outlet, number, name, traffic)));
     directory
         .streams()
         .put(stream.messages(), new ConsumerDirectory.Place(consumers, shard, null, null));

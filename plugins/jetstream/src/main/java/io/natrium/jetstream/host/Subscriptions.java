@@ -161,7 +161,7 @@ final class Subscriptions implements StreamTable.Listener {
     return new Interest(
         shard.entrance(
             stream, messages > 0 ? messages : MOST_MESSAGES, bytes > 0 ? bytes : MOST_BYTES),
-        shard.readerSink(new DirectGets(stream, shard)),
+        shard.readerSink(stream.number(), new DirectGets(stream, shard)),
         stream.config().mirror().isPresent() || stream.config().isRestoring()
             ? originGets(stream)
             : null,
@@ -175,6 +175,7 @@ final class Subscriptions implements StreamTable.Listener {
     LocalStreams streams = accounts.apply(mirror.account());
     Receiver own = new DirectGets(mirror, shard);
     return shard.sink(
+        mirror.number(),
         (request, now) -> {
           String origin = mirror.config().mirror().map(StreamSource::name).orElse(mirror.name());
           if (!streams.directGet(origin, request)) {
@@ -192,6 +193,7 @@ final class Subscriptions implements StreamTable.Listener {
   public void removed(Stream stream) {
     shard.sources().removed(stream.copying());
     accounts.apply(stream.account()).remove(stream);
+    shard.queues().remove(stream);
     Interest interest = interests.remove(stream);
     if (interest != null) {
       interest.bySubject().values().forEach(each -> stream.outbox().client().drain(each));

@@ -61,7 +61,7 @@ public final class InFlight {
   }
 
   /** Their bytes as the limits count them. */
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 

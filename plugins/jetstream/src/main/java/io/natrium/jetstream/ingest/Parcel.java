@@ -13,8 +13,8 @@ public final class Parcel {
   private static final int REFUSED = -1;
 
   private final byte[] bytes;
-  private int[] heads = new int[32 * HEAD];
-  private Receiver[] receivers = new Receiver[32];
+  private int[] heads = new int[2 * HEAD];
+  private Receiver[] receivers = new Receiver[2];
   private int used;
   private int count;
   private Parcel next;
@@ -56,6 +56,16 @@ public final class Parcel {
     int payload = headers + heads[at + 3];
     into.wrap(bytes).subject(subject, reply - subject).reply(reply, headers - reply);
     into.headers(headers, payload - headers).payload(payload, Math.max(0, heads[at + 4]));
+  }
+
+  /** Bytes of a message. */
+  public int length(int number) {
+    return (number + 1 < count ? heads[(number + 1) * HEAD] : used) - heads[number * HEAD];
+  }
+
+  /** Whether a message goes to a receiver that {@linkplain Receiver#stores stores} it. */
+  public boolean isToBeStored(int number) {
+    return heads[number * HEAD + 4] != REFUSED && receivers[number].stores();
   }
 
   /** Gives a message to its receiver. */

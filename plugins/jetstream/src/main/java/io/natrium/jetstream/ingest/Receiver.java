@@ -40,6 +40,11 @@ public interface Receiver {
    */
   default void fail(Message message, ApiError error) {}
 
+  /** Whether it adds its messages to the log, so that they have to wait for room there. */
+  default boolean stores() {
+    return false;
+  }
+
   /** Name of the stream that keeps the messages, empty for none. */
   default String stream() {
     return "";

@@ -4,34 +4,61 @@ import io.natrium.jetstream.ingest.Parcel;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
-import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that wait for the shard, copied on the threads of their publishers. The lock is held for
- * one copy.
+ * Copies the messages for a shard on the threads of their publishers, into a mailbox for each
+ * stream, and bounds their heap. Thread: any. The lock is held for one copy.
  */
+@NullMarked
 final class Inbox {
 
-  /** Where the messages for one receiver come in. Thread: any. */
-  final class Entrance implements MessageSink {
+  /** The messages of one stream that the shard has not taken yet. Guarded by the lock. */
+  static final class Mailbox {
+    private @Nullable Parcel first;
+    private @Nullable Parcel last;
+    private @Nullable List<Runnable> pausedPublishers;
 
+    /** Whether the shard has been told of it since it was last empty. */
+    private boolean isAnnounced;
+
+    /** How often messages were taken. */
+    private long generation;
+
+    private long bytes;
+
+    /** Bytes of heap, but for the unused room of the last parcel. */
+    private long heap;
+
+    /** Bytes of heap of the messages that were taken last, until all of them are passed. */
+    private long takenHeap;
+
+    private long refused;
+  }
+
+  /** Where the messages for one receiver come in. */
+  private final class Entrance implements MessageSink {
+    private final StreamQueue queue;
     private final Receiver receiver;
     private final Runnable wake;
-    private final int mostMessages;
-    private final long mostBytes;
+    private final int maxMessages;
+    private final long maxBytes;
     private int messages;
     private long bytes;
-    private long since;
+    private long generation;
 
-    private Entrance(Receiver receiver, Runnable wake, int mostMessages, long mostBytes) {
+    Entrance(StreamQueue queue, Receiver receiver, Runnable wake, int maxMessages, long maxBytes) {
+      this.queue = queue;
       this.receiver = receiver;
       this.wake = wake;
-      this.mostMessages = mostMessages;
-      this.mostBytes = mostBytes;
+      this.maxMessages = maxMessages;
+      this.maxBytes = maxBytes;
     }
 
     @Override
@@ -42,12 +69,12 @@ final class Inbox {
     @Override
     public boolean onBatchEnd() {
       wake.run();
-      return waiting < patience;
+      return waiting < pauseBytes || !isBehind(queue.mailbox());
     }
 
     @Override
     public boolean awaitRoom(Runnable resume) {
-      return await(resume);
+      return pause(queue.mailbox(), resume);
     }
 
     @Override
@@ -56,162 +83,208 @@ final class Inbox {
     }
   }
 
-  private static final int SMALLEST = 1 << 12;
-  private static final int LARGEST = 1 << 20;
-
   /** Bytes of heap that a message takes in a parcel beside its parts. */
-  private static final int OVERHEAD = 48;
+  static final int OVERHEAD = 48;
 
   /** One receiver may have so many times the room that is left, so the others always have some. */
-  private static final int SHARE = 7;
+  private static final int TIMES_FREE = 7;
 
-  /** A single message may be larger than the room of an inbox. */
-  private static final long MAX_MESSAGE = Runtime.getRuntime().maxMemory() / 8;
+  private final ShardLimits limits;
 
-  /** Bytes of reply subjects of those who are told that too much waits. */
-  private static final long MOST_REFUSED = Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 64);
+  /** Bytes that may wait before the publishers of the longest queues do. */
+  private final long pauseBytes;
 
-  /** Bytes that may wait for all receivers, since publishers wait for a few milliseconds only. */
-  private final long room;
-
-  /** Bytes that may wait before publishers do. */
-  private final long patience;
-
-  private final long maxRefused;
-  private final List<Runnable> publishers = new ArrayList<>();
-  private Parcel first;
-  private Parcel last;
-  private Parcel spare;
-
-  /**
-   * More large parcels. They live long enough to be promoted, so as garbage they would grow the
-   * heap. The references are weak, so that a full collection frees those of an idle shard.
-   */
-  private final Deque<WeakReference<Parcel>> surplus = new ArrayDeque<>();
-
-  private long taken;
-  private long refused;
+  private final ParcelPool pool;
+  private final ArrayDeque<StreamQueue> arrivals = new ArrayDeque<>();
+  private volatile boolean hasArrivals;
   private volatile long waiting;
+  private int filledMailboxes;
 
-  /** Bytes of heap that the waiting parcels take, but for the unused room of the last one. */
-  private long held;
+  // The sums of all mailboxes.
+  private long heap;
+  private long takenHeap;
+  private long refused;
 
-  /** Makes the inbox of one of several shards that share a sixteenth of the heap. */
-  Inbox(int shards, int fileShards) {
-    maxRefused = MOST_REFUSED / fileShards;
-    room = Math.max(2 * LARGEST, Runtime.getRuntime().maxMemory() / 16 / shards);
-    patience = Math.min(8 << 20, room / 4);
+  Inbox(ShardLimits limits) {
+    this.limits = limits;
+    pauseBytes = Math.min(8 << 20, limits.inbox() / 4);
+    pool = new ParcelPool(2 * pauseBytes + (1 << 20));
   }
 
   /**
-   * Makes an entrance.
+   * Makes a sink that feeds a queue.
    *
    * @param wake called on the threads of publishers behind the messages of a read
-   * @param mostMessages how many may wait at most
-   * @param mostBytes bytes that may wait at most, if the inbox has the room
+   * @param maxMessages how many may wait
+   * @param maxBytes bytes that may wait, if the inbox has the room
    */
-  Entrance entrance(Receiver receiver, Runnable wake, int mostMessages, long mostBytes) {
-    return new Entrance(receiver, wake, mostMessages, mostBytes);
+  MessageSink entrance(
+      StreamQueue queue, Receiver receiver, Runnable wake, int maxMessages, long maxBytes) {
+    return new Entrance(queue, receiver, wake, maxMessages, maxBytes);
   }
 
   private synchronized void add(Entrance entrance, Message message) {
+    Mailbox box = entrance.queue.mailbox();
     int length =
         message.subjectLength()
             + message.replyLength()
             + message.headerLength()
             + message.payloadLength();
-    if (entrance.since != taken) {
-      entrance.since = taken;
+    if (entrance.generation != box.generation) {
+      entrance.generation = box.generation;
       entrance.messages = 0;
       entrance.bytes = 0;
     }
-    boolean isOver =
-        entrance.messages >= entrance.mostMessages
-            || entrance.bytes + length > entrance.mostBytes
-            || (held == 0 ? length > MAX_MESSAGE : entrance.bytes > SHARE * (room - held - length));
-    if (isOver) {
-      length = message.replyLength();
-      refused += length + OVERHEAD;
-      if (length == 0 || refused > maxRefused) {
-        return;
-      }
-    } else {
+    if (hasRoom(entrance, length)) {
       entrance.messages++;
       entrance.bytes += length;
-    }
-    Parcel parcel = last;
-    if (parcel == null || parcel.room() < length) {
-      held += parcel == null ? 0 : parcel.room();
-      parcel = grow(length);
-    }
-    if (isOver) {
-      parcel.refuse(entrance.receiver, message);
+      reserve(box, length).add(entrance.receiver, message);
+      countHeap(box, length + OVERHEAD);
+    } else if (message.replyLength() > 0
+        && refused + box.refused / TIMES_FREE < limits.refusals()) {
+      box.refused += message.replyLength() + OVERHEAD;
+      refused += message.replyLength() + OVERHEAD;
+      reserve(box, message.replyLength()).refuse(entrance.receiver, message);
     } else {
-      parcel.add(entrance.receiver, message);
+      return;
     }
+    if (!box.isAnnounced) {
+      announce(entrance.queue);
+    }
+  }
+
+  /** What the shard has taken may be as much again as what waits here. */
+  private boolean hasRoom(Entrance entrance, int length) {
+    if (entrance.messages >= entrance.maxMessages || entrance.bytes + length > entrance.maxBytes) {
+      return false;
+    }
+    if (heap == 0 && takenHeap <= limits.inbox()) {
+      return length <= limits.message();
+    }
+    long free = limits.inbox() - heap - Math.max(0, takenHeap - limits.inbox());
+    return entrance.bytes <= TIMES_FREE * (free - length);
+  }
+
+  private Parcel reserve(Mailbox box, int length) {
+    Parcel last = box.last;
+    if (last == null || last.room() < length) {
+      Parcel added = pool.take(length, box.bytes);
+      if (last == null) {
+        box.first = added;
+        filledMailboxes++;
+      } else {
+        last.next(added);
+        countHeap(box, last.room());
+      }
+      box.last = added;
+      last = added;
+    }
+    box.bytes += length;
     waiting += length;
-    held += isOver ? 0 : length + OVERHEAD;
+    return last;
   }
 
-  private Parcel grow(int length) {
-    Parcel parcel = spare;
-    spare = null;
-    while ((parcel == null || parcel.size() < length) && !surplus.isEmpty()) {
-      parcel = surplus.pop().get();
-    }
-    if (parcel == null || parcel.size() < length) {
-      int size = last == null ? SMALLEST : Math.min(LARGEST, last.size() * 4);
-      // Rounded up, so that the next message fits too if its subject is a little longer.
-      parcel = new Parcel(Math.max(size, length + SMALLEST - 1 & -SMALLEST));
-    }
-    if (last == null) {
-      first = parcel;
-    } else {
-      last.next(parcel);
-    }
-    last = parcel;
-    return parcel;
+  private void countHeap(Mailbox box, long more) {
+    box.heap += more;
+    heap += more;
   }
 
-  /** Bytes that wait. */
+  private void announce(StreamQueue queue) {
+    queue.mailbox().isAnnounced = true;
+    arrivals.add(queue);
+    hasArrivals = true;
+  }
+
+  private synchronized boolean isBehind(Mailbox box) {
+    return waiting >= pauseBytes && 2 * box.bytes * filledMailboxes >= waiting;
+  }
+
+  private synchronized boolean pause(Mailbox box, Runnable resume) {
+    if (!isBehind(box)) {
+      return false;
+    }
+    if (box.pausedPublishers == null) {
+      box.pausedPublishers = new ArrayList<>();
+    }
+    return box.pausedPublishers.add(resume);
+  }
+
+  /** Bytes that the shard has not taken. */
   long waiting() {
     return waiting;
   }
 
-  /** Takes all messages that wait, null if there are none. */
-  Parcel take() {
-    List<Runnable> resumed;
-    Parcel parcels;
-    synchronized (this) {
-      parcels = first;
-      first = null;
-      last = null;
-      taken++;
-      waiting = 0;
-      held = 0;
-      refused = 0;
-      resumed = publishers.isEmpty() ? List.of() : List.copyOf(publishers);
-      publishers.clear();
+  /** Gives the empty queues their new messages, and appends them to those that are served. */
+  void takeArrivals(ArrayDeque<StreamQueue> active) {
+    if (hasArrivals) {
+      moveArrivals(active).forEach(Runnable::run);
     }
-    resumed.forEach(Runnable::run);
-    return parcels;
   }
 
-  private synchronized boolean await(Runnable resume) {
-    return waiting >= patience && publishers.add(resume);
+  /** Returns the publishers that may go on. */
+  private synchronized List<Runnable> moveArrivals(ArrayDeque<StreamQueue> active) {
+    List<Runnable> resumed = Collections.emptyList();
+    for (StreamQueue queue = arrivals.poll(); queue != null; queue = arrivals.poll()) {
+      Mailbox box = queue.mailbox();
+      queue.fill(Objects.requireNonNull(box.first));
+      active.add(queue);
+      if (box.pausedPublishers != null) {
+        box.pausedPublishers.addAll(resumed);
+        resumed = box.pausedPublishers;
+        box.pausedPublishers = null;
+      }
+      empty(box);
+    }
+    hasArrivals = false;
+    return resumed;
   }
 
-  /** Gives a parcel back that has been dealt with, and returns the next one. */
-  Parcel recycle(Parcel parcel) {
-    Parcel next = parcel.next();
+  private void empty(Mailbox box) {
+    filledMailboxes--;
+    waiting -= box.bytes;
+    heap -= box.heap;
+    refused -= box.refused;
+    box.takenHeap =
+        Math.min(
+            limits.inbox(),
+            box.heap + box.refused); // one large message must not shut all others out
+    takenHeap += box.takenHeap;
+    box.first = null;
+    box.last = null;
+    box.bytes = 0;
+    box.heap = 0;
+    box.refused = 0;
+    box.generation++;
+  }
+
+  /** Takes a parcel back whose messages are passed. */
+  void recycle(Parcel parcel) {
     parcel.clear();
     synchronized (this) {
-      if (parcel.size() <= LARGEST && (spare == null || spare.size() < parcel.size())) {
-        spare = parcel;
-      } else if (parcel.size() >= LARGEST && surplus.size() < room / parcel.size()) {
-        surplus.push(new WeakReference<>(parcel));
-      }
+      pool.give(parcel);
     }
-    return next;
+  }
+
+  /** Says that a queue has passed all that it took; true if more has come since. */
+  synchronized boolean drained(StreamQueue queue) {
+    Mailbox box = queue.mailbox();
+    takenHeap -= box.takenHeap;
+    box.takenHeap = 0;
+    box.isAnnounced = false;
+    if (box.first != null) {
+      announce(queue);
+    }
+    return box.isAnnounced;
+  }
+
+  /** What {@link StreamQueue#drains} is once the messages that wait now are passed. */
+  synchronized long drainsBehindWaiting(StreamQueue queue) {
+    Mailbox box = queue.mailbox();
+    return box.first == null ? box.generation : box.generation + 1;
+  }
+
+  /** Frees the spare parcels. */
+  synchronized void trim() {
+    pool.trim();
   }
 }

@@ -15,23 +15,26 @@ final class Intake implements Receiver, Parking.Target {
   static final ApiError INTERNAL_ERROR =
       ErrorCode.STREAM_FAILED.with("internal error, see the log of the server");
 
-  private final Shard shard;
+  private final StreamQueues queues;
   private final Stream stream;
 
   /** For a stream without a group. */
   private final Answers answers;
 
-  Intake(Shard shard, Stream stream, Answers answers) {
-    this.shard = shard;
+  Intake(StreamQueues queues, Stream stream, Answers answers) {
+    this.queues = queues;
     this.stream = stream;
     this.answers = answers;
   }
 
   @Override
   public void receive(Message publish, long now) {
-    if (!shard.parking().receive(stream, this, publish, now)) {
-      shard.hold();
-    }
+    queues.offer(stream, this, publish, now);
+  }
+
+  @Override
+  public boolean stores() {
+    return true;
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.natrium.jetstream.shard;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.stream.Stream;
-import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -13,8 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Messages that wait for a read or for what is in flight, or behind one that does. They wait here
- * and not in the inbox, so that other streams go on. It also bounds the heap of whatever else waits
- * for a read. Owner: the shard.
+ * and not in their stream's queue, so that its acknowledgements, pulls and gets go on. It also
+ * bounds the heap of whatever else waits for a read. Owner: the shard.
  */
 public final class Parking {
 
@@ -47,8 +46,13 @@ public final class Parking {
 
   private static final class Line {
     final ArrayDeque<Parked> parked = new ArrayDeque<>();
+    final WriteWindow.Writer writer;
     long bytes;
     long passed;
+
+    Line(WriteWindow.Writer writer) {
+      this.writer = writer;
+    }
 
     /** Whether the first one waits for what is in flight, and not for a read. */
     boolean awaitsCommit() {
@@ -93,14 +97,14 @@ public final class Parking {
    *
    * @return false if the message has to come again once what is in flight is applied
    */
-  public boolean receive(Object key, Target target, Message message, long now) {
+  boolean receive(Object key, WriteWindow.Writer writer, Target target, Message message, long now) {
     Line line = lines.isEmpty() ? null : lines.get(key);
     if (line == null && target.offer(message, now)) {
       return true;
     }
     long size = size(message);
     if (hasRoom(line == null ? 0 : line.bytes, size)) {
-      line = lines.computeIfAbsent(key, any -> new Line());
+      line = lines.computeIfAbsent(key, any -> new Line(writer));
       line.parked.add(new Parked(target, message.copy(), null));
       line.bytes += size;
       bytes += size;
@@ -129,21 +133,14 @@ public final class Parking {
     return true;
   }
 
-  /**
-   * Offers the parked messages again.
-   *
-   * @param maxInFlight bytes in the log over which no more are offered
-   */
-  void run(long now, RecordLog log, long maxInFlight) {
+  /** Offers the parked messages again, as far as the window has room. */
+  void run(long now, WriteWindow window) {
     if (lines.isEmpty()) {
       return;
     }
     for (Object key : List.copyOf(lines.keySet())) {
       Line line = lines.get(key);
-      while (!line.parked.isEmpty()
-          && log.waiting() < maxInFlight
-          && !log.isThrottled()
-          && pass(line, now)) {
+      while (!line.parked.isEmpty() && pass(line, window, now)) {
         line.parked.remove();
         line.passed++;
       }
@@ -185,12 +182,14 @@ public final class Parking {
     lines.clear();
   }
 
-  private boolean pass(Line line, long now) {
+  private boolean pass(Line line, WriteWindow window, long now) {
     Parked next = line.parked.element();
     try {
       if (next.request() != null) {
         next.request().run();
-      } else if (next.target().isLoading() || !next.target().offer(next.message(), now)) {
+      } else if (next.target().isLoading()
+          || !window.admit(line.writer, size(next.message()))
+          || !next.target().offer(next.message(), now)) {
         return false;
       }
     } catch (RuntimeException e) {

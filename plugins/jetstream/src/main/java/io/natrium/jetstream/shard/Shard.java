@@ -91,18 +91,11 @@ public final class Shard implements Executor {
 
   private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
 
-  /** Bytes in flight in all file shards, or in a memory shard, over which publishes wait. */
-  private static final long MOST_IN_FLIGHT =
-      Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 32);
-
   /** Bytes that a publisher's thread deals with at most. */
   private static final long GUEST_BYTES = 1 << 20;
 
   /** Gets that a requester's thread answers at most. */
   private static final int GUEST_GETS = 64;
-
-  /** Messages of a round at first, 30 ms for code that is not compiled. The limit grows. */
-  private static final int ROUND_MESSAGES = 1024;
 
   /** Bytes that may wait for a receiver other than a stream. */
   private static final long REQUEST_BYTES = 64 << 20;
@@ -110,7 +103,7 @@ public final class Shard implements Executor {
   /** For so long a settled message may have no record. */
   private static final long SETTLED_DELAY = 100_000_000;
 
-  /** For so many ns a closing shard waits for the commits that parked publishes need. */
+  /** For so many ns a closing shard waits for the commits that waiting publishes need. */
   private static final long CLOSE_DELAY = 1_000_000_000;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -119,17 +112,16 @@ public final class Shard implements Executor {
 
   private final Setting setting;
   private final boolean takesGuests;
-  private final long maxInFlight;
+  private final ShardLimits limits;
   private final Turn turn;
   private final InlineFsync inlineFsync;
-  private final Inbox inbox;
+  private final StreamQueues queues;
   private final Runnable wake = this::wake;
   private final Tasks tasks = new Tasks();
-  private final InboxCursor cursor;
-  private final WaitingRequests requests;
+
   private final OpenResults results = new OpenResults();
   private final Watchdog watchdog;
-  private final Parking parking;
+
   private final Answers answers = new Answers();
   private final LongSupplier clock;
   private final Outboxes outboxes;
@@ -139,6 +131,7 @@ public final class Shard implements Executor {
   /** This server's part of {@link #log}, which is all of it outside a cluster. */
   private RecordLog journal;
 
+  private WriteWindow window;
   private StreamTable table;
   private ShardConsumers consumers;
   private ShardSources sources = ShardSources.NONE;
@@ -162,15 +155,16 @@ public final class Shard implements Executor {
   public Shard(Setting setting, boolean takesGuests, ThreadFactory threads) {
     this.setting = setting;
     this.takesGuests = takesGuests;
-    maxInFlight = MOST_IN_FLIGHT / fileShards();
-    inbox = new Inbox(takesGuests ? MEMORY_SHARDS : fileShards(), fileShards());
-    parking = new Parking(Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16) / fileShards());
-    cursor = new InboxCursor(inbox);
-    requests = new WaitingRequests(cursor, parking);
+    limits =
+        ShardLimits.of(
+            Runtime.getRuntime().maxMemory(),
+            takesGuests ? MEMORY_SHARDS : fileShards(),
+            fileShards());
+    queues = new StreamQueues(limits);
     outboxes = new Outboxes(setting::client);
     clock = setting.clock();
     inlineFsync =
-        new InlineFsync(setting.workers(), () -> guardedRound(false), () -> inbox.waiting() > 0);
+        new InlineFsync(setting.workers(), () -> guardedRound(false), () -> queues.waiting() > 0);
     turn = new Turn(new Rounds(), threads);
     watchdog = new Watchdog(this, this::waits, turn.thread());
   }
@@ -186,6 +180,7 @@ public final class Shard implements Executor {
     journal = setting.open(this);
     replicas = setting.replicas(this, journal);
     log = replicas == null ? journal : replicas.log();
+    window = new WriteWindow(log, journal, limits.inFlight());
     table = new StreamTable(log, answers, setting.listener(this), setting.indexCache());
     consumers = setting.consumers(this);
     sources = setting.sources(this);
@@ -238,7 +233,7 @@ public final class Shard implements Executor {
 
   /** What waits for reads and commits. */
   public Parking parking() {
-    return parking;
+    return queues.parking();
   }
 
   /** What copies other streams. */
@@ -246,12 +241,8 @@ public final class Shard implements Executor {
     return sources;
   }
 
-  /**
-   * Has the message that is being received come again, once what is in flight is in effect. On the
-   * thread of the shard.
-   */
-  public void hold() {
-    cursor.hold();
+  public StreamQueues queues() {
+    return queues;
   }
 
   public ShardReplicas replicas() {
@@ -280,20 +271,24 @@ public final class Shard implements Executor {
 
   // ---- for anybody
 
-  /** Makes a sink whose messages come to the receiver on the thread of the shard. Thread: any. */
-  public MessageSink sink(Receiver receiver) {
-    return sink(receiver, Integer.MAX_VALUE, REQUEST_BYTES);
+  /**
+   * Makes a sink whose messages come to the receiver through the queue of a stream. Thread: any.
+   */
+  public MessageSink sink(long stream, Receiver receiver) {
+    return queues.entrance(stream, receiver, wake, Integer.MAX_VALUE, REQUEST_BYTES);
   }
 
   /** Makes what takes the publishes to a stream. */
-  public MessageSink entrance(Stream stream, int mostMessages, long mostBytes) {
-    return sink(new Intake(this, stream, answers), mostMessages, mostBytes);
+  public MessageSink entrance(Stream stream, int maxMessages, long maxBytes) {
+    queues.add(stream.number(), stream::bytesInFlight);
+    return queues.entrance(
+        stream.number(), new Intake(queues, stream, answers), wake, maxMessages, maxBytes);
   }
 
   /** Makes a sink for a receiver that {@linkplain Receiver#tryAnswer may answer} at once. */
-  public MessageSink readerSink(Receiver receiver) {
+  public MessageSink readerSink(long stream, Receiver receiver) {
     Runnable reader = takesGuests || replicas != null ? wake : this::answerFromCache;
-    return inbox.entrance(receiver, reader, Integer.MAX_VALUE, REQUEST_BYTES);
+    return queues.entrance(stream, receiver, reader, Integer.MAX_VALUE, REQUEST_BYTES);
   }
 
   /** A stream at this moment. On the thread of the shard. */
@@ -304,10 +299,6 @@ public final class Shard implements Executor {
   /** How many consumers a stream has. Thread: any; a snapshot. */
   public int consumers(Stream stream) {
     return consumers.count(stream.number());
-  }
-
-  MessageSink sink(Receiver receiver, int mostMessages, long mostBytes) {
-    return inbox.entrance(receiver, wake, mostMessages, mostBytes);
   }
 
   /** Why the shard has stopped, empty while it runs. Thread: any. */
@@ -344,12 +335,12 @@ public final class Shard implements Executor {
 
   /** Runs a request about a stream behind the publishes and changes before it. Thread: any. */
   public void follow(Stream stream, Runnable request) {
-    execute(() -> requests.add(stream, request));
+    execute(() -> queues.follow(stream, request));
   }
 
   /** Runs the next step of a request, ahead of the publishes that wait for it. Thread: any. */
   public void resume(Stream stream, Runnable step) {
-    execute(() -> requests.resume(stream, step));
+    execute(() -> queues.resume(stream, step));
   }
 
   /** Has the messages dealt with that a publisher brought. On the publisher's thread. */
@@ -357,7 +348,7 @@ public final class Shard implements Executor {
     if (!turn.ask()) {
       return; // whoever is at work sees to it
     }
-    if (!takesGuests || !tasks.isEmpty() || inbox.waiting() > GUEST_BYTES) {
+    if (!takesGuests || !tasks.isEmpty() || queues.waiting() > GUEST_BYTES) {
       turn.hand();
     } else {
       turn.workAsGuest();
@@ -371,7 +362,7 @@ public final class Shard implements Executor {
     }
     boolean isDone = false;
     try {
-      isDone = !cursor.hasLeftovers() && !hasRequests() && cursor.tryAnswer(GUEST_GETS);
+      isDone = tasks.isEmpty() && queues.tryAnswer(GUEST_GETS);
       outboxes.flush();
     } finally {
       if (isDone) {
@@ -383,7 +374,7 @@ public final class Shard implements Executor {
   }
 
   private boolean hasRequests() {
-    return !tasks.isEmpty() || !requests.isEmpty();
+    return !tasks.isEmpty() || queues.hasRequests();
   }
 
   private boolean guardedRound(boolean isGuest) {
@@ -407,6 +398,9 @@ public final class Shard implements Executor {
       try {
         if (turn.isOpen()) {
           inlineFsync.endRound(isMore || !tasks.isEmpty());
+          if (!takesGuests) {
+            window.observe(clock.getAsLong());
+          }
         }
       } catch (RuntimeException | Error e) {
         stop(new StoreError("fsync", e));
@@ -416,7 +410,7 @@ public final class Shard implements Executor {
 
     @Override
     public boolean needsOwnThread() {
-      return hasRequests() || inbox.waiting() > GUEST_BYTES;
+      return hasRequests() || queues.waiting() > GUEST_BYTES;
     }
 
     @Override
@@ -447,8 +441,7 @@ public final class Shard implements Executor {
   private void dismiss(ApiException cause) {
     try {
       answers.fail(new Answer().rejected(UNKNOWN_OUTCOME));
-      parking.failAll(cause.error());
-      cursor.failAll(cause.error());
+      queues.failAll(cause.error());
       answers.send();
       consumers.dismiss();
     } catch (RuntimeException | Error e) {
@@ -473,14 +466,7 @@ public final class Shard implements Executor {
     table
         .oldestTicket()
         .ifPresent(ticket -> waits.add(new Wait("a change waits for its record", ticket)));
-    requests.report(waits);
-    if (log.waiting() < maxInFlight
-        && !log.isThrottled()) { // else the journal or a quorum holds them up
-      parking.report(waits);
-      if (cursor.hasMessages() && !cursor.isHeld()) {
-        waits.add(new Wait("messages wait in the inbox", cursor.received()));
-      }
-    }
+    queues.report(waits, window.hasRoom() && !journal.isThrottled());
     return waits;
   }
 
@@ -497,8 +483,8 @@ public final class Shard implements Executor {
     if (replicas != null) {
       replicas.log().run();
     }
-    parking.run(now, log, maxInFlight);
-    boolean isMore = receive(ROUND_MESSAGES + cursor.received() / 8);
+    window.observe(isGuest ? now : clock.getAsLong());
+    boolean isMore = receive();
     alarms.run(now);
     boolean isBusy = runConsumers();
     if (consumers.due() == 0 || !log.isEmpty() && replicas == null) {
@@ -506,8 +492,9 @@ public final class Shard implements Executor {
       isBusy = runConsumers();
     }
     sources.run(now);
-    isMore |= parking.awaitsCommit() && waitsNot();
-    isMore |= !isGuest && requests.run();
+    isMore |= parking().awaitsCommit() && waitsNot();
+    isMore |= !isGuest && queues.runRequests();
+    window.observe(now);
     answers.send();
     outboxes.flush();
     return isMore || isBusy || replicas != null && !log.isEmpty() && replicas.log().delay() == 0;
@@ -534,23 +521,21 @@ public final class Shard implements Executor {
     }
   }
 
-  /**
-   * Takes so many of the messages that wait; gives whether some are left that can be taken at once.
-   */
-  private boolean receive(long most) {
-    InboxCursor.Stop stop = cursor.receive(most, now, log, maxInFlight);
-    return stop == InboxCursor.Stop.HELD ? waitsNot() : stop == InboxCursor.Stop.MORE;
+  /** Takes messages that wait; gives whether some are left that can be taken at once. */
+  private boolean receive() {
+    RoundRobin.Stop stop = queues.receive(window, now);
+    return stop == RoundRobin.Stop.HELD ? waitsNot() : stop == RoundRobin.Stop.MORE;
   }
 
   /** Commits; gives whether all is applied already, as in memory. */
   private boolean waitsNot() {
     log.commit();
-    return log.waiting() == 0 && !log.isThrottled();
+    return window.isIdle();
   }
 
   /** The ns from the last round until there is something to do. */
   public long delay() {
-    long due = Math.min(alarms.due(), consumers.due());
+    long due = Math.min(queues.due(), Math.min(alarms.due(), consumers.due()));
     due = Math.min(due, Math.min(settledBy, sources.due()));
     long delay = tasks.isEmpty() ? Math.min(Math.max(0, due - now), 1L << 40) : 0;
     return replicas == null ? delay : Math.min(delay, replicas.log().delay());
@@ -568,8 +553,9 @@ public final class Shard implements Executor {
   }
 
   private void end(long deadline) {
-    receive(Long.MAX_VALUE);
-    boolean awaitsCommit = parking.awaitsCommit() && System.nanoTime() - deadline < 0;
+    receive();
+    boolean awaitsCommit =
+        (queues.hasLeftovers() || parking().awaitsCommit()) && System.nanoTime() - deadline < 0;
     // Only the shard's own thread may close the journal.
     if (inlineFsync.isStalled() || awaitsCommit) {
       execute(() -> end(deadline));

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * API requests that wait until what came before them is in effect: who publishes, flushes and asks
@@ -14,19 +15,18 @@ import java.util.Map;
  */
 final class WaitingRequests {
 
-  /** A request that waits until the inbox was emptied so often. */
-  private record Arrival(Stream stream, long emptied, Runnable request) {}
+  /** A request that waits until the messages before it have left its stream's queue. */
+  private record Arrival(BooleanSupplier isFirst, Runnable request) {}
 
   /** A request that waits for the last sequence that was given out before it. */
   private record Queued(long sequence, Runnable request) {}
 
-  private final InboxCursor inbox;
   private final Parking parking;
-  private final ArrayDeque<Arrival> arrivals = new ArrayDeque<>();
+  private final Map<Stream, ArrayDeque<Arrival>> arrivals = new LinkedHashMap<>();
   private final Map<Stream, ArrayDeque<Queued>> queues = new LinkedHashMap<>();
 
-  WaitingRequests(InboxCursor inbox, Parking parking) {
-    this.inbox = inbox;
+  WaitingRequests(Parking parking) {
+
     this.parking = parking;
   }
 
@@ -35,8 +35,8 @@ final class WaitingRequests {
   }
 
   /** Runs a request in its turn, which may be now. It must throw no exception. */
-  void add(Stream stream, Runnable request) {
-    arrivals.add(new Arrival(stream, inbox.emptiedBehindWaiting(), request));
+  void add(Stream stream, BooleanSupplier isFirst, Runnable request) {
+    arrivals.computeIfAbsent(stream, any -> new ArrayDeque<>(2)).add(new Arrival(isFirst, request));
     admit();
     run(stream);
   }
@@ -60,13 +60,21 @@ final class WaitingRequests {
   }
 
   private void admit() {
-    while (!arrivals.isEmpty() && arrivals.element().emptied() <= inbox.emptied()) {
-      Arrival next = arrivals.remove();
-      Runnable enqueue = () -> enqueue(next.stream(), next.request());
-      if (!parking.follow(next.stream(), enqueue)) {
+    if (!arrivals.isEmpty()) {
+      arrivals.entrySet().removeIf(each -> admit(each.getKey(), each.getValue()));
+    }
+  }
+
+  /** True if none is left. */
+  private boolean admit(Stream stream, ArrayDeque<Arrival> waiting) {
+    while (!waiting.isEmpty() && waiting.element().isFirst().getAsBoolean()) {
+      Runnable request = waiting.remove().request();
+      Runnable enqueue = () -> enqueue(stream, request);
+      if (!parking.follow(stream, enqueue)) {
         enqueue.run();
       }
     }
+    return waiting.isEmpty();
   }
 
   private void enqueue(Stream stream, Runnable request) {

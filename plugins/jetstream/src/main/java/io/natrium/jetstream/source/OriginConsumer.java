@@ -311,7 +311,7 @@ final class OriginConsumer {
         shard
             .outbox(copying.account())
             .client()
-            .subscribe(to, null, shard.sink(new Deliveries(number)));
+            .subscribe(to, null, shard.sink(copying.number(), new Deliveries(number)));
   }
 
   /** The messages of one subscription. */
@@ -325,9 +325,12 @@ final class OriginConsumer {
 
     @Override
     public void receive(Message message, long now) {
-      if (!shard.parking().receive(this, this, message, now)) {
-        shard.hold();
-      }
+      shard.queues().offer(this, this, message, now);
+    }
+
+    @Override
+    public boolean stores() {
+      return true;
     }
 
     @Override

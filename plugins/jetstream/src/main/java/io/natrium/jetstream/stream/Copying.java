@@ -43,6 +43,11 @@ public final class Copying implements CopyingStream {
   }
 
   @Override
+  public long number() {
+    return stream.number();
+  }
+
+  @Override
   public String account() {
     return stream.account();
   }

@@ -19,6 +19,9 @@ public interface CopyingStream {
 
   String account();
 
+  /** Its number in its shard. */
+  long number();
+
   StreamConfig config();
 
   /** The sequence that the next message gets. */

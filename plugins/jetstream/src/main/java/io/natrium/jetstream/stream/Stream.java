@@ -249,6 +249,11 @@ public final class Stream implements PublishTarget {
     return inFlight.next() - 1;
   }
 
+  /** Bytes of its messages that are not applied yet. */
+  public long bytesInFlight() {
+    return inFlight.bytes();
+  }
+
   public boolean isBusy() {
     return inFlight.isBusy() || !removals.settling().isEmpty();
   }

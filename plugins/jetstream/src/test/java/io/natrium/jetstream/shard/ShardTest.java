@@ -110,6 +110,7 @@ class ShardTest {
     CountDownLatch all = new CountDownLatch(PUBLISHERS * MESSAGES);
     MessageSink sink =
         shard.sink(
+            1,
             (message, now) -> {
               boolean isAlone = inside.incrementAndGet() == 1;
               int publisher = message.subject().charAt(0) - 'a';
@@ -144,6 +145,7 @@ class ShardTest {
     CompletableFuture<Long> leftAtTask = new CompletableFuture<>();
     MessageSink sink =
         shard.sink(
+            1,
             (message, now) -> {
               if (all.getCount() == burst) {
                 shard.execute(() -> leftAtTask.complete(all.getCount()));
@@ -173,6 +175,7 @@ class ShardTest {
     BlockingQueue<String> answered = new LinkedBlockingQueue<>();
     MessageSink sink =
         shard.readerSink(
+            1,
             new Receiver() {
               @Override
               public boolean tryAnswer(Message request) {
@@ -200,6 +203,7 @@ class ShardTest {
     CompletableFuture<Long> taken = new CompletableFuture<>();
     MessageSink sink =
         shard.sink(
+            1,
             (message, now) -> {
               if (message.payloadLength() == 0) {
                 throw new IllegalStateException("as the test wants");
@@ -263,7 +267,7 @@ class ShardTest {
             done.complete(null);
           }
         };
-    MessageSink sink = shard.sink(receiver, 2, 1_000);
+    MessageSink sink = shard.queues().entrance(1, receiver, () -> {}, 2, 1_000);
     for (int i = 1; i <= 3; i++) {
       sink.onMessage(Message.of("a", "r" + i, null, new byte[1]));
     }
@@ -281,6 +285,7 @@ class ShardTest {
     MessageSink[] sink = new MessageSink[1];
     sink[0] =
         shard.sink(
+            1,
             (got, now) -> {
               if (Thread.currentThread() == guest && rounds.incrementAndGet() < 100) {
                 sink[0].onMessage(message);

@@ -1,0 +1,84 @@
+package io.natrium.jetstream.shard;
+
+import io.natrium.jetstream.ingest.Parcel;
+import java.util.Objects;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The publishes, gets, pulls and acknowledgements of one stream, in the order of their arrival.
+ * They gather in a mailbox of the {@link Inbox}, and come here whenever the earlier ones are
+ * passed. Owner: the shard.
+ */
+@NullMarked
+final class StreamQueue {
+  private final Inbox.Mailbox mailbox = new Inbox.Mailbox();
+  private final WriteWindow.Writer writer = new WriteWindow.Writer();
+  private @Nullable Parcel parcel;
+  private int index;
+  private long drains;
+
+  /** Bytes that it may still pass in its turn; negative after a long message. */
+  private long deficit;
+
+  Inbox.Mailbox mailbox() {
+    return mailbox;
+  }
+
+  WriteWindow.Writer writer() {
+    return writer;
+  }
+
+  /** Takes a chain of parcels. */
+  void fill(Parcel first) {
+    assert parcel == null : "The earlier messages are not passed";
+    parcel = first;
+    deficit = 0;
+  }
+
+  boolean isEmpty() {
+    return parcel == null;
+  }
+
+  /** How often it has become empty. */
+  long drains() {
+    return drains;
+  }
+
+  /** The parcel of the next message. */
+  Parcel parcel() {
+    return Objects.requireNonNull(parcel);
+  }
+
+  /** The place of the next message in its parcel. */
+  int index() {
+    return index;
+  }
+
+  /** Bytes that the next message counts. */
+  int cost() {
+    return parcel().length(index) + Inbox.OVERHEAD;
+  }
+
+  /** Begins a turn. What was left of the last one is not saved up. */
+  void credit(long quantum) {
+    deficit = Math.min(deficit, 0) + quantum;
+  }
+
+  boolean hasCredit() {
+    return deficit > 0;
+  }
+
+  /** Removes the next message; returns its parcel if that is used up. */
+  @Nullable Parcel advance() {
+    Parcel current = parcel();
+    deficit -= cost();
+    if (++index < current.count()) {
+      return null;
+    }
+    index = 0;
+    parcel = current.next();
+    drains += parcel == null ? 1 : 0;
+    return current;
+  }
+}

@@ -1,0 +1,110 @@
+package io.natrium.jetstream.shard;
+
+import io.natrium.shared.log.RecordLog;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides who may add to the log. Each write waits for the bytes in flight before it, so there are
+ * only as many as the log has lately stored in a few milliseconds. Only streams with more than
+ * their share wait for that window, or for a sealing that lags. Owner: the shard.
+ */
+@NullMarked
+final class WriteWindow {
+
+  /** One stream, as the window sees it. */
+  static final class Writer {
+    private LongSupplier inFlight = () -> 0;
+    private long throttling;
+    private long throttledBytes;
+
+    /** Sets what tells its bytes that are not applied yet. */
+    void inFlight(LongSupplier bytes) {
+      inFlight = bytes;
+    }
+  }
+
+  /** Bytes that one stream may write while the log is throttled, and that all of them may. */
+  private static final long THROTTLED_STREAM_BYTES = 32 << 10;
+
+  private static final long THROTTLED_BYTES = 1 << 20;
+
+  private final RecordLog log;
+  private final RecordLog journal;
+  private final long maxBytes;
+  private final Throughput throughput;
+  private int writers = 2;
+  private boolean isThrottled;
+
+  /** Counts the times that the log was throttled. */
+  private long throttling;
+
+  private long throttledBytes;
+
+  /**
+   * Begins.
+   *
+   * @param journal this server's part of the log. What only waits for a quorum delays no other
+   *     stream, and counts for {@code maxBytes} alone
+   */
+  WriteWindow(RecordLog log, RecordLog journal, long maxBytes) {
+    this.log = log;
+    this.journal = journal;
+    this.maxBytes = maxBytes;
+    throughput = new Throughput(maxBytes);
+  }
+
+  long size() {
+    return throughput.window();
+  }
+
+  /** Looks at the log, before and after the additions of a round. */
+  void observe(long now) {
+    throughput.observe(journal.waiting(), now);
+    if (isThrottled != journal.isThrottled()) {
+      isThrottled = !isThrottled;
+      throttling++;
+      throttledBytes = 0;
+    }
+  }
+
+  /** Sets the number of streams that share the window. */
+  void share(int streams) {
+    writers = Math.max(2, streams);
+  }
+
+  /** Whether so much is in flight that even acknowledgements and reads have to wait. */
+  boolean isExhausted() {
+    return log.waiting() >= maxBytes + maxBytes / 2;
+  }
+
+  /** Whether the log has nothing for which a message could have to wait. */
+  boolean isIdle() {
+    return log.waiting() == 0 && !journal.isThrottled();
+  }
+
+  /** Whether every stream may write, unless the log is throttled. */
+  boolean hasRoom() {
+    return journal.waiting() < size() && log.waiting() < maxBytes;
+  }
+
+  /** Whether a stream may write a message now, which it then does. */
+  boolean admit(Writer writer, long bytes) {
+    boolean fits = hasRoom() || writer.inFlight.getAsLong() < size() / writers && !isExhausted();
+    return fits && (!isThrottled || admitThrottled(writer, bytes));
+  }
+
+  private boolean admitThrottled(Writer writer, long bytes) {
+    if (writer.throttling != throttling) {
+      writer.throttling = throttling;
+      writer.throttledBytes = 0;
+    }
+    if (writer.throttledBytes + bytes
+        > Math.min(THROTTLED_STREAM_BYTES, (THROTTLED_BYTES - throttledBytes) / 8)) {
+      return false;
+    }
+    writer.throttledBytes += bytes;
+    throttledBytes += bytes;
+    return true;
+  }
+}

@@ -1,0 +1,227 @@
+package io.natrium.jetstream.shard;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.ingest.Receiver;
+import io.natrium.shared.log.RecordLog;
+import io.natrium.spi.session.Message;
+import io.natrium.spi.session.MessageSink;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A stream that writes much waits; the others do not. */
+class StreamQueuesTest {
+  private static final int LARGE = 128 << 10;
+  private static final ShardLimits LIMITS =
+      new ShardLimits(16 << 20, 32 << 20, 1 << 20, 1 << 20, 8 << 20);
+
+  private final StreamQueues queues = new StreamQueues(LIMITS);
+  private final List<Writer> writers = new ArrayList<>();
+  private final List<String> passed = new ArrayList<>();
+  private boolean isThrottled;
+  private final RecordLog log =
+      (RecordLog)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(),
+              new Class<?>[] {RecordLog.class},
+              (proxy, method, arguments) ->
+                  switch (method.getName()) {
+                    case "waiting" -> writers.stream().mapToLong(writer -> writer.inFlight).sum();
+                    case "isThrottled" -> isThrottled;
+                    default -> throw new UnsupportedOperationException(method.getName());
+                  });
+  private final WriteWindow window = new WriteWindow(log, log, LIMITS.inFlight());
+  private long now;
+
+  private final class Writer implements Receiver, Parking.Target {
+    final int number = writers.size();
+    final MessageSink sink =
+        queues.entrance(number, this, () -> {}, Integer.MAX_VALUE, Long.MAX_VALUE);
+    final List<Integer> taken = new ArrayList<>();
+    long inFlight;
+    int sent;
+    int refused;
+    int failed;
+    boolean isBlocked;
+
+    Writer() {
+      writers.add(this);
+      queues.add(number, () -> inFlight);
+    }
+
+    Writer send(int count, int size) {
+      byte[] payload = new byte[size];
+      for (int i = 0; i < count; i++) {
+        sink.onMessage(Message.of("s", Integer.toString(sent++), null, payload));
+      }
+      return this;
+    }
+
+    @Override
+    public void receive(Message message, long time) {
+      queues.offer(this, this, message, time);
+    }
+
+    @Override
+    public boolean stores() {
+      return true;
+    }
+
+    @Override
+    public boolean offer(Message message, long time) {
+      if (!isBlocked) {
+        inFlight += message.payloadLength();
+        taken.add(Integer.valueOf(message.reply()));
+        passed.add("publish");
+      }
+      return !isBlocked;
+    }
+
+    @Override
+    public boolean isLoading() {
+      return false;
+    }
+
+    @Override
+    public void refuse(Message message) {
+      refused++;
+    }
+
+    @Override
+    public void fail(Message message, ApiError error) {
+      failed++;
+    }
+  }
+
+  private RoundRobin.Stop round() {
+    now += 1_000_000;
+    window.observe(now);
+    return queues.receive(window, now);
+  }
+
+  private void runUntilHeld() {
+    RoundRobin.Stop stop;
+    do {
+      stop = round();
+    } while (stop == RoundRobin.Stop.MORE);
+  }
+
+  private void drain() {
+    do {
+      writers.forEach(writer -> writer.inFlight = 0);
+    } while (round() != RoundRobin.Stop.EMPTY
+        || queues.parking().awaitsCommit()
+        || queues.waiting() > 0);
+  }
+
+  @Test
+  void shouldLetASmallPublishPassAnUploadThatFillsTheWindow() {
+    Writer upload = new Writer().send(60, LARGE);
+    runUntilHeld();
+    assertEquals(window.size(), upload.inFlight);
+    Writer other = new Writer().send(1, 10);
+    round();
+    assertEquals(List.of(0), other.taken);
+    assertEquals(window.size(), upload.inFlight);
+  }
+
+  @Test
+  void shouldShareByBytesAndNotByMessages() {
+    Writer large = new Writer().send(200, 32 << 10);
+    Writer small = new Writer().send(3200, 2 << 10);
+    round();
+    assertEquals((double) large.inFlight, (double) small.inFlight, 64 << 10);
+  }
+
+  @Test
+  void shouldThrottleOnlyThoseWhoWriteMuch() {
+    isThrottled = true;
+    Writer upload = new Writer().send(10, LARGE);
+    Writer flood = new Writer().send(10_000, 100);
+    runUntilHeld();
+    Writer other = new Writer().send(20, 100);
+    runUntilHeld();
+    assertEquals(0, upload.inFlight);
+    assertTrue(flood.inFlight <= 32 << 10);
+    assertEquals(20, other.taken.size());
+    isThrottled = false;
+    drain();
+    assertEquals(10_000, flood.taken.size());
+  }
+
+  @Test
+  void shouldBoundTheBytesInFlightOfManyStreams() {
+    for (int i = 0; i < 200; i++) {
+      new Writer().send(1, LARGE);
+      runUntilHeld();
+    }
+    assertEquals(12 << 20, log.waiting());
+  }
+
+  @Test
+  void shouldGoOnBesideAStreamWhoseParkingIsFull() {
+    Writer blocked = new Writer().send(40, LARGE);
+    blocked.isBlocked = true;
+    runUntilHeld();
+    Writer other = new Writer().send(1, 10);
+    round();
+    assertEquals(List.of(0), other.taken);
+    queues.failAll(Intake.INTERNAL_ERROR);
+    assertEquals(40, blocked.failed);
+  }
+
+  @Test
+  void shouldPauseAndRefuseOnlyThePublishersOfTheLongQueue() {
+    Writer flood = new Writer().send(200, LARGE);
+    Writer other = new Writer().send(5, 100);
+    assertFalse(flood.sink.onBatchEnd());
+    assertTrue(other.sink.onBatchEnd());
+    assertTrue(flood.sink.awaitRoom(() -> passed.add("resumed")));
+    drain();
+    assertEquals("resumed", passed.get(0));
+    assertTrue(flood.refused > 0);
+    assertEquals(200, flood.refused + flood.taken.size());
+    assertEquals(5, other.taken.size());
+  }
+
+  @Test
+  void shouldKeepAnAcknowledgementBehindThePublishesOfItsStream() {
+    Writer upload = new Writer().send(30, LARGE);
+    queues
+        .entrance(upload.number, (message, time) -> passed.add("ack"), () -> {}, 1, 100)
+        .onMessage(Message.of("a", null, null, new byte[0]));
+    drain();
+    assertEquals(30, passed.indexOf("ack"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void shouldPassEveryMessageOnceAndInOrder(long seed) {
+    Random random = new Random(seed);
+    List<Writer> all = List.of(new Writer(), new Writer(), new Writer(), new Writer());
+    for (int step = 0; step < 2000; step++) {
+      Writer writer = all.get(random.nextInt(all.size()));
+      switch (random.nextInt(6)) {
+        case 0 -> writer.isBlocked = random.nextInt(3) == 0;
+        case 1 -> isThrottled = random.nextInt(4) == 0;
+        case 2 -> writer.inFlight = 0;
+        case 3 -> writer.send(random.nextInt(8), random.nextInt(2 << random.nextInt(17)));
+        default -> round();
+      }
+    }
+    isThrottled = false;
+    all.forEach(writer -> writer.isBlocked = false);
+    drain();
+    all.forEach(
+        writer -> assertEquals(IntStream.range(0, writer.sent).boxed().toList(), writer.taken));
+  }
+}
