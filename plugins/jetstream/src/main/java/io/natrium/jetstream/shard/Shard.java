@@ -17,8 +17,6 @@ import io.natrium.shared.log.StoreError;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.MessageSink;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -29,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log of records, the streams in it, and their consumers. One thread at a time works here, so
+ * Decides which thread runs the {@linkplain Round rounds} of a log, its streams and their
+ * consumers, from the recovery until it is closed or fails. One thread at a time works here, so
  * nothing in them has a lock. It is the shard's own thread; where the log never waits for a disk,
  * also that of a publisher who finds the shard idle, which saves two changes of threads. Where it
  * may wait, such a guest only answers gets of cached messages.
@@ -100,13 +99,9 @@ public final class Shard implements Executor {
   /** Bytes that may wait for a receiver other than a stream. */
   private static final long REQUEST_BYTES = 64 << 20;
 
-  /** For so long a settled message may have no record. */
-  private static final long SETTLED_DELAY = 100_000_000;
-
   /** For so many ns a closing shard waits for the commits that waiting publishes need. */
   private static final long CLOSE_DELAY = 1_000_000_000;
 
-  private static final long NEVER = Long.MAX_VALUE;
   private static final ApiError UNKNOWN_OUTCOME =
       ErrorCode.STREAM_STORE_FAILED.with("the store has stopped; the message may have been stored");
 
@@ -128,10 +123,7 @@ public final class Shard implements Executor {
   private final Alarms alarms = new Alarms();
   private RecordLog log;
 
-  /** This server's part of {@link #log}, which is all of it outside a cluster. */
-  private RecordLog journal;
-
-  private WriteWindow window;
+  private Round round;
   private StreamTable table;
   private ShardConsumers consumers;
   private ShardSources sources = ShardSources.NONE;
@@ -139,7 +131,6 @@ public final class Shard implements Executor {
   /** Null unless the server is in a cluster. */
   private ShardReplicas replicas;
 
-  private long settledBy = NEVER;
   private long now;
 
   /** Why the shard has stopped, empty while it runs. */
@@ -165,8 +156,8 @@ public final class Shard implements Executor {
     clock = setting.clock();
     inlineFsync =
         new InlineFsync(setting.workers(), () -> guardedRound(false), () -> queues.waiting() > 0);
-    turn = new Turn(new Rounds(), threads);
-    watchdog = new Watchdog(this, this::waits, turn.thread());
+    turn = new Turn(new TurnWork(), threads);
+    watchdog = new Watchdog(this, () -> round.waits(answers), turn.thread());
   }
 
   /** Recovers and starts. Blocks; the first call. */
@@ -177,14 +168,21 @@ public final class Shard implements Executor {
 
   /** Opens the log and recovers what it has. Tasks and messages wait for {@link #start}. Blocks. */
   public void recover() throws IOException {
-    journal = setting.open(this);
+    RecordLog journal = setting.open(this);
     replicas = setting.replicas(this, journal);
     log = replicas == null ? journal : replicas.log();
-    window = new WriteWindow(log, journal, limits.inFlight());
+
     table = new StreamTable(log, answers, setting.listener(this), setting.indexCache());
     consumers = setting.consumers(this);
     sources = setting.sources(this);
     table.consumers(consumers);
+    round =
+        new Round(
+            new Round.Store(log, journal, replicas, table, sources),
+            queues,
+            alarms,
+            inlineFsync,
+            new WriteWindow(log, journal, limits.inFlight()));
     if (replicas != null) {
       table.onAdded(replicas::added);
     }
@@ -390,7 +388,7 @@ public final class Shard implements Executor {
     }
   }
 
-  private final class Rounds implements Turn.Work {
+  private final class TurnWork implements Turn.Work {
 
     @Override
     public boolean round(boolean isGuest) {
@@ -399,7 +397,7 @@ public final class Shard implements Executor {
         if (turn.isOpen()) {
           inlineFsync.endRound(isMore || !tasks.isEmpty());
           if (!takesGuests) {
-            window.observe(clock.getAsLong());
+            round.synced(clock.getAsLong());
           }
         }
       } catch (RuntimeException | Error e) {
@@ -451,25 +449,6 @@ public final class Shard implements Executor {
     outboxes.close();
   }
 
-  /** What is waited for, except for archives, quorums and new messages. */
-  private List<Wait> waits() {
-    List<Wait> waits = new ArrayList<>();
-    if (journal.waiting() > 0 || journal.isThrottled()) {
-      waits.add(new Wait("writes wait for an fsync or a sealing", table.batches()));
-    }
-    if (journal.oldestLoad() != 0) {
-      waits.add(new Wait("a read waits for the disk", journal.oldestLoad()));
-    }
-    if (answers.awaited() instanceof Stream stream) {
-      waits.add(Wait.of("a publish", stream, "its record", answers.answered()));
-    }
-    table
-        .oldestTicket()
-        .ifPresent(ticket -> waits.add(new Wait("a change waits for its record", ticket)));
-    queues.report(waits, window.hasRoom() && !journal.isThrottled());
-    return waits;
-  }
-
   /** Does what there is to do; gives whether there is more to do at once. */
   public boolean round(boolean isGuest) {
     now = clock.getAsLong();
@@ -479,66 +458,17 @@ public final class Shard implements Executor {
         return false;
       }
       outboxes.flush(); // PubAcks need not wait for the decisions on newer messages
+      now = clock.getAsLong();
     }
-    if (replicas != null) {
-      replicas.log().run();
-    }
-    window.observe(isGuest ? now : clock.getAsLong());
-    boolean isMore = receive();
-    alarms.run(now);
-    boolean isBusy = runConsumers();
-    if (consumers.due() == 0 || !log.isEmpty() && replicas == null) {
-      // What is committed in memory is in effect at once, and may wake consumers or add records.
-      isBusy = runConsumers();
-    }
-    sources.run(now);
-    isMore |= parking().awaitsCommit() && waitsNot();
-    isMore |= !isGuest && queues.runRequests();
-    window.observe(now);
+    boolean isMore = round.run(now, isGuest);
     answers.send();
     outboxes.flush();
-    return isMore || isBusy || replicas != null && !log.isEmpty() && replicas.log().delay() == 0;
-  }
-
-  /** Runs consumers and commits; gives whether they have more to do at once. */
-  private boolean runConsumers() {
-    boolean isMore = consumers.run(now);
-    writeSettled();
-    if (!log.isEmpty()) {
-      inlineFsync.commit(log);
-    }
     return isMore;
-  }
-
-  /** Nobody waits for these records, so they go with others where there are any soon. */
-  private void writeSettled() {
-    if (table.hasSettled()) {
-      settledBy = Math.min(settledBy, now + SETTLED_DELAY);
-      if (!log.isEmpty() || settledBy <= now) {
-        table.writeSettled(now);
-        settledBy = NEVER;
-      }
-    }
-  }
-
-  /** Takes messages that wait; gives whether some are left that can be taken at once. */
-  private boolean receive() {
-    RoundRobin.Stop stop = queues.receive(window, now);
-    return stop == RoundRobin.Stop.HELD ? waitsNot() : stop == RoundRobin.Stop.MORE;
-  }
-
-  /** Commits; gives whether all is applied already, as in memory. */
-  private boolean waitsNot() {
-    log.commit();
-    return window.isIdle();
   }
 
   /** The ns from the last round until there is something to do. */
   public long delay() {
-    long due = Math.min(queues.due(), Math.min(alarms.due(), consumers.due()));
-    due = Math.min(due, Math.min(settledBy, sources.due()));
-    long delay = tasks.isEmpty() ? Math.min(Math.max(0, due - now), 1L << 40) : 0;
-    return replicas == null ? delay : Math.min(delay, replicas.log().delay());
+    return tasks.isEmpty() ? round.delay(now) : 0;
   }
 
   /**
@@ -553,9 +483,7 @@ public final class Shard implements Executor {
   }
 
   private void end(long deadline) {
-    receive();
-    boolean awaitsCommit =
-        (queues.hasLeftovers() || parking().awaitsCommit()) && System.nanoTime() - deadline < 0;
+    boolean awaitsCommit = round.receiveLast(now) && System.nanoTime() - deadline < 0;
     // Only the shard's own thread may close the journal.
     if (inlineFsync.isStalled() || awaitsCommit) {
       execute(() -> end(deadline));
@@ -563,10 +491,7 @@ public final class Shard implements Executor {
     }
     turn.close();
     try {
-      sources.end();
-      consumers.end(now);
-      table.writeSettled(now);
-      log.close();
+      round.finish(now);
       dismiss(ErrorCode.CLUSTER_NOT_AVAILABLE.exception());
       closed.complete(null);
     } catch (IOException | RuntimeException e) {
