@@ -78,7 +78,7 @@ final class ChunkTransfer {
     for (ArchivedChunk chunk : List.copyOf(catalog.chunks())) {
       Boolean hasErased = listed.get(chunk.object().id());
       if (hasErased == null) {
-        ArchiveRecord.messagesOf(stream).removeAll(chunk);
+        stream.applied().archived().removeAll(chunk);
       } else if (hasErased) {
         chunk.erased();
       }

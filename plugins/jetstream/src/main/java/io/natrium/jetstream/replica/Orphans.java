@@ -48,7 +48,7 @@ public record Orphans(Shard shard) {
   }
 
   private static StoredConfig<StreamConfig> stored(Stream stream) {
-    return StreamState.read(stream.state(new Record())).stored();
+    return StreamState.read(stream.applied().state(new Record())).stored();
   }
 
   private CompletionStage<Long> rename(Stream stream, StoredConfig<StreamConfig> renamed) {

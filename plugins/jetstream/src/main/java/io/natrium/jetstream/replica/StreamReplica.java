@@ -367,7 +367,7 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public void acceptLoss() {
-    stream.restored();
+    stream.applied().restored();
     snapshot.dropCorrupt(true);
     StreamMessages messages = stream.messages();
     messages.restored(0, messages.lastSequence(), messages.lastTime(), 0);

@@ -150,7 +150,10 @@ final class StreamSnapshot {
     if (wanted.isComplete() && hasAllIds) {
       chunks.list(piece);
       piece.add(Ranges.of(messages).write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
-      piece.add(stream.state(record, wantedIds == null ? ids.newest() : new byte[0], new byte[0]));
+      piece.add(
+          stream
+              .applied()
+              .state(record, wantedIds == null ? ids.newest() : new byte[0], new byte[0]));
       consumers.write(piece::add);
     }
   }
@@ -186,7 +189,7 @@ final class StreamSnapshot {
       log.release(entry.position);
       messages.move(stored.sequence(), position);
     } else {
-      stream.restore(stored, position);
+      stream.applied().restore(stored, position);
     }
     messages.losses().remove(stored.sequence());
     received = stored.sequence();

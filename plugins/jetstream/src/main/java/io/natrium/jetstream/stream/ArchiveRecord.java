@@ -113,17 +113,17 @@ public final class ArchiveRecord {
   }
 
   /** Puts a record into effect. */
-  static void apply(Record stored, Stream stream) {
+  static void apply(Record stored, Catalog catalog, ArchivedMessages archived) {
     Packed from = Packed.payloadOf(stored);
-    Catalog catalog = stream.messages().catalog();
+
     try {
       switch (Kind.values()[from.getCount(Kind.values().length - 1)]) {
         case MARK ->
             catalog.lineage(catalog.lineage().with(from.getText(), from.getText(), from.get()));
-        case COMMIT -> messagesOf(stream).commit(ChunkState.read(from), from.getBlock());
+        case COMMIT -> archived.commit(ChunkState.read(from), from.getBlock());
         case CHUNK -> {
           ChunkState chunk = ChunkState.read(from);
-          messagesOf(stream).adopt(chunk, from.getBlock());
+          archived.adopt(chunk, from.getBlock());
           if (!catalog.lineage().exists()) { // so that an unfinished snapshot can be read
             catalog.lineage(
                 new Lineage(from.getText(), List.of(chunk.object().archive()), 0, List.of()));
@@ -141,17 +141,12 @@ public final class ArchiveRecord {
    *
    * @throws UncheckedIOException if a read fails
    */
-  static void restore(byte[] checkpoint, Stream stream) {
+  static void restore(byte[] checkpoint, Catalog catalog, ArchivedMessages archived) {
     try {
-      ArchivedMessages archived = messagesOf(stream);
-      stream.messages().catalog().restore(checkpoint, archived::restore).forEach(archived::lose);
+
+      catalog.restore(checkpoint, archived::restore).forEach(archived::lose);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /** What moves the messages of a stream to and from its chunks. */
-  public static ArchivedMessages messagesOf(Stream stream) {
-    return new ArchivedMessages(stream.messages(), stream::restore);
   }
 }

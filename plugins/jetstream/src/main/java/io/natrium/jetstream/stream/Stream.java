@@ -1,12 +1,9 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.advisory.Advisories;
-import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.Retention;
-import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.DuplicateWindow;
-import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.ingest.HeapBudget;
@@ -15,8 +12,6 @@ import io.natrium.jetstream.ingest.Ingest;
 import io.natrium.jetstream.ingest.OpenBatches;
 import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.ingest.PublishCheck;
-import io.natrium.jetstream.ingest.PublishHeader;
-import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.PublishTarget;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Removals;
@@ -30,15 +25,14 @@ import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * A stream: what is published to it is decided by {@link Publishing}, written to the log, and put
- * into effect here. Everything that changes it comes as a record, while the server runs and when
- * the log recovers alike. Owner: the shard.
+ * A stream on this server. It connects the parts that decide on requests ({@link Ingest}, {@link
+ * StreamChanges}, {@link StreamTimers}) with its {@link AppliedState}, and tells them whether its
+ * life cycle and its role in a group let them decide. Owner: the shard.
  */
 public final class Stream implements PublishTarget {
 
@@ -55,31 +49,23 @@ public final class Stream implements PublishTarget {
   private final Expiry expiry;
   private final Schedules schedules;
   private final StoredIds storedIds;
-  private final DuplicateWindow ids;
-  private final SourcePositions sources = new SourcePositions();
+
+  private final AppliedState applied;
   private final Copying copying;
   private final Removals removals;
-  private final PublishHeaders headers = new PublishHeaders();
+
   private final StreamChanges changes;
   private final ObjectVersions versions;
   private final StreamLifecycle lifecycle;
   private final StreamTimers timers;
 
   private StreamConfig config;
-  private StoredConfig<StreamConfig> storedConfig;
-
-  /** The configuration as JSON, kept for checkpoints; null until one needs it. */
-  private byte[] configJson;
-
-  /** What publishes messages again, null if nothing does. */
-  private Republisher republisher;
 
   /** Null unless the stream has a group. */
   private volatile Replica replica;
 
   private byte[] acknowledgement;
-  private byte[] lastId = {};
-  private StreamState found;
+
   private boolean isRecovering = true;
 
   /** Told when there is a record to write of messages that consumers have settled. */
@@ -99,30 +85,25 @@ public final class Stream implements PublishTarget {
     this.created = state.created();
     this.usage = new StreamUsage(usage);
     config = state.config();
-    storedConfig = state.stored();
-    lifecycle = new StreamLifecycle(config, storedConfig.reason());
+    lifecycle = new StreamLifecycle(config, state.stored().reason());
     messages = new StreamMessages(log, number, config.storage());
     messages.settlement(this::settle);
-    messages.erased(state.erased());
-    messages.subjects().maxPerSubject(config.maxMsgsPerSubject());
+
     storedIds = new StoredIds(number, config.storage(), log, usage);
-    ids = storedIds.window();
+    DuplicateWindow ids = storedIds.window();
     publishing = new Publishing(number, config, messages, ids, usage);
     inFlight = publishing.inFlight();
     removals = new Removals(number, log, messages, inFlight);
     changes = new StreamChanges(number, account, created, log, removals, publishing, lifecycle);
     ingest = new Ingest(this, log, publishing, batches);
-    copying = new Copying(this, log, publishing, ingest, sources);
+
     expiry = new Expiry(number, config, log, messages, publishing, ids);
     schedules = new Schedules(config, log, messages, publishing, expiry);
-    schedules.read(state.schedules());
+    applied = new AppliedState(number, state, messages, storedIds, expiry, schedules, removals);
+    copying = new Copying(this, log, publishing, ingest, applied.sources());
     versions = new ObjectVersions(config, log, messages, publishing, changes::purge, expiry::wake);
     timers = new StreamTimers(this, ingest, schedules, changes.pending());
 
-    republisher = Republisher.of(config);
-    found = state;
-    lastId = state.lastId();
-    sources.read(state.sources());
     acknowledgement = Answer.start(config.name(), domain);
   }
 
@@ -153,6 +134,10 @@ public final class Stream implements PublishTarget {
     return messages;
   }
 
+  public AppliedState applied() {
+    return applied;
+  }
+
   /** Its part in a group, null if it has none. Thread: any. */
   public Replica replica() {
     return replica;
@@ -169,7 +154,7 @@ public final class Stream implements PublishTarget {
 
   /** Why this release cannot run its configuration, empty if it can. */
   public String unsupported() {
-    return storedConfig.reason();
+    return applied.unsupported();
   }
 
   /** Whether it may add records. */
@@ -323,38 +308,15 @@ public final class Stream implements PublishTarget {
     removals.writeSettled(now);
   }
 
-  /** Takes a message that was there at the last checkpoint. */
-  public void restore(Record stored, long position) {
-    messages.restore(stored, position);
-    Message message = stored.message();
-    if (message.headerLength() > 0) {
-      expiry.noteLife(stored, headers.read(message));
-      if (schedules.withholds(headers)) {
-        messages.withhold(stored.sequence());
-      }
-      schedules.add(stored, headers);
-    }
-  }
-
-  /** All that was there at the last checkpoint is restored. */
-  public void restored() {
-    if (found != null) {
-      ArchiveRecord.restore(found.archive(), this);
-      messages.restored(found.messages(), found.last(), found.lastTime(), found.lost());
-      storedIds.restored(found);
-      found = null;
-    }
-  }
-
   /** The log has given everything. */
   void recovered() {
-    restored();
+    applied.restored();
     isRecovering = false;
     if (replica == null) {
       storedIds.acceptLoss();
     }
     changes.reset(config);
-    publishing.reset(lastId);
+    publishing.reset(applied.lastId());
     count();
   }
 
@@ -371,23 +333,18 @@ public final class Stream implements PublishTarget {
 
   /** Puts a record into effect. For a purge or a deletion it gives the number of messages. */
   long apply(Record stored, long position) {
-    restored();
+    applied.restored();
     long result = 0;
     switch (stored.type()) {
       case MESSAGE -> store(stored, position);
-      case REMOVED -> result = remove(stored);
-      case PURGED -> result = purge(stored);
+      case REMOVED -> result = applied.remove(stored, isReplaying());
+      case PURGED -> result = applied.purge(stored);
       case STREAM -> configure(StreamState.read(stored));
       case STREAM_DELETED -> delete();
-      case ARCHIVE -> ArchiveRecord.apply(stored, this);
+      case ARCHIVE -> ArchiveRecord.apply(stored, messages.catalog(), applied.archived());
       default -> throw new IllegalArgumentException("No record of a stream: " + stored.type());
     }
-    headers.release();
-    messages.trim();
-    ids.applied(messages.lastSequence());
-    if (storedIds.isRunDue()) {
-      expiry.want(0);
-    }
+    applied.endRecord();
     if (!isRecovering) {
       count();
     }
@@ -395,36 +352,10 @@ public final class Stream implements PublishTarget {
   }
 
   private void store(Record stored, long position) {
-    Message message = stored.message();
-    SubjectIndex subjects = messages.subjects();
-    int subject = inFlight.land(messages.size(message));
-    if (subject == SubjectIndex.NONE) {
-      subject = subjects.number(message.buffer(), message.subjectOffset(), message.subjectLength());
-    } else {
-      subjects.landed(subject);
-    }
-    long last = subjects.last(subject);
-    boolean isWithheld = message.headerLength() > 0 && schedules.withholds(headers.read(message));
-    if (isWithheld) {
-      messages.withhold(stored.sequence());
-    }
-    messages.add(stored, position, subject);
-    if (republisher != null && outbox != null && !isReplaying()) {
-      republisher.publish(stored, last, outbox);
-    }
-    if (message.headerLength() > 0) {
-      applyHeaders(stored, subject);
-    } else if (lastId.length > 0) {
-      lastId = new byte[0];
-    }
-    if (config.maxMsgsPerSubject() > 0) {
-      messages.limits().keep(subject, config.maxMsgsPerSubject());
-    }
-    if (config.discard() == Discard.OLD) {
-      messages.limits().keepWithin(config.maxMsgs(), config.maxBytes());
-    }
+    int subject = inFlight.land(messages.size(stored.message()));
+    boolean isForConsumers = applied.store(stored, position, subject, isReplaying(), outbox);
     if (config.dropsUnwanted()
-        && !isWithheld
+        && isForConsumers
         && !isReplaying()
         && decides()
         && !messages.isWanted(stored)) {
@@ -432,55 +363,6 @@ public final class Stream implements PublishTarget {
       settle(stored.sequence());
       publishing.check().removals().dropping(stored.sequence());
     }
-    expiry.noteAge(stored.time());
-  }
-
-  private void applyHeaders(Record stored, int subject) {
-    int from = headers.offset(PublishHeader.MSG_ID);
-    int length = headers.length(PublishHeader.MSG_ID);
-    lastId = length == 0 ? new byte[0] : Arrays.copyOfRange(headers.bytes(), from, from + length);
-    expiry.noteId(lastId, 0, length, stored.sequence(), stored.time(), isReplaying());
-    if (headers.has(PublishHeader.STREAM_SOURCE)) {
-      PublishHeader source = PublishHeader.STREAM_SOURCE;
-      sources.note(headers.bytes(), headers.offset(source), headers.length(source));
-    }
-    expiry.noteLife(stored, headers);
-    if (headers.has(PublishHeader.ROLLUP) && config.allowRollupHdrs() && !config.denyPurge()) {
-      if (headers.rollsUpSubject()) {
-        messages.limits().rollUp(stored.message(), subject);
-      } else {
-        messages.removeBefore(stored.sequence());
-      }
-    }
-    schedules.add(stored, headers);
-    if (config.allowMsgSchedules() && headers.has(PublishHeader.SCHEDULE_NEXT)) {
-      schedules.follow(headers);
-    }
-  }
-
-  private long remove(Record stored) {
-    if (stored.sequence() == Expiry.TICKET) {
-      expiry.applied();
-    }
-    long gone = removals.apply(stored);
-    Message id = stored.message(); // see Removal.finishSkipped
-    long last = messages.lastSequence();
-    expiry.noteId(
-        id.buffer(), id.headerOffset(), id.headerLength(), last, stored.time(), isReplaying());
-    return gone;
-  }
-
-  private long purge(Record stored) {
-    long gone = PurgeRecord.apply(stored, messages);
-    if (messages.count() == 0) {
-      freeTimers();
-    }
-    return gone;
-  }
-
-  private void freeTimers() {
-    expiry.clear();
-    schedules.clear();
   }
 
   /** What adds the records of requests that change it. */
@@ -489,43 +371,27 @@ public final class Stream implements PublishTarget {
   }
 
   private void configure(StreamState state) {
-    sources.read(state.sources());
-    storedConfig = state.stored();
-    configJson = null;
     StreamConfig changed = state.config();
-    lifecycle.configured(changed, storedConfig.reason());
-    republisher = Republisher.of(changed);
-    boolean isTighter = changed.maxMsgsPerSubject() != config.maxMsgsPerSubject();
+    lifecycle.configured(changed, state.stored().reason());
     acknowledgement = Answer.start(changed.name(), domain);
     usage.count(config, 0);
     config = changed;
-    messages.subjects().maxPerSubject(changed.maxMsgsPerSubject());
     publishing.configure(changed);
     ingest.configure(changed);
-    expiry.configure(changed);
-    schedules.configure(changed);
     versions.configure(changed);
-    if (isTighter && changed.maxMsgsPerSubject() > 0) {
-      messages.limits().keepOfEach(changed.maxMsgsPerSubject());
-    }
-    if (changed.discard() == Discard.OLD) {
-      messages.limits().keepWithin(changed.maxMsgs(), changed.maxBytes());
-    }
+    applied.configure(state);
   }
 
   private void delete() {
     lifecycle.deleted();
     ingest.close();
-    removals.settling().drain(messages::release);
-    messages.purgeBefore(messages.lastSequence() + 1);
-    storedIds.clear(ids.seeds()); // alarms and cached matches may keep the stream alive for long
-    freeTimers();
+    applied.clear();
   }
 
   /** Nothing that was added to the log and not applied is stored. */
   public void rejected() {
     changes.reset(config);
-    publishing.reset(lastId);
+    publishing.reset(applied.lastId());
     removals.settling().unwrite();
     if (removals.settling().hasMore()) {
       onSettled.accept(this);
@@ -544,45 +410,8 @@ public final class Stream implements PublishTarget {
 
   /** Takes the state of another replica, whose messages it has. */
   public void install(StreamState state) {
-    messages.restored(0, state.last(), state.lastTime(), 0);
-    lastId = state.lastId();
-    sources.read(state.sources());
-    schedules.read(state.schedules());
-    publishing.reset(lastId);
-  }
-
-  /** A message has moved within the log. */
-  void moved(long sequence, long from, long to) {
-    if (removals.settling().isEmpty() || messages.contains(sequence)) {
-      messages.move(sequence, to);
-    } else {
-      removals.settling().move(from, to);
-    }
-  }
-
-  /** Makes a record with all there is to say of the stream beside its messages. */
-  public Record state(Record into) {
-    return state(into, storedIds.checkpoint(), messages.catalog().checkpoint());
-  }
-
-  /** Makes that record with the given ids and archived chunks. */
-  public Record state(Record into, byte[] writtenIds, byte[] archived) {
-    configJson = configJson == null ? StreamState.json(storedConfig) : configJson;
-    return new StreamState(
-            account,
-            created,
-            storedConfig,
-            messages.count(),
-            messages.lastSequence(),
-            messages.lastTime(),
-            messages.lost(),
-            lastId,
-            writtenIds,
-            schedules.state(),
-            sources.write(),
-            messages.erased(),
-            archived)
-        .write(configJson, into, number, 0, messages.lastTime());
+    applied.install(state);
+    publishing.reset(applied.lastId());
   }
 
   /** The stream at this moment. */

@@ -287,7 +287,7 @@ public final class StreamTable implements RecordLog.Applier {
       } else if (ShadowStream.isShadow(stored.stream())) {
         stream.ids().restore(stored, position);
       } else {
-        stream.restore(stored, position);
+        stream.applied().restore(stored, position);
       }
     }
   }
@@ -301,7 +301,7 @@ public final class StreamTable implements RecordLog.Applier {
 
   @Override
   public void restored(boolean isWhole) {
-    all().forEach(Stream::restored);
+    all().forEach(stream -> stream.applied().restored());
   }
 
   /** The stream with a number, null if there is none. */
@@ -330,7 +330,7 @@ public final class StreamTable implements RecordLog.Applier {
     Stream stream = find(at);
     end = Math.max(end, at + 1); // also if damage has taken the stream of this record
     if (stream != null && ShadowStream.isOfFooters(stored.stream())) {
-      stream.restored();
+      stream.applied().restored();
       stream.messages().catalog().footerStored(stored.sequence(), position);
       return;
     }
@@ -447,7 +447,7 @@ public final class StreamTable implements RecordLog.Applier {
     } else if (of != null && ShadowStream.isShadow(stream)) {
       of.ids().moved(sequence, to);
     } else if (of != null) {
-      of.moved(sequence, from, to);
+      of.applied().moved(sequence, from, to);
     }
   }
 
@@ -458,7 +458,7 @@ public final class StreamTable implements RecordLog.Applier {
     List<Stream> own = all().stream().filter(stream -> stream.replica() == null).toList();
     for (Stream stream : own) {
       stream.ids().handOver(states);
-      states.accept(stream.state(record));
+      states.accept(stream.applied().state(record));
       consumers.describe(stream.number(), states);
     }
     return !own.isEmpty();
@@ -467,7 +467,7 @@ public final class StreamTable implements RecordLog.Applier {
   @Override
   public void checkpoint() {
     for (Stream stream : all()) {
-      log.add(stream.state(record));
+      log.add(stream.applied().state(record));
       if (stream.ids().isRunDue() && !isRecovering) {
         listener.alarm(stream, 0);
       }

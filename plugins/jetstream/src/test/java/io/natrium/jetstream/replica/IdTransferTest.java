@@ -21,7 +21,7 @@ class IdTransferTest {
     StreamFixture it = new StreamFixture(config -> config.duplicateWindow(Duration.ofMinutes(1)));
     for (int id = 0; id < 50; id++) {
       it.store("s.1", "Nats-Msg-Id", "id" + id);
-      it.stream.state(new Record()); // a checkpoint
+      it.stream.applied().state(new Record()); // a checkpoint
       Packed wish = wanted.write();
       new IdTransfer(it.stream.ids()).wish(wish);
       assertArrayEquals(wanted.write().toArray(), Ranges.read(wish.toArray()).write().toArray());

@@ -89,10 +89,10 @@ class SchedulesTest {
     it.store("s.1", "Nats-Schedule", "@every 7s", "Nats-Schedule-Target", "s.target");
     it.pass(7 * SECOND);
     it.pass(7 * SECOND);
-    Stream restored = it.make(2, StreamState.read(it.stream.state(new Record())));
+    Stream restored = it.make(2, StreamState.read(it.stream.applied().state(new Record())));
     Record record = new Record();
     for (long sequence = 1; it.stream.messages().readOrFail(sequence, record); sequence++) {
-      restored.restore(record, 0);
+      restored.applied().restore(record, 0);
     }
     restored.recovered();
     assertEquals(it.now + 7 * SECOND, restored.expire(it.now));

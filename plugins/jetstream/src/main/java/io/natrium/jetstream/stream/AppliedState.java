@@ -1,0 +1,286 @@
+package io.natrium.jetstream.stream;
+
+import io.natrium.jetstream.config.Discard;
+import io.natrium.jetstream.config.StoredConfig;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.index.DuplicateWindow;
+import io.natrium.jetstream.index.SubjectIndex;
+import io.natrium.jetstream.ingest.Outbox;
+import io.natrium.jetstream.ingest.PublishHeader;
+import io.natrium.jetstream.ingest.PublishHeaders;
+import io.natrium.jetstream.ingest.Removals;
+import io.natrium.jetstream.messages.ArchivedMessages;
+import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.shared.log.Record;
+import io.natrium.spi.session.Message;
+import java.util.Arrays;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the records of a stream have led to: its configuration, messages, ids and timers. Records
+ * change it in the same way on a leader, on a follower and in a recovery, and a checkpoint or a
+ * snapshot brings it back. It adds no record. Owner: the shard.
+ */
+@NullMarked
+public final class AppliedState {
+  private final long number;
+  private final String account;
+  private final long created;
+  private final StreamMessages messages;
+  private final StoredIds storedIds;
+  private final DuplicateWindow ids;
+  private final Expiry expiry;
+  private final Schedules schedules;
+  private final Removals removals;
+  private final SourcePositions sources = new SourcePositions();
+  private final PublishHeaders headers = new PublishHeaders();
+  private StreamConfig config;
+  private StoredConfig<StreamConfig> storedConfig;
+
+  /** The configuration as JSON, kept for checkpoints; null until one needs it. */
+  private byte @Nullable [] configJson;
+
+  private @Nullable Republisher republisher;
+  private byte[] lastId;
+
+  /** The checkpoint whose messages are being restored, null afterwards. */
+  private @Nullable StreamState checkpoint;
+
+  AppliedState(
+      long number,
+      StreamState state,
+      StreamMessages messages,
+      StoredIds storedIds,
+      Expiry expiry,
+      Schedules schedules,
+      Removals removals) {
+    this.number = number;
+    this.messages = messages;
+    this.storedIds = storedIds;
+    this.expiry = expiry;
+    this.schedules = schedules;
+    this.removals = removals;
+    account = state.account();
+    created = state.created();
+    ids = storedIds.window();
+    config = state.config();
+    storedConfig = state.stored();
+    republisher = Republisher.of(config);
+    checkpoint = state;
+    lastId = state.lastId();
+    messages.erased(state.erased());
+    messages.subjects().maxPerSubject(config.maxMsgsPerSubject());
+    schedules.read(state.schedules());
+    sources.read(state.sources());
+  }
+
+  SourcePositions sources() {
+    return sources;
+  }
+
+  /** The {@code Nats-Msg-Id} of the last message. */
+  byte[] lastId() {
+    return lastId;
+  }
+
+  /** Why this release cannot run its configuration, empty if it can. */
+  String unsupported() {
+    return storedConfig.reason();
+  }
+
+  /** What moves its messages to and from archived chunks. */
+  public ArchivedMessages archived() {
+    return new ArchivedMessages(messages, this::restore);
+  }
+
+  /** Takes a message that was there at the last checkpoint. */
+  public void restore(Record stored, long position) {
+    messages.restore(stored, position);
+    Message message = stored.message();
+    if (message.headerLength() > 0) {
+      expiry.noteLife(stored, headers.read(message));
+      if (schedules.withholds(headers)) {
+        messages.withhold(stored.sequence());
+      }
+      schedules.add(stored, headers);
+    }
+  }
+
+  /** All that was there at the last checkpoint is restored. */
+  public void restored() {
+    if (checkpoint != null) {
+      ArchiveRecord.restore(checkpoint.archive(), messages.catalog(), archived());
+      messages.restored(
+          checkpoint.messages(), checkpoint.last(), checkpoint.lastTime(), checkpoint.lost());
+      storedIds.restored(checkpoint);
+      checkpoint = null;
+    }
+  }
+
+  /**
+   * Takes a message; false if consumers must not get it.
+   *
+   * @param known the number that the decision gave its subject, if it was made here
+   * @param isReplaying whether it was decided by another server, or before a restart
+   */
+  boolean store(
+      Record stored, long position, int known, boolean isReplaying, @Nullable Outbox outbox) {
+    Message message = stored.message();
+    SubjectIndex subjects = messages.subjects();
+    int subject = known;
+    if (subject == SubjectIndex.NONE) {
+      subject = subjects.number(message.buffer(), message.subjectOffset(), message.subjectLength());
+    } else {
+      subjects.landed(subject);
+    }
+    long last = subjects.last(subject);
+    boolean isWithheld = message.headerLength() > 0 && schedules.withholds(headers.read(message));
+    if (isWithheld) {
+      messages.withhold(stored.sequence());
+    }
+    messages.add(stored, position, subject);
+    if (republisher != null && outbox != null && !isReplaying) {
+      republisher.publish(stored, last, outbox);
+    }
+    if (message.headerLength() > 0) {
+      applyHeaders(stored, subject, isReplaying);
+    } else if (lastId.length > 0) {
+      lastId = new byte[0];
+    }
+    if (config.maxMsgsPerSubject() > 0) {
+      messages.limits().keep(subject, config.maxMsgsPerSubject());
+    }
+    if (config.discard() == Discard.OLD) {
+      messages.limits().keepWithin(config.maxMsgs(), config.maxBytes());
+    }
+    expiry.noteAge(stored.time());
+    return !isWithheld;
+  }
+
+  private void applyHeaders(Record stored, int subject, boolean isReplaying) {
+    int from = headers.offset(PublishHeader.MSG_ID);
+    int length = headers.length(PublishHeader.MSG_ID);
+    lastId = length == 0 ? new byte[0] : Arrays.copyOfRange(headers.bytes(), from, from + length);
+    expiry.noteId(lastId, 0, length, stored.sequence(), stored.time(), isReplaying);
+    if (headers.has(PublishHeader.STREAM_SOURCE)) {
+      PublishHeader source = PublishHeader.STREAM_SOURCE;
+      sources.note(headers.bytes(), headers.offset(source), headers.length(source));
+    }
+    expiry.noteLife(stored, headers);
+    if (headers.has(PublishHeader.ROLLUP) && config.allowRollupHdrs() && !config.denyPurge()) {
+      if (headers.rollsUpSubject()) {
+        messages.limits().rollUp(stored.message(), subject);
+      } else {
+        messages.removeBefore(stored.sequence());
+      }
+    }
+    schedules.add(stored, headers);
+    if (config.allowMsgSchedules() && headers.has(PublishHeader.SCHEDULE_NEXT)) {
+      schedules.follow(headers);
+    }
+  }
+
+  long remove(Record stored, boolean isReplaying) {
+    if (stored.sequence() == Expiry.TICKET) {
+      expiry.applied();
+    }
+    long gone = removals.apply(stored);
+    Message id = stored.message(); // see Removal.finishSkipped
+    long last = messages.lastSequence();
+    expiry.noteId(
+        id.buffer(), id.headerOffset(), id.headerLength(), last, stored.time(), isReplaying);
+    return gone;
+  }
+
+  long purge(Record stored) {
+    long gone = PurgeRecord.apply(stored, messages);
+    if (messages.count() == 0) {
+      freeTimers();
+    }
+    return gone;
+  }
+
+  void configure(StreamState state) {
+    boolean isTighter = state.config().maxMsgsPerSubject() != config.maxMsgsPerSubject();
+    sources.read(state.sources());
+    storedConfig = state.stored();
+    configJson = null;
+    config = state.config();
+    republisher = Republisher.of(config);
+    messages.subjects().maxPerSubject(config.maxMsgsPerSubject());
+    expiry.configure(config);
+    schedules.configure(config);
+    if (isTighter && config.maxMsgsPerSubject() > 0) {
+      messages.limits().keepOfEach(config.maxMsgsPerSubject());
+    }
+    if (config.discard() == Discard.OLD) {
+      messages.limits().keepWithin(config.maxMsgs(), config.maxBytes());
+    }
+  }
+
+  /** The stream is deleted. */
+  void clear() {
+    removals.settling().drain(messages::release);
+    messages.purgeBefore(messages.lastSequence() + 1);
+    storedIds.clear(ids.seeds()); // alarms and cached matches may keep the stream alive for long
+    freeTimers();
+  }
+
+  /** Follows each record. */
+  void endRecord() {
+    headers.release();
+    messages.trim();
+    ids.applied(messages.lastSequence());
+    if (storedIds.isRunDue()) {
+      expiry.want(0);
+    }
+  }
+
+  private void freeTimers() {
+    expiry.clear();
+    schedules.clear();
+  }
+
+  /** Takes the state of another replica, whose messages it has. */
+  void install(StreamState state) {
+    messages.restored(0, state.last(), state.lastTime(), 0);
+    lastId = state.lastId();
+    sources.read(state.sources());
+    schedules.read(state.schedules());
+  }
+
+  /** A message has moved within the log. */
+  void moved(long sequence, long from, long to) {
+    if (removals.settling().isEmpty() || messages.contains(sequence)) {
+      messages.move(sequence, to);
+    } else {
+      removals.settling().move(from, to);
+    }
+  }
+
+  /** Makes a record with all there is to say of the stream beside its messages. */
+  public Record state(Record into) {
+    return state(into, storedIds.checkpoint(), messages.catalog().checkpoint());
+  }
+
+  /** Makes that record with the given ids and archived chunks. */
+  public Record state(Record into, byte[] writtenIds, byte[] archived) {
+    configJson = configJson == null ? StreamState.json(storedConfig) : configJson;
+    return new StreamState(
+            account,
+            created,
+            storedConfig,
+            messages.count(),
+            messages.lastSequence(),
+            messages.lastTime(),
+            messages.lost(),
+            lastId,
+            writtenIds,
+            schedules.state(),
+            sources.write(),
+            messages.erased(),
+            archived)
+        .write(configJson, into, number, 0, messages.lastTime());
+  }
+}
