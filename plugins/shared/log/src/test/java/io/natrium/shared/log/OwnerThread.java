@@ -23,6 +23,15 @@ public final class OwnerThread implements Executor {
     }
   }
 
+  /** Runs the next task; false if there is none. */
+  public boolean runOne() {
+    Runnable task = tasks.poll();
+    if (task != null) {
+      task.run();
+    }
+    return task != null;
+  }
+
   /** Runs tasks until something is so. */
   public void runUntil(BooleanSupplier condition) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);

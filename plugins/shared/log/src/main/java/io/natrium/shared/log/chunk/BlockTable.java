@@ -4,8 +4,8 @@ import java.util.Arrays;
 
 /**
  * Where the blocks of a chunk are. Stored as their number, then the length and the count of
- * messages of each. A rebuilt table has an entry of length 0 for the messages between sound blocks.
- * Immutable once it is read.
+ * messages of each. A rebuilt table has an entry of length 0 for the messages between intact
+ * blocks. Immutable once it is read.
  */
 public final class BlockTable {
   private int[] offsets = new int[4];

@@ -44,10 +44,10 @@ public final class ChunkReader {
     return isFooterDamaged;
   }
 
-  private boolean readSound(int offset, byte[] into, int length) throws IOException {
+  private boolean readIntact(int offset, byte[] into, int length) throws IOException {
     for (int read = 0; read < 2; read++) {
       readPadded(offset, into, length);
-      if (frames.isSound(into, 0, length, chunk.id())) {
+      if (frames.isIntact(into, 0, length, chunk.id())) {
         return true;
       }
     }
@@ -67,7 +67,7 @@ public final class ChunkReader {
   /** The body of a frame of the footer, null if it is damaged. */
   private @Nullable Bytes footer(int offset, int length) throws IOException {
     byte[] frame = new byte[length];
-    if (!readSound(chunk.blocksLength() + offset, frame, length)) {
+    if (!readIntact(chunk.blocksLength() + offset, frame, length)) {
       isFooterDamaged = true;
       return null;
     }
@@ -107,7 +107,7 @@ public final class ChunkReader {
     while (at + Frames.HEADER <= end && budget > 0) {
       int length = Bytes.intAt(all, at) == Frames.MAGIC ? Frames.length(all, at) : 0;
       length = length > 0 && length <= end - at ? length : 0;
-      if (frames.isSound(all, at, length, chunk.id())) {
+      if (frames.isIntact(all, at, length, chunk.id())) {
         addGap(table, Frames.first(all, at));
         table.add(at, length, Frames.count(all, at));
         at += length;
@@ -138,7 +138,7 @@ public final class ChunkReader {
     int first = table.first(block);
     int count = table.count(block);
     byte[] frame = chunk.isPlain() ? arrays.apply(length) : frames.stored(length);
-    if (length == 0 || !readSound(table.offset(block), frame, length)) {
+    if (length == 0 || !readIntact(table.offset(block), frame, length)) {
       return length > 0 && chunk.isPlain()
           ? MessageBlock.salvage(frame, length, first, count, frames)
           : MessageBlock.lost(chunk.isPlain() ? frame : new byte[0], first, count);
@@ -201,13 +201,13 @@ public final class ChunkReader {
         for (int ordinal = block.first(); ordinal < block.limit(); ordinal++) {
           damaged.set(ordinal, !block.read(ordinal, found));
         }
-      } else if (length == 0 || !readSound(table.offset(number), scratch(length), length)) {
+      } else if (length == 0 || !readIntact(table.offset(number), scratch(length), length)) {
         damaged.set(table.first(number), table.first(number + 1));
       }
     }
     int offset = chunk.blocksLength() + chunk.tableLength();
     for (int length : new int[] {chunk.subjectsLength(), chunk.messagesLength()}) {
-      isFooterDamaged |= !readSound(offset, scratch(length), length);
+      isFooterDamaged |= !readIntact(offset, scratch(length), length);
       offset += length;
     }
     return damaged;

@@ -105,7 +105,7 @@ public final class Frames {
     return frame[ENCRYPTED] != 0;
   }
 
-  /** Whether a sound frame is its own decoded form. */
+  /** Whether an intact frame is its own decoded form. */
   static boolean isDecoded(byte[] frame) {
     return frame[CODEC] == 0 && frame[ENCRYPTED] == 0;
   }
@@ -161,7 +161,7 @@ public final class Frames {
   }
 
   /** Whether bytes are a frame of the chunk with an id. Needs no key. */
-  boolean isSound(byte[] bytes, int at, int length, int id) {
+  boolean isIntact(byte[] bytes, int at, int length, int id) {
     return length >= HEADER
         && Bytes.intAt(bytes, at) == MAGIC
         && length(bytes, at) == length
@@ -184,7 +184,7 @@ public final class Frames {
     return encrypted.position(0).reserve(length).array();
   }
 
-  /** Decodes a sound frame into an array of at least its decoded length. */
+  /** Decodes an intact frame into an array of at least its decoded length. */
   void decode(byte[] frame, @Nullable DataKey key, int id, byte[] into) throws IOException {
     byte[] body = frame;
     int end = length(frame, 0);

@@ -91,7 +91,7 @@ public final class Spans {
     for (int at = from; ordinal < firsts[span + 1]; ) {
       int length = end - at < Frames.HEADER ? 0 : Frames.length(stored, at);
       if (length > end - at
-          || !frames.isSound(stored, at, length, chunk.id())
+          || !frames.isIntact(stored, at, length, chunk.id())
           || Frames.first(stored, at) != ordinal) {
         throw new CorruptChunkException("A block is damaged");
       }

@@ -41,8 +41,8 @@ public record KeyFiles(Path directory) {
     for (int place = 0; place < Math.max(first.length, second.length) / KeySlot.LENGTH; place++) {
       byte[] one = slot(first, place);
       byte[] other = slot(second, place);
-      if (KeySlot.isSound(one) || KeySlot.isSound(other)) {
-        found.add(new Found(place, KeySlot.isSound(one) ? one : other, Arrays.equals(one, other)));
+      if (KeySlot.isIntact(one) || KeySlot.isIntact(other)) {
+        found.add(new Found(place, KeySlot.isIntact(one) ? one : other, Arrays.equals(one, other)));
       }
     }
     return found;

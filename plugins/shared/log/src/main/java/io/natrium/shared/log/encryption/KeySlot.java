@@ -45,7 +45,7 @@ final class KeySlot {
     return slot.putInt(CHECKSUM, checksum(bytes)).array();
   }
 
-  /** The key in a sound slot; empty if another configured key has wrapped it. */
+  /** The key in an intact slot; empty if another configured key has wrapped it. */
   static Optional<DataKey> unwrap(byte[] bytes, String configured) {
     byte[] secret = new byte[KEY];
     if (configured.isEmpty()
@@ -64,7 +64,7 @@ final class KeySlot {
   }
 
   /** False if the slot is free or damaged. */
-  static boolean isSound(byte[] bytes) {
+  static boolean isIntact(byte[] bytes) {
     return ByteBuffer.wrap(bytes).getInt(CHECKSUM) == checksum(bytes);
   }
 

@@ -1,115 +1,200 @@
 package io.natrium.shared.log.engine;
 
+import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
+import io.natrium.shared.log.engine.CheckpointPolicy.Decision;
+import io.natrium.shared.log.engine.CheckpointPolicy.Facts;
+import io.natrium.shared.log.engine.CheckpointPolicy.Occasion;
 import io.natrium.shared.log.files.ChunkFile;
 import io.natrium.shared.log.files.Chunks;
 import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.files.Segments;
 import io.natrium.shared.log.format.BatchHeader;
+import io.natrium.shared.log.seal.Sealer;
+import io.natrium.shared.log.task.Lifecycle;
 import io.natrium.shared.log.wal.BatchGroup;
 import io.natrium.shared.log.wal.Checkpoint;
+import io.natrium.shared.log.wal.GroupCommit;
 import io.natrium.shared.log.wal.JournalWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Writes checkpoints, each at the beginning of a segment, and frees what they make needless. Owner:
- * the thread of the log.
+ * Writes checkpoints, each at the beginning of a segment, and drops the files that they do without.
+ * Owner: the log's thread.
  */
-final class Checkpoints {
+final class Checkpoints implements GroupCommit.Checkpointer {
 
-  /** How many times longer than a checkpoint the log grows before the next one, space allowing. */
-  private static final int SHARE = 8;
+  private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
 
-  /** Segments to be read at a start at most, though each may hold little. */
-  private static final int MOST_RECENT = 8;
+  private enum State implements Lifecycle<State> {
+    IDLE,
+    /** The applier adds the states of its streams. */
+    COLLECTING,
+    /** One is written. The former one holds until the fsync has ended. */
+    SYNCING,
+    /** The write has failed, as on a full disk, and waits for {@link #retry}. */
+    FAILED;
 
-  /** A start keeps an object for each batch since the last checkpoint. */
-  private final long maxRecentBatches;
+    @Override
+    public boolean canBecome(State next) {
+      return switch (this) {
+        case IDLE -> next == COLLECTING;
+        case COLLECTING -> next == SYNCING || next == FAILED;
+        case SYNCING, FAILED -> next == IDLE;
+      };
+    }
+  }
 
+  /** What waits for the fsync of a checkpoint. */
+  private record Effects(List<Segment> segments, List<ChunkFile> files, List<Runnable> tasks) {
+    static final Effects NONE = new Effects(List.of(), List.of(), List.of());
+  }
+
+  private final CheckpointPolicy policy;
   private final Segments segments;
   private final Chunks chunks;
   private final JournalWriter writer;
-  private final Housekeeping housekeeping;
+  private final Sealer sealer;
+  private final BackgroundJobs jobs;
   private final Shredding shredding;
   private final RecordLog.Applier applier;
-  private final long segmentSize;
-
-  /** The states that are being added, null at other times. */
-  private BatchGroup state;
-
-  /** The last batch of a checkpoint that is not on stable storage yet, or 0. */
-  private long pending;
-
-  /** The segment that begins with the last one. */
-  private Segment segment;
-
-  private List<Segment> dropped = List.of();
-  private List<ChunkFile> droppedFiles = List.of();
-
-  /** Tasks that wait for the next one, and for the fsync of the pending one. */
   private final List<Runnable> awaitingNext = new ArrayList<>();
 
-  private final List<Runnable> awaitingPending = new ArrayList<>();
+  private State state = State.IDLE;
 
-  /** Bytes of the last one. */
+  /** What the next gap between two commits is to the policy. */
+  private Occasion nextGap = Occasion.COMMIT;
+
+  private @Nullable BatchGroup collected;
+  private Effects pending = Effects.NONE;
+
+  /** Null if they have to be counted again. */
+  private @Nullable Facts facts;
+
+  // The last checkpoint: its segment, its bytes, and the writer's counts at its end.
+  private @Nullable Segment segment;
   private long size;
-
-  /** What was written when it ended. */
   private long end;
-
-  /** The number of its last batch. */
   private long endBatch;
 
-  private boolean isBarred;
-  private boolean isAsked;
-  private boolean isDiskFull;
-  private long garbage;
-  private boolean isGarbageKnown;
-
   Checkpoints(
+      CheckpointPolicy policy,
       Segments segments,
       Chunks chunks,
       JournalWriter writer,
-      Housekeeping housekeeping,
+      Sealer sealer,
+      BackgroundJobs jobs,
       Shredding shredding,
-      RecordLog.Applier applier,
-      long segmentSize,
-      long heap) {
-    maxRecentBatches = heap / 1024;
+      RecordLog.Applier applier) {
+    this.policy = policy;
     this.segments = segments;
     this.chunks = chunks;
     this.writer = writer;
-    this.housekeeping = housekeeping;
+    this.sealer = sealer;
+    this.jobs = jobs;
     this.shredding = shredding;
     this.applier = applier;
-    this.segmentSize = segmentSize;
   }
 
   /** Goes on after a recovery. */
   void begin() {
     for (Segment one : segments.order()) {
-      end -= one.isSettled ? 0 : one.size;
-      endBatch = one.isSettled && !one.isCompacted ? one.last : endBatch;
-      segment = segment == null && !one.isSettled ? one : segment;
+      if (!one.isCheckpointed()) {
+        end -= one.size();
+        segment = segment == null ? one : segment;
+      } else if (!one.isCompacted) {
+        endBatch = one.last();
+      }
     }
-    isGarbageKnown = false;
+    filesChanged();
   }
 
-  /** Where states are added, null unless a checkpoint is being written. */
-  BatchGroup state() {
-    return state;
+  /** Whether records that are added now belong to a checkpoint. */
+  boolean isCollecting() {
+    return state == State.COLLECTING;
   }
 
-  /** Says that segments may have become garbage. */
-  void garbageChanged() {
-    isGarbageKnown = false;
+  void add(Record encoded) {
+    Objects.requireNonNull(collected).add(encoded);
+  }
+
+  /** Says that files may have become garbage. */
+  void filesChanged() {
+    facts = null;
+  }
+
+  @Override
+  public void rolled() {
+    filesChanged();
   }
 
   /** Makes a checkpoint due, however little was written since the last one. */
-  void ask() {
-    isAsked = true;
+  void request() {
+    nextGap = Occasion.REQUEST;
+  }
+
+  /** Requests a checkpoint if an occasion calls for one, and returns whether it does. */
+  boolean consider(Occasion occasion) {
+    filesChanged();
+    boolean isWanted = decide(occasion) != Decision.SKIP;
+    if (isWanted) {
+      request();
+    }
+    return isWanted;
+  }
+
+  @Override
+  public boolean isDue() {
+    return decide(nextGap) == Decision.WRITE;
+  }
+
+  @Override
+  public boolean isUnderWay() {
+    return state == State.SYNCING || nextGap != Occasion.COMMIT && isPossible();
+  }
+
+  private boolean isPossible() {
+    return state == State.IDLE && !writer.hasFailed();
+  }
+
+  private Decision decide(Occasion occasion) {
+    if (!isPossible()) {
+      return Decision.SKIP;
+    }
+    if (facts == null) {
+      facts = count();
+    }
+    Segment current = writer.current();
+    return policy.decide(
+        occasion,
+        facts,
+        writer.written() - end,
+        writer.last() - endBatch,
+        current == null ? CheckpointPolicy.NO_SEGMENT : current.size());
+  }
+
+  private Facts count() {
+    long deadChunks = chunks.deadBytes();
+    long garbage = deadChunks;
+    int recent = 0;
+    long sealable = 0;
+    long sparse = 0;
+    for (Segment one : segments.order()) {
+      garbage += one.isGarbage() ? one.size() : 0;
+      recent += one.isCheckpointed() ? 0 : 1;
+      if (!one.isCheckpointed() && one.live() > 0) {
+        sealable += one.isDamaged() ? 0 : one.size();
+        sparse += 2 * one.live() <= one.size() ? one.size() - one.live() : 0;
+      }
+    }
+    return new Facts(
+        size, garbage, recent, sealable, sparse, deadChunks > 0 || chunks.hasNewFiles());
   }
 
   /** Runs a task once the next checkpoint is on stable storage. */
@@ -117,8 +202,9 @@ final class Checkpoints {
     awaitingNext.add(task);
   }
 
+  /** Whether a task, an erasure or the key of a deleted stream waits for the next one. */
   boolean isAwaited() {
-    return !awaitingNext.isEmpty();
+    return !awaitingNext.isEmpty() || shredding.wantsCheckpoint();
   }
 
   /** Bytes of the last checkpoint. */
@@ -126,158 +212,58 @@ final class Checkpoints {
     return size;
   }
 
-  /** True if there should be a checkpoint as soon as everything written is applied. */
-  boolean isDue() {
-    if (isAsked) {
-      return isPossible();
-    }
-    if (isPossible() && garbage() >= 2 * segmentSize + SHARE * size) {
-      return true;
-    }
-    long since = writer.written() - end;
-    if (!isPossible() || since < Math.min(SHARE * size, 2 * Math.max(segmentSize, size))) {
-      return false;
-    }
-    Segment current = writer.current();
-    return current != null && current.size >= segmentSize
-        || since >= 2 * segmentSize
-        || writer.last() - endBatch >= maxRecentBatches
-        || current == null && recent() >= MOST_RECENT;
-  }
-
-  /**
-   * True if a quiet moment should be used for one. The last checkpoint counts as garbage itself, so
-   * a large one must not be reason enough for the next.
-   */
-  boolean isWorthwhile() {
-    isGarbageKnown = false;
-    return isPossible() && garbage() >= segmentSize / 4 + 2 * size;
-  }
-
-  /** True if one would free space on a full disk, at once or by a compaction after it. */
-  boolean freesSpace() {
-    isGarbageKnown = false;
-    long freed = garbage();
-    for (Segment one : segments.order()) {
-      freed += !one.isSettled && one.live > 0 && one.live * 2 <= one.size ? one.size - one.live : 0;
-    }
-    return isPossible() && freed >= segmentSize / 32 + 2 * size;
-  }
-
-  /** Says whether the disk is too full to keep the former checkpoint. */
-  void diskFull(boolean isFull) {
-    isDiskFull = isFull;
-  }
-
-  /**
-   * True if one would free space that writes are about to wait for.
-   *
-   * @param isStuck whether nothing else can be sealed, so that the recent segments have to be
-   */
-  boolean relieves(boolean isStuck) {
-    isGarbageKnown = false;
-    long freed = garbage();
-    for (Segment one : segments.order()) {
-      freed += isStuck && isRecentAndLive(one) ? one.size : 0;
-    }
-    return isPossible() && freed >= segmentSize / 8 + 2 * size;
-  }
-
-  /**
-   * True if one would put a sealing into effect, let a chunk file go, or let recent messages be
-   * sealed if that is wanted.
-   */
-  boolean tidies(boolean wantsSealing) {
-    return isPossible()
-        && (chunks.deadBytes() > 0
-            || chunks.hasNewFiles()
-            || wantsSealing && segments.order().stream().anyMatch(Checkpoints::isRecentAndLive));
-  }
-
-  private static boolean isRecentAndLive(Segment one) {
-    return !one.isSettled && !one.isDamaged && one.live > 0;
-  }
-
-  /** True if one is about to be written or to take effect. */
-  boolean isUnderWay() {
-    return pending != 0 || isAsked && isPossible();
-  }
-
-  private boolean isPossible() {
-    return pending == 0 && !isBarred && writer.failure() == null;
-  }
-
-  private int recent() {
-    int recent = 0;
-    for (Segment one : segments.order()) {
-      recent += one.isSettled ? 0 : 1;
-    }
-    return recent;
-  }
-
-  private long garbage() {
-    if (!isGarbageKnown) {
-      isGarbageKnown = true;
-      garbage = 0;
-      for (Segment one : segments.order()) {
-        garbage += one.live == 0 && !one.isBusy ? one.size : 0;
-      }
-      garbage += chunks.deadBytes();
-    }
-    return garbage;
-  }
-
-  /**
-   * Writes the state of everything as it is applied now. It is in effect once the log is forced.
-   *
-   * @param open what is added and not written yet
-   */
-  void write(BatchGroup open) {
-    housekeeping.finishMoves();
-    state = open.another();
-    List<Segment> unused = addSegments();
-    List<ChunkFile> unusedFiles = Checkpoint.addChunkFiles(state, chunks);
-    shredding.addTo(state);
+  @Override
+  public void write(BatchGroup following) {
+    sealer.finishMoves();
+    state = state.to(State.COLLECTING);
+    BatchGroup records = following.another();
+    collected = records;
+    List<Segment> unused = addSegments(records);
+    List<ChunkFile> unusedFiles = Checkpoint.addChunkFiles(records, chunks);
+    shredding.addTo(records);
     applier.checkpoint();
-    Checkpoint.end(state);
-    BatchGroup all = state;
-    state = null;
-    long begin = writer.written();
+    Checkpoint.end(records);
+    collected = null;
     try {
-      writer.roll();
-      writer.append(all, BatchHeader.CHECKPOINT);
-      writer.append(all, BatchHeader.CHECKPOINT);
-      pending = writer.last();
-      segment = writer.current();
-      dropped = unused;
-      droppedFiles = unusedFiles;
-      droppedFiles.forEach(chunks::drop);
-      chunks.hasNewFiles(false);
-      end = writer.written();
-      endBatch = writer.last();
-      size = end - begin;
-      isAsked = false;
-      awaitingPending.addAll(awaitingNext);
+      append(records);
+      state = state.to(State.SYNCING);
+      nextGap = Occasion.COMMIT;
+      pending = new Effects(unused, unusedFiles, List.copyOf(awaitingNext));
       awaitingNext.clear();
-      shredding.written(all, open);
+      unusedFiles.forEach(chunks::drop);
+      chunks.checkpointed();
+      shredding.written(records, following);
     } catch (IOException e) {
-      isBarred = true; // such as on a full disk; the former one holds
+      LOG.debug("Cannot write a checkpoint, so the former one holds", e);
+      state = state.to(State.FAILED);
     }
-    all.clear();
+    records.clear();
+  }
+
+  private void append(BatchGroup records) throws IOException {
+    long begin = writer.written();
+    writer.roll();
+    writer.append(records, BatchHeader.CHECKPOINT);
+    writer.append(records, BatchHeader.CHECKPOINT);
+    segment = writer.current();
+    end = writer.written();
+    endBatch = writer.last();
+    size = end - begin;
   }
 
   /**
-   * Adds the segments of use and returns the others. The one with the former checkpoint stays, so
-   * that the loss of one file does not take the list of all chunks.
+   * Adds the segments of use and returns the others. Space allowing, the one with the former
+   * checkpoint stays, so that the loss of one file does not take the list of all chunks.
    */
-  private List<Segment> addSegments() {
+  private List<Segment> addSegments(BatchGroup records) {
+    boolean isDiskFull = writer.state() == JournalWriter.State.DISK_FULL;
     List<Segment> unused = new ArrayList<>();
     int place = 0;
     for (Segment one : segments.order()) {
-      if (one.live == 0 && !one.isBusy && (one != segment || isDiskFull)) {
+      if (one.isGarbage() && (one != segment || isDiskFull)) {
         unused.add(one);
       } else {
-        Checkpoint.add(state, one, place++);
+        Checkpoint.add(records, one, place++);
       }
     }
     return unused;
@@ -285,33 +271,34 @@ final class Checkpoints {
 
   /** Allows another try after one that failed. */
   void retry() {
-    isBarred = false;
+    if (state == State.FAILED) {
+      state = state.to(State.IDLE);
+      filesChanged();
+    }
   }
 
-  /**
-   * Frees what the last checkpoint does not speak of, once it is on stable storage.
-   *
-   * @return whether that is now
-   */
-  boolean forced() {
-    if (pending == 0 || writer.durable() < pending) {
+  /** Puts the last checkpoint into effect if an fsync has just covered it, and returns whether. */
+  boolean synced() {
+    if (state != State.SYNCING || writer.durable() < endBatch) {
       return false;
     }
-    pending = 0;
-    segments.order().removeAll(dropped);
+    state = state.to(State.IDLE);
+    Effects effects = pending;
+    pending = Effects.NONE;
+    effects.segments().forEach(segments::drop);
+    assert segments.order().contains(segment) : "the segment of the checkpoint is dropped";
     for (Segment one : segments.order()) {
       if (one == segment) {
         break;
       }
-      one.isSettled = true;
+      if (!one.isCheckpointed()) {
+        one.become(Segment.State.CHECKPOINTED);
+      }
     }
-    isGarbageKnown = false;
-    shredding.forced();
-    housekeeping.delete(dropped, droppedFiles);
-    dropped = List.of();
-    droppedFiles = List.of();
-    awaitingPending.forEach(Runnable::run);
-    awaitingPending.clear();
+    filesChanged();
+    shredding.synced();
+    jobs.delete(effects.segments(), effects.files());
+    effects.tasks().forEach(Runnable::run);
     return true;
   }
 }

@@ -52,7 +52,7 @@ final class FormerCopies {
     for (Segment segment : segments.order()) {
       Scanned known = scanned.get(segment);
       Long lowest = known == null ? null : known.lowest().get(stream);
-      if (lowest == null ? known == null || known.size() != segment.size : lowest <= sequence) {
+      if (lowest == null ? known == null || known.size() != segment.size() : lowest <= sequence) {
         try {
           scan(segment, stream, sequence);
         } catch (IOException e) {
@@ -87,7 +87,7 @@ final class FormerCopies {
               lowest.merge(record.stream(), record.sequence(), Math::min);
               if (record.stream() == stream
                   && record.sequence() == sequence
-                  && segment.dead.contains(offset)) {
+                  && segment.dead().contains(offset)) {
                 shredding.erase(new Erasure(segment, offset));
               }
             }
@@ -98,9 +98,9 @@ final class FormerCopies {
             // the scrub reports damage
           }
         };
-    Journal.Segment source = new Journal.Segment(segment.number, segment.size);
+    Journal.Segment source = new Journal.Segment(segment.number, segment.size());
     new RecordScanner(files.of(segment), source, 0, files.directory().secret(), receiver)
-        .run(0, segment.before, segment.last);
-    scanned.put(segment, new Scanned(segment.size, lowest));
+        .run(0, segment.before, segment.last());
+    scanned.put(segment, new Scanned(segment.size(), lowest));
   }
 }

@@ -3,12 +3,14 @@ package io.natrium.shared.log.engine;
 import io.natrium.shared.log.DeferredFsync;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
-import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.SealedRun;
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.engine.Backpressure.Admission;
 import io.natrium.shared.log.files.BlockCache;
+import io.natrium.shared.log.files.Chunk;
 import io.natrium.shared.log.files.Chunks;
 import io.natrium.shared.log.files.DiskBudget;
+import io.natrium.shared.log.files.Erasure;
 import io.natrium.shared.log.files.Segments;
 import io.natrium.shared.log.files.StoreDirectory;
 import io.natrium.shared.log.files.StoreFiles;
@@ -20,13 +22,16 @@ import io.natrium.shared.log.read.ChunkIndexes;
 import io.natrium.shared.log.read.Loads;
 import io.natrium.shared.log.read.RecordReads;
 import io.natrium.shared.log.read.SegmentReads;
+import io.natrium.shared.log.seal.SealPlanner;
+import io.natrium.shared.log.seal.Sealer;
+import io.natrium.shared.log.task.Lifecycle;
 import io.natrium.shared.log.task.Timers;
-import io.natrium.shared.log.wal.Batch;
 import io.natrium.shared.log.wal.BatchGroup;
 import io.natrium.shared.log.wal.BatchPool;
-import io.natrium.shared.log.wal.Fsyncs;
+import io.natrium.shared.log.wal.GroupCommit;
 import io.natrium.shared.log.wal.JournalWriter;
 import io.natrium.shared.log.wal.Recovery;
+import io.natrium.shared.log.wal.StoredBatches;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -38,14 +43,16 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Records in a write-ahead log of bounded size, from which messages that last are sealed into
- * chunks. While a thread forces a batch, the next one gathers; so the busier the disk is, the
- * larger are the batches.
+ * chunks. This class opens the store, joins its parts, and passes each call to the part that does
+ * the work.
  *
  * <p>Owner: the thread that runs the tasks of {@code owner}.
  */
@@ -56,7 +63,7 @@ public final class JournalLog implements RecordLog {
    *
    * @param segmentSize bytes after which a segment is full
    * @param syncMillis 0 if records take effect once they are on stable storage; else they do once
-   *     they are written, and are forced after this time at the latest: a killed process loses
+   *     they are written, and are fsynced after this time at the latest: a killed process loses
    *     nothing then, but a power loss may take what was acknowledged
    * @param scrubMillis the time within which every segment is read to find damage, 0 for never
    * @param encryption of all records
@@ -125,11 +132,17 @@ public final class JournalLog implements RecordLog {
 
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
 
-  /** When records are forced that took effect before, where the settings do not say. */
-  private static final long ASYNC_MILLIS = 100;
+  private enum State implements Lifecycle<State> {
+    /** The state of the streams is incomplete, so closing must write nothing. */
+    RECOVERING,
+    OPEN,
+    CLOSED;
 
-  /** With more records in a batch, the next ones are likely to come during its fsync. */
-  private static final int MAX_DEFERRED = 8;
+    @Override
+    public boolean canBecome(State next) {
+      return next.compareTo(this) > 0;
+    }
+  }
 
   private final Settings settings;
   private final Resources resources;
@@ -138,44 +151,20 @@ public final class JournalLog implements RecordLog {
   private final Segments segments = new Segments();
   private final Chunks chunks;
   private final JournalWriter writer;
-  private final BatchPool pool;
-  private final Fsyncs fsync;
-  private final Runnable commitOpen = this::commitOpen;
-
   private final RecordEncoder encoder;
+  private State state = State.RECOVERING;
 
-  private Applier applier;
-  private Maintenance maintenance;
-  private Checkpoints checkpoints;
-  private SegmentReads segmentReads;
+  // These need the applier or the store's secret, so recover makes them.
   private RecordReads reads;
-  private StoredBatches stored;
-
-  /** What was added since the last batch was written. */
-  private BatchGroup open;
-
-  /** What takes effect when it is on stable storage, null if there is nothing. */
-  private BatchGroup flight;
-
-  /** Number of the last batch in it. */
-  private long flightEnd;
-
-  private boolean isWanted;
-  private boolean isApplying;
-  private IOException rejection;
-  private boolean mayDefer;
-  private boolean isDeferred;
-  private boolean isForcing;
-  private long forcing;
-  private boolean isForceWanted;
-  private boolean isForceScheduled;
-
-  /** The kind of journal to go on with, null for the present one. */
-  private JournalProvider successor;
-
-  private CompletableFuture<Void> succeeded;
-  private boolean isRecovered;
-  private boolean hasArchives;
+  private ChunkIndexes indexes;
+  private Sealer sealer;
+  private BackgroundJobs jobs;
+  private Shredding shredding;
+  private FormerCopies formerCopies;
+  private Checkpoints checkpoints;
+  private Backpressure backpressure;
+  private GroupCommit commits;
+  private LogScheduler scheduler;
 
   /**
    * Opens the store of a directory.
@@ -196,6 +185,7 @@ public final class JournalLog implements RecordLog {
   }
 
   /** Opens a store likewise, with resources that it may share with others. */
+  @SuppressWarnings("NullAway.Init") // recover is the first call
   public JournalLog(
       Path path,
       JournalProvider provider,
@@ -207,64 +197,89 @@ public final class JournalLog implements RecordLog {
     this.settings = settings;
     this.resources = resources;
     timers = new Timers(owner, workers, resources.clock());
-    pool = BatchPool.forHeap(resources.heap());
+
     files =
         new StoreFiles(
             path, provider, resources.chunks(), settings.segmentSize(), settings.encryption());
-    fsync = new Fsyncs(files, timers, this::forced);
+
     chunks = new Chunks(files.keys());
     encoder = new RecordEncoder(files.keys());
     writer = new JournalWriter(files, segments);
   }
 
   @Override
-  public void recover(Applier receiver) throws IOException {
-    applier = receiver;
-    maintenance =
-        new Maintenance(
-            settings, resources, files, segments, chunks, writer, applier, timers, new Writes());
-    checkpoints = maintenance.checkpoints();
-    stored = new StoredBatches(applier, maintenance.shredding());
+  public void recover(Applier applier) throws IOException {
     StoreRewrite.encrypt(files, settings, resources.heap(), applier.keptHeaders());
     Recovery recovery = new Recovery(files, segments, chunks);
     recovery.find();
     long secret = recovery.secret() == 0 ? StoreDirectory.newSecret() : recovery.secret();
     files.directory().keepSecret(secret);
     files.directory().keep(settings.encryption());
-    open = new BatchGroup(pool, RecordFormat.key(secret));
-    BlockCache cache = new BlockCache(resources.cacheSize());
-    Loads loads = new Loads(timers, resources.readers(), resources.cacheSize());
-    segmentReads = new SegmentReads(files, segments, cache, loads, secret);
-    reads = new RecordReads(files, segmentReads, chunks, cache, loads);
-    ChunkIndexes indexes =
-        new ChunkIndexes(files, chunks, cache, loads, applier.keptHeaders(), checkpoints::ask);
     writer.begin(secret, recovery.highest(), recovery.last());
-    new Replay(files, chunks, indexes, this, applier, maintenance.shredding())
-        .run(recovery, segments);
+    assemble(applier, secret);
+    new Replay(files, chunks, indexes, this::release, applier, shredding).run(recovery, segments);
     if (files.keys().isRotated()) {
       LOG.info("The store has its new key; prev_key is not needed any more");
     }
-    isRecovered = true;
-    recovery.erasures().forEach(maintenance.housekeeping()::erase);
-    maintenance.begin(
-        resources.budget(), segmentReads, secret, chunk -> applier.sealed(indexes.lend(chunk)));
+    state = state.to(State.OPEN);
+    recovery.erasures().forEach(jobs::erase);
+    scheduler.begin(resources.budget());
   }
 
-  private final class Writes implements Maintenance.Writes {
-    @Override
-    public void proceed() {
-      proceedIfIdle();
-    }
+  private void assemble(Applier applier, long secret) {
+    long segmentSize = settings.segmentSize();
+    long heap = resources.heap();
+    BlockCache cache = new BlockCache(resources.cacheSize());
+    Loads loads = new Loads(timers, resources.readers(), resources.cacheSize());
+    SegmentReads segmentReads = new SegmentReads(files, segments, cache, loads, secret);
+    reads = new RecordReads(files, segmentReads, chunks, cache, loads);
+    indexes =
+        new ChunkIndexes(
+            files, chunks, cache, loads, applier.keptHeaders(), () -> checkpoints.request());
 
-    @Override
-    public boolean isIdle() {
-      return flight == null && !isWanted;
-    }
+    SealPlanner planner =
+        new SealPlanner(
+            segments, chunks, files.reserve(), segmentSize, settings.keptSegments(), timers::now);
+    Consumer<Chunk> onSealed = chunk -> applier.sealed(indexes.handle(chunk));
+    sealer = new Sealer(files, segments, chunks, planner, applier, onSealed, segmentSize, heap);
+    jobs = new BackgroundJobs(files, segments, chunks, sealer, segmentReads, timers, secret);
+    shredding = new Shredding(files.keys(), chunks, jobs);
+    formerCopies = new FormerCopies(files, segments, chunks, shredding);
+    CheckpointPolicy policy = new CheckpointPolicy(segmentSize, heap / 1024);
+    checkpoints =
+        new Checkpoints(policy, segments, chunks, writer, sealer, jobs, shredding, applier);
+    backpressure =
+        new Backpressure(
+            settings, files, segments, chunks, writer, planner, jobs, shredding, checkpoints);
 
-    @Override
-    public boolean trim() {
-      return pool.trim();
-    }
+    BatchPool pool = BatchPool.forHeap(heap);
+    commits =
+        new GroupCommit(
+            files,
+            writer,
+            new BatchGroup(pool, RecordFormat.key(secret)),
+            new StoredBatches(applier, shredding::deleted),
+            checkpoints,
+            batch ->
+                segmentReads.appended(batch.segment(), batch.offset(), batch.bytes(), batch.end()),
+            timers,
+            segmentSize,
+            settings.syncMillis());
+    Scrubber scrubber = new Scrubber(files, segments, chunks, applier, resources.seed());
+    scheduler =
+        new LogScheduler(
+            settings,
+            files,
+            writer,
+            pool,
+            commits,
+            checkpoints,
+            backpressure,
+            jobs,
+            sealer,
+            scrubber,
+            timers);
+    commits.listen(scheduler);
   }
 
   /**
@@ -275,46 +290,22 @@ public final class JournalLog implements RecordLog {
    */
   public CompletionStage<Void> use(JournalProvider provider) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    maintenance
-        .housekeeping()
-        .pause(
-            () -> {
-              successor = provider;
-              succeeded = done;
-              timers.soon(this::proceedIfIdle);
-            });
+    Runnable whenChanged =
+        () -> {
+          jobs.resume();
+          done.complete(null);
+        };
+    jobs.pause(() -> commits.changeJournal(provider, whenChanged));
     return done;
-  }
-
-  /** Changes the journals; false if a force has to end first. */
-  private boolean changeJournals() {
-    if (isForcing) {
-      return false;
-    }
-    if (writer.durable() != writer.last() && writer.failure() == null) {
-      force();
-      return false;
-    }
-    try {
-      files.use(successor);
-    } catch (IOException e) {
-      writer.fail(e);
-    }
-    writer.ended();
-    successor = null;
-    maintenance.housekeeping().resume();
-    succeeded.complete(null);
-    return true;
   }
 
   @Override
   public void add(Record record) {
     try {
-      if (checkpoints.state() != null) {
-        checkpoints.state().add(encoder.encode(record));
+      if (checkpoints.isCollecting()) {
+        checkpoints.add(encoder.encode(record));
       } else {
-        stored.added(open.add(record, encoder.encode(record)));
-        hasArchives |= record.type() == RecordType.ARCHIVE;
+        commits.add(record, encoder.encode(record));
       }
     } catch (RuntimeException | Error e) {
       throw timers.owner().stop("add a record", e);
@@ -323,216 +314,33 @@ public final class JournalLog implements RecordLog {
 
   @Override
   public boolean isEmpty() {
-    return open.count() == 0;
+    return commits.isEmpty();
   }
 
   @Override
   public long waiting() {
-    return stored.waiting();
+    return commits.waiting();
   }
 
   @Override
   public boolean isThrottled() {
-    return maintenance.isThrottled();
+    return backpressure.admission() == Admission.THROTTLED;
   }
 
   @Override
   public void commit() {
-    timers.owner().run("commit", commitOpen);
-  }
-
-  private void commitOpen() {
-    isWanted = open.count() > 0;
-    proceedIfIdle();
+    commits.commit();
   }
 
   @Override
-  public DeferredFsync commitAndDefer() {
-    mayDefer = open.hasMessages() && open.count() <= MAX_DEFERRED;
-    isDeferred = false;
-    try {
-      commit();
-    } finally {
-      mayDefer = false;
-    }
-    return isDeferred ? fsync : null;
-  }
-
-  private void proceedIfIdle() {
-    if (flight == null && !isApplying) {
-      proceed();
-    }
-  }
-
-  /** Stores and applies until a batch waits for the disk or nothing is to be stored. */
-  private void proceed() {
-    while (flight == null) {
-      if (successor != null && !changeJournals()) {
-        return;
-      }
-      if (checkpoints.isDue()) {
-        writeCheckpoint();
-      }
-      if (!isWanted) {
-        return;
-      }
-      BatchGroup written = write();
-      if (written == null) {
-        reject();
-      } else if (isAsync(written)) {
-        forceLater();
-        apply(written);
-      } else {
-        fly(written);
-      }
-    }
-  }
-
-  private boolean isAsync(BatchGroup written) {
-    return settings.syncMillis() > 0 || written.isAsync();
-  }
-
-  /** Writes what is open; null if that fails, with the reason in {@link #rejection}. */
-  private BatchGroup write() {
-    isWanted = false;
-    try {
-      if (hasArchives) {
-        files.directory().allowArchives();
-      }
-      if (writer.current() != null && writer.current().size >= settings.segmentSize()) {
-        writer.roll();
-        checkpoints.garbageChanged();
-      }
-      writer.append(open, 0);
-    } catch (IOException e) {
-      rejection = e;
-      return null;
-    }
-    BatchGroup written = open;
-    open = written.another();
-    for (Batch batch : written.batches()) {
-      segmentReads.appended(batch.segment(), batch.offset(), batch.bytes(), batch.end());
-    }
-    maintenance.written();
-    return written;
-  }
-
-  private void writeCheckpoint() {
-    timers.owner().run("write a checkpoint", () -> checkpoints.write(open));
-    if (!isWanted || settings.syncMillis() != 0) {
-      force();
-    }
-  }
-
-  private void fly(BatchGroup written) {
-    flight = written;
-    flightEnd = writer.last();
-    if (beginForce()) {
-      isDeferred = mayDefer;
-      if (!isDeferred) {
-        fsync.start();
-      }
-    }
-  }
-
-  /** Forces what is written, after the force that runs. */
-  private void force() {
-    if (beginForce()) {
-      fsync.start();
-    }
-  }
-
-  /** False if a force runs already. */
-  private boolean beginForce() {
-    isForceWanted = isForcing;
-    if (isForcing) {
-      return false;
-    }
-    isForcing = true;
-    forcing = writer.last();
-    return true;
-  }
-
-  private void forceLater() {
-    if (!isForceScheduled) {
-      isForceScheduled = true;
-      timers.later(
-          settings.syncMillis() > 0 ? settings.syncMillis() : ASYNC_MILLIS,
-          () -> {
-            isForceScheduled = false;
-            force();
-          });
-    }
-  }
-
-  private void forced(Optional<IOException> result) {
-    isForcing = false;
-    if (result.isPresent()) {
-      writer.fail(result.get());
-      rejection = result.get();
-      flight = null;
-      reject();
-      return;
-    }
-    writer.durable(forcing);
-    maintenance.synced();
-    if (flight != null && forcing >= flightEnd) {
-      land();
-    }
-    if (isForceWanted && !isForcing) {
-      force();
-    }
-    proceed();
-  }
-
-  /** Applies the batches that are on stable storage. The next ones are written first. */
-  private void land() {
-    BatchGroup durable = flight;
-    flight = null;
-    BatchGroup next = null;
-    if (isWanted && successor == null && !checkpoints.isDue()) {
-      next = write();
-      if (next != null && !isAsync(next)) {
-        fly(next);
-        next = null;
-      }
-    }
-    apply(durable);
-    if (next != null) {
-      forceLater();
-      apply(next);
-    }
-    if (rejection != null) {
-      reject();
-    }
-  }
-
-  private void apply(BatchGroup group) {
-    isApplying = true;
-    stored.apply(group);
-    isApplying = false;
-    group.clear();
-    maintenance.shredLater();
-  }
-
-  /** Drops all that was added and not applied. */
-  private void reject() {
-    IOException cause = rejection;
-    rejection = null;
-    open.clear();
-    files.keys().forgetUnsaved();
-    stored.rejected();
-    isWanted = false;
-    maintenance.noteFull();
-    if (checkpoints.isUnderWay() && writer.failure() == null) {
-      force(); // the checkpoint was to go with the batch
-    }
-    applier.rejected(cause, writer.failure() != null);
+  public @Nullable DeferredFsync commitAndDefer() {
+    return commits.commitAndDefer();
   }
 
   @Override
   public boolean isFull() {
-    return maintenance.isFull();
+    return writer.state() == JournalWriter.State.DISK_FULL
+        || backpressure.admission() == Admission.REFUSED;
   }
 
   @Override
@@ -565,19 +373,26 @@ public final class JournalLog implements RecordLog {
     if (Position.isInChunk(position)) {
       chunks.release(position);
     } else if (segments.release(position)) {
-      checkpoints.garbageChanged();
+      checkpoints.filesChanged();
     }
   }
 
   @Override
   public void erase(long position) {
     release(position);
-    maintenance.erase(position);
+    if (Position.isInChunk(position)) {
+      chunks.erase(position);
+      scheduler.reviewSoon();
+    } else {
+      shredding.erase(new Erasure(segments.at(Position.slot(position)), Position.offset(position)));
+    }
+    sealer.erased(position);
   }
 
   @Override
   public void eraseCopies(long stream, long sequence) {
-    maintenance.eraseCopies(stream, sequence);
+    formerCopies.erase(stream, sequence);
+    scheduler.reviewSoon();
   }
 
   @Override
@@ -592,44 +407,39 @@ public final class JournalLog implements RecordLog {
 
   @Override
   public void whenDurable(Runnable task) {
-    if (maintenance.whenDurable(task)) {
-      force();
-    }
+    commits.whenDurable(task);
   }
 
   @Override
   public void whenCheckpointed(Runnable task) {
     checkpoints.afterNext(() -> timers.callBack(task));
-    maintenance.shredLater();
+    scheduler.scheduleAwaitedCheckpoint();
   }
 
   @Override
   public void abort() throws IOException {
-    if (isRecovered) {
-      isRecovered = false;
-      maintenance.close();
-    }
-    close();
+    end(false);
   }
 
   @Override
   public void close() throws IOException {
-    if (timers.isClosed()) {
+    end(true);
+  }
+
+  private void end(boolean drains) throws IOException {
+    if (state == State.CLOSED) {
       return;
     }
+    boolean wasOpen = state == State.OPEN;
+    state = state.to(State.CLOSED);
     boolean isInterrupted = Thread.interrupted(); // it would close the files
     try (files) {
-      if (isRecovered) { // else a checkpoint would keep half of the state
-        maintenance.close();
-        timers.owner().check();
-        commitOpen();
-        while (isForcing || writer.durable() != writer.last() && writer.failure() == null) {
-          if (!isForcing) {
-            force();
-          }
-          fsync.join();
+      if (wasOpen) {
+        scheduler.close();
+        if (drains) {
+          commits.drain();
+          scheduler.noteDurable();
         }
-        maintenance.note();
       }
     } catch (InterruptedException | RejectedExecutionException e) {
       throw (IOException) new InterruptedIOException("The store was not closed").initCause(e);

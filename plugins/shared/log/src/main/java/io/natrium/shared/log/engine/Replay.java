@@ -24,6 +24,7 @@ import java.io.UncheckedIOException;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +37,7 @@ final class Replay implements Recovery.Receiver {
   private final StoreFiles files;
   private final Chunks chunks;
   private final ChunkIndexes indexes;
-  private final RecordLog log;
+  private final LongConsumer release;
   private final RecordLog.Applier applier;
   private final Shredding shredding;
   private final RecordDecoder decoder;
@@ -54,13 +55,13 @@ final class Replay implements Recovery.Receiver {
       StoreFiles files,
       Chunks chunks,
       ChunkIndexes indexes,
-      RecordLog log,
+      LongConsumer release,
       RecordLog.Applier applier,
       Shredding shredding) {
     this.files = files;
     this.chunks = chunks;
     this.indexes = indexes;
-    this.log = log;
+    this.release = release;
     this.applier = applier;
     this.shredding = shredding;
     decoder = new RecordDecoder(files.keys());
@@ -93,7 +94,7 @@ final class Replay implements Recovery.Receiver {
   public void restore(Record stored, long position) {
     boolean isState = position < 0;
     if (!isState && !decoder.hasKey(stored) && !hasStream(stored)) {
-      log.release(position); // its stream is deleted
+      release.accept(position); // its stream is deleted
     } else if (decode(stored, position, isState)) {
       applier.restore(stored, position);
     }
@@ -117,20 +118,20 @@ final class Replay implements Recovery.Receiver {
       usedKeys.add(chunk.key.id());
     }
     ChunkReader reader = files.reader(chunk, frames);
-    SealedChunk lent = indexes.lend(chunk);
-    boolean pagesOut = applier.pagesOut(lent);
+    SealedChunk handle = indexes.handle(chunk);
+    boolean pagesOut = applier.pagesOut(handle);
     boolean isWhole = chunk.live() == chunk.descriptor.count();
-    if (pagesOut && isWhole && restoreAtOnce(lent, reader.subjects())) {
+    if (pagesOut && isWhole && restoreAtOnce(handle, reader.subjects())) {
       return;
     }
     ChunkIndex index = reader.index(applier.keptHeaders());
     if (reader.isFooterDamaged()) {
       chunks.footerDamaged(chunk.file);
-    } else if (pagesOut && !isWhole && restoreAtOnce(lent, index.subjects(chunk::isLive))) {
+    } else if (pagesOut && !isWhole && restoreAtOnce(handle, index.subjects(chunk::isLive))) {
       return;
     }
     restoreEach(chunk, index);
-    applier.sealed(lent);
+    applier.sealed(handle);
   }
 
   /** Gives a chunk to its stream without a look at each message; false if that cannot be done. */
@@ -208,7 +209,7 @@ final class Replay implements Recovery.Receiver {
           stored.stream(),
           e.getMessage());
       if (isMessage) {
-        log.release(position);
+        release.accept(position);
       }
       lost();
       return false;

@@ -28,7 +28,7 @@ final class Shredding {
 
   private final KeyRing keys;
   private final Chunks chunks;
-  private final Housekeeping housekeeping;
+  private final BackgroundJobs jobs;
 
   // these wait for the next checkpoint
   private final List<Erasure> erasures = new ArrayList<>();
@@ -39,10 +39,10 @@ final class Shredding {
   private List<ChunkFile> dueFiles = List.of();
   private List<DataKey> dueKeys = List.of();
 
-  Shredding(KeyRing keys, Chunks chunks, Housekeeping housekeeping) {
+  Shredding(KeyRing keys, Chunks chunks, BackgroundJobs jobs) {
     this.keys = keys;
     this.chunks = chunks;
-    this.housekeeping = housekeeping;
+    this.jobs = jobs;
   }
 
   void erase(Erasure erasure) {
@@ -70,14 +70,14 @@ final class Shredding {
       return List.of();
     }
     return chunks.flagged().stream()
-        .filter(file -> file.erasing == Erasing.WIPE)
-        .filter(file -> !dueFiles.contains(file) && !housekeeping.isWiping(file))
+        .filter(file -> file.erasing() == Erasing.WIPE)
+        .filter(file -> !dueFiles.contains(file) && !jobs.isWiping(file))
         .toList();
   }
 
   /** Adds the erasures that are not done to a checkpoint. */
   void addTo(BatchGroup checkpoint) {
-    Set<Erasure> all = new LinkedHashSet<>(housekeeping.erasures());
+    Set<Erasure> all = new LinkedHashSet<>(jobs.erasures());
     all.addAll(erasures);
     all.forEach(erasure -> Checkpoint.add(checkpoint, erasure));
   }
@@ -101,10 +101,10 @@ final class Shredding {
   }
 
   /** Destroys what waited for the checkpoint that is on stable storage now. */
-  void forced() {
-    housekeeping.wipe(dueFiles);
+  void synced() {
+    jobs.wipe(dueFiles);
     dueFiles = List.of();
-    dueErasures.forEach(housekeeping::erase);
+    dueErasures.forEach(jobs::erase);
     dueErasures = List.of();
     keys.destroy(dueKeys);
     dueKeys = List.of();

@@ -171,8 +171,9 @@ public final class StoreRewrite {
       file.chunks.forEach(chunks::releaseAll);
       chunks.drop(file);
       for (NewFile written : sealing.written()) {
-        ChunkFile copy = chunks.addFile(written.number, written.size);
+        ChunkFile copy = chunks.beginMoveIn(written.number, written.size);
         written.chunks.forEach(each -> chunks.add(copy, each.offset, each.descriptor, each.weight));
+        chunks.endMove(copy);
       }
     }
   }
@@ -202,12 +203,12 @@ public final class StoreRewrite {
     List<Segment> kept = new ArrayList<>();
     for (Segment segment : segments.order()) {
       boolean isDamaged =
-          segment.isDamaged || new Scrub(segment).run(files, recovery.secret()).places() > 0;
+          segment.isDamaged() || new Scrub(segment).run(files, recovery.secret()).places() > 0;
       if (isDamaged) {
         LOG.warn(
             "The damaged segment {} is kept as it is in {}", segment, files.quarantine(segment));
       }
-      if (segment.isSettled) {
+      if (segment.isCheckpointed()) {
         (isAll || isDamaged ? copy(segment) : Optional.of(segment)).ifPresent(kept::add);
       }
     }
@@ -225,7 +226,7 @@ public final class StoreRewrite {
         new RecordScanner.Receiver() {
           @Override
           public void record(long offset, byte[] bytes, int at, int length) throws IOException {
-            if (RecordFormat.isMessage(bytes, at) && !segment.dead.contains(offset)) {
+            if (RecordFormat.isMessage(bytes, at) && !segment.dead().contains(offset)) {
               target.add(recoding.of(RecordFormat.read(bytes, at, length, record)));
             }
           }
@@ -235,9 +236,9 @@ public final class StoreRewrite {
             // the segment is in quarantine
           }
         };
-    Journal.Segment source = new Journal.Segment(segment.number, segment.size);
+    Journal.Segment source = new Journal.Segment(segment.number, segment.size());
     new RecordScanner(files.of(segment), source, 0, recovery.secret(), copier)
-        .run(0, segment.before, segment.last);
+        .run(0, segment.before, segment.last());
     return target.finish();
   }
 

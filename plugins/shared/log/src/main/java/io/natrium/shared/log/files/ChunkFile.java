@@ -1,21 +1,56 @@
 package io.natrium.shared.log.files;
 
 import io.natrium.shared.log.task.Backoff;
+import io.natrium.shared.log.task.Lifecycle;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
 
 /** A file with chunks of one large stream, or of many small ones. Owner: the log's thread. */
+@NullMarked
 public final class ChunkFile {
 
+  /** Where a file is between its sealing and its deletion. */
+  public enum State implements Lifecycle<State> {
+    /** It is on stable storage, and the positions of its messages are moving to it. */
+    MOVING_IN,
+    /** It only serves reads. */
+    SEALED,
+    /** A sealing copies and moves some of its messages. */
+    MOVING_OUT,
+    /** The last checkpoint does without it. It is deleted once that is durable. */
+    DROPPED,
+    DELETED;
+
+    @Override
+    public boolean canBecome(State next) {
+      return switch (this) {
+        case MOVING_IN, MOVING_OUT -> next == SEALED;
+        case SEALED -> next == MOVING_OUT || next == DROPPED;
+        case DROPPED -> next == DELETED;
+        case DELETED -> false;
+      };
+    }
+  }
+
   /** How far a file is on the way to being overwritten. The order is part of the file format. */
-  public enum Erasing {
+  public enum Erasing implements Lifecycle<Erasing> {
     NO,
 
     /** It has an erased message, so the others have to move. */
     REWRITE,
 
     /** They have moved. It is overwritten once a checkpoint says where they are. */
-    WIPE
+    WIPE;
+
+    @Override
+    public boolean canBecome(Erasing next) {
+      return switch (this) {
+        case NO -> next == REWRITE;
+        case REWRITE -> next == WIPE;
+        case WIPE -> next == NO;
+      };
+    }
   }
 
   public final int number;
@@ -27,7 +62,6 @@ public final class ChunkFile {
   public final Backoff backoff = new Backoff();
 
   public int liveChunks;
-  public Erasing erasing = Erasing.NO;
 
   /** Whether a live message is damaged. Only an erasure rewrites the file then. */
   public boolean isDamaged;
@@ -38,15 +72,38 @@ public final class ChunkFile {
   /** Whether it may hold copies of messages that have moved, which an erasure must reach. */
   boolean hasCopies;
 
-  /** Whether messages are moving into or out of it, so that it and its slots have to stay. */
-  public boolean isBusy;
+  private State state;
+  private Erasing erasing;
 
   /** Bytes that no live message needs, -1 if they have to be counted again. */
   private long garbage;
 
-  ChunkFile(int number, long size) {
+  ChunkFile(int number, long size, State state, Erasing erasing) {
     this.number = number;
     this.size = size;
+    this.state = state;
+    this.erasing = erasing;
+  }
+
+  void become(State next) {
+    if (next == State.DROPPED && liveChunks > 0) {
+      throw new IllegalStateException("The file " + this + " still has live messages");
+    }
+    state = state.to(next);
+  }
+
+  void become(Erasing next) {
+    assert state != State.DROPPED && state != State.DELETED : this + " is " + state;
+    erasing = erasing.to(next);
+  }
+
+  public Erasing erasing() {
+    return erasing;
+  }
+
+  /** Whether messages are moving into or out of it, so that it and its slots have to stay. */
+  public boolean isMoving() {
+    return state == State.MOVING_IN || state == State.MOVING_OUT;
   }
 
   /** Notes that a message was released; true if it is the first since {@link #garbage}. */

@@ -5,6 +5,7 @@ import io.natrium.shared.log.chunk.ChunkDescriptor;
 import io.natrium.shared.log.encryption.DataKey;
 import io.natrium.shared.log.encryption.KeyRing;
 import io.natrium.shared.log.files.ChunkFile.Erasing;
+import io.natrium.shared.log.files.ChunkFile.State;
 import io.natrium.shared.log.format.Position;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ public final class Chunks {
   /** Files that are being erased or have a damaged footer. */
   private final Set<ChunkFile> flagged = new LinkedHashSet<>();
 
-  private final Set<ChunkFile> busy = new LinkedHashSet<>();
+  private final Set<ChunkFile> moving = new LinkedHashSet<>();
 
   private boolean hasNewFiles;
   private long bytes;
@@ -78,10 +79,10 @@ public final class Chunks {
   public long deadBytes() {
     long droppable = deadBytes;
     for (ChunkFile file : flagged) {
-      droppable -= file.liveChunks == 0 && file.erasing != Erasing.NO ? file.size : 0;
+      droppable -= file.liveChunks == 0 && file.erasing() != Erasing.NO ? file.size : 0;
     }
-    for (ChunkFile file : busy) {
-      droppable -= file.liveChunks == 0 && file.erasing == Erasing.NO ? file.size : 0;
+    for (ChunkFile file : moving) {
+      droppable -= file.liveChunks == 0 && file.erasing() == Erasing.NO ? file.size : 0;
     }
     return droppable;
   }
@@ -91,17 +92,26 @@ public final class Chunks {
     return hasNewFiles;
   }
 
-  public void hasNewFiles(boolean any) {
-    hasNewFiles = any;
+  /** Notes that a checkpoint lists all files. */
+  public void checkpointed() {
+    hasNewFiles = false;
   }
 
   public Chunk at(long position) {
     return slots.get(Position.chunk(position));
   }
 
-  /** Adds a file without chunks. */
-  public ChunkFile addFile(int number, long size) {
-    ChunkFile file = new ChunkFile(number, size);
+  /** Adds a file that a sealing has written, as yet without chunks. */
+  public ChunkFile beginMoveIn(int number, long size) {
+    ChunkFile file = addFile(number, size, State.MOVING_IN, Erasing.NO);
+    moving.add(file);
+    hasNewFiles = true;
+    return file;
+  }
+
+  private ChunkFile addFile(int number, long size, State state, Erasing erasing) {
+    assert !files.containsKey(number) : "two chunk files have the number " + number;
+    ChunkFile file = new ChunkFile(number, size, state, erasing);
     files.put(number, file);
     bytes += size;
     deadBytes += size;
@@ -167,8 +177,8 @@ public final class Chunks {
   }
 
   public void erase(ChunkFile file) {
-    if (file.erasing == Erasing.NO) {
-      file.erasing = Erasing.REWRITE;
+    if (file.erasing() == Erasing.NO) {
+      file.become(Erasing.REWRITE);
       flagged.add(file);
     }
   }
@@ -178,18 +188,20 @@ public final class Chunks {
     flagged.add(file);
   }
 
-  /** Says whether messages are moving into or out of a file. */
-  public void busy(ChunkFile file, boolean isBusy) {
-    file.isBusy = isBusy;
-    if (isBusy) {
-      busy.add(file);
-    } else {
-      busy.remove(file);
-    }
+  /** Notes that a sealing begins to copy messages of a file. */
+  public void beginMoveOut(ChunkFile file) {
+    file.become(State.MOVING_OUT);
+    moving.add(file);
+    markCopies(file);
   }
 
-  /** Notes that messages of a file are about to be copied. */
-  public void copying(ChunkFile file) {
+  /** Notes that the sealing has ended which has read or written a file. */
+  public void endMove(ChunkFile file) {
+    file.become(State.SEALED);
+    moving.remove(file);
+  }
+
+  private void markCopies(ChunkFile file) {
     file.hasCopies = true;
     withCopies.add(file);
   }
@@ -197,15 +209,15 @@ public final class Chunks {
   /** Notes that every message of a file that can be read has moved. */
   public void rewritten(ChunkFile file) {
     file.hasDamagedFooter = false;
-    if (file.erasing == Erasing.NO) {
+    if (file.erasing() == Erasing.NO) {
       flagged.remove(file);
     } else {
-      file.erasing = Erasing.WIPE;
+      file.become(Erasing.WIPE);
     }
   }
 
   public void wiped(ChunkFile file) {
-    file.erasing = Erasing.NO;
+    file.become(Erasing.NO);
     file.hasCopies = false;
     withCopies.remove(file);
     flagged.remove(file);
@@ -216,10 +228,10 @@ public final class Chunks {
     List<ChunkFile> unused = new ArrayList<>();
     Bytes state = new Bytes();
     for (ChunkFile file : files.values()) {
-      if (!file.isBusy && file.liveChunks < file.chunks.size()) {
+      if (!file.isMoving() && file.liveChunks < file.chunks.size()) {
         freeDeadChunks(file);
       }
-      if (file.liveChunks == 0 && !file.isBusy && file.erasing == Erasing.NO) {
+      if (file.liveChunks == 0 && !file.isMoving() && file.erasing() == Erasing.NO) {
         unused.add(file);
       } else {
         write(file, state.position(0));
@@ -242,7 +254,7 @@ public final class Chunks {
   private static void write(ChunkFile file, Bytes to) {
     int damage = (file.isDamaged ? DAMAGED : 0) | (file.hasDamagedFooter ? DAMAGED_FOOTER : 0);
     to.put(damage | (file.hasCopies ? HAS_COPIES : 0));
-    to.put(file.erasing.ordinal()).put(file.liveChunks);
+    to.put(file.erasing().ordinal()).put(file.liveChunks);
     for (Chunk chunk : file.chunks) {
       if (chunk.live() > 0) {
         chunk.write(to);
@@ -252,17 +264,17 @@ public final class Chunks {
 
   /** Adds a file as a checkpoint describes it. */
   public void restore(int number, long size, Bytes from) {
-    ChunkFile file = addFile(number, size);
     int flags = from.getInt();
+    ChunkFile file = addFile(number, size, State.SEALED, Erasing.values()[from.getInt()]);
     file.isDamaged = (flags & DAMAGED) != 0;
     if ((flags & HAS_COPIES) != 0) {
-      copying(file);
+      markCopies(file);
     }
     if ((flags & DAMAGED_FOOTER) != 0) {
       footerDamaged(file);
     }
-    file.erasing = Erasing.values()[from.getInt()];
-    if (file.erasing != Erasing.NO) {
+
+    if (file.erasing() != Erasing.NO) {
       flagged.add(file);
     }
     for (int left = from.getInt(); left > 0; left--) {
@@ -277,6 +289,7 @@ public final class Chunks {
 
   /** Forgets a file without live messages. It takes its space until it is {@link #deleted}. */
   public void drop(ChunkFile file) {
+    file.become(State.DROPPED);
     freeDeadChunks(file);
     files.remove(file.number);
     withGarbage.remove(file);
@@ -286,6 +299,8 @@ public final class Chunks {
   }
 
   public void deleted(ChunkFile file) {
+    file.become(State.DELETED);
     bytes -= file.size;
+    assert 0 <= deadBytes && deadBytes <= bytes : deadBytes + " of " + bytes + " bytes are dead";
   }
 }

@@ -19,8 +19,8 @@ public record Erasure(Segment segment, long offset) {
     Journal journal = files.of(segment);
     long position = Journal.position(segment.number, offset);
     int key = RecordFormat.key(secret);
-    SegmentInput input = new SegmentInput(journal, segment.number, segment.size);
-    int length = input.recordLength(offset, segment.size, key);
+    SegmentInput input = new SegmentInput(journal, segment.number, segment.size());
+    int length = input.recordLength(offset, segment.size(), key);
     if (length < 0) {
       return; // damaged: its length may reach into other records
     }

@@ -1,13 +1,39 @@
 package io.natrium.shared.log.files;
 
 import io.natrium.shared.log.format.OffsetSet;
+import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.task.Backoff;
+import io.natrium.shared.log.task.Lifecycle;
+import org.jspecify.annotations.NullMarked;
 
-/**
- * A segment of a log: how much of it is still of use. Owner: the thread of the log, if nothing else
- * is said.
- */
+/** A segment of the write-ahead log, and how much of it is live. Owner: the log's thread. */
+@NullMarked
 public final class Segment {
+
+  /** What a recovery needs of a segment. */
+  public enum State implements Lifecycle<State> {
+    /** No durable checkpoint follows it, so a recovery replays its records. */
+    RECENT,
+    /** A durable checkpoint follows it, so only its live messages count. */
+    CHECKPOINTED,
+    /** Its messages are being copied and moved, so it stays even if all are released. */
+    SEALING,
+    /** The durable checkpoint does without it. Its file waits for deletion. */
+    DROPPED,
+    /** Its file is gone, and its slot is free. */
+    DELETED;
+
+    @Override
+    public boolean canBecome(State next) {
+      return switch (this) {
+        case RECENT -> next == CHECKPOINTED || next == DROPPED;
+        case CHECKPOINTED -> next == SEALING || next == DROPPED;
+        case SEALING -> next == CHECKPOINTED;
+        case DROPPED -> next == DELETED;
+        case DELETED -> false;
+      };
+    }
+  }
 
   /** Its place in the table, which positions name. */
   public final int slot;
@@ -21,37 +47,97 @@ public final class Segment {
   /** Number of the batch before its first one. */
   public final long before;
 
-  /** Number of its last batch. */
-  public long last;
-
-  /** Where its last byte ends. */
-  public long size;
-
-  /** Bytes of messages that are not released. */
-  public long live;
-
-  /** Messages that are released. */
-  public OffsetSet dead = new OffsetSet();
-
-  /** Whether a checkpoint after it is on stable storage: only its messages are of use then. */
-  public boolean isSettled;
-
-  /** Whether it is being sealed, so that it has to stay. */
-  public boolean isBusy;
-
   public final Backoff backoff = new Backoff();
 
   /** What the cache has of it. */
   public BlockCache.Entry[] pages = {};
 
-  /** Whether it is as it was promised; if not, it is left alone. */
-  public boolean isDamaged;
+  private State state = State.RECENT;
+  private long last;
+  private long size;
+  private long live;
+  private OffsetSet dead = new OffsetSet();
+  private boolean isDamaged;
 
   public Segment(int slot, boolean isCompacted, int number, long before) {
     this.slot = slot;
     this.isCompacted = isCompacted;
     this.number = number;
     this.before = before;
+  }
+
+  public State state() {
+    return state;
+  }
+
+  public void become(State next) {
+    if (next == State.DROPPED && live > 0) {
+      throw new IllegalStateException("Segment " + this + " still has live messages");
+    }
+    state = state.to(next);
+  }
+
+  public boolean isCheckpointed() {
+    return state == State.CHECKPOINTED || state == State.SEALING;
+  }
+
+  /** Whether a checkpoint can do without it. */
+  public boolean isGarbage() {
+    return live == 0 && state != State.SEALING;
+  }
+
+  /** Number of its last batch. */
+  public long last() {
+    return last;
+  }
+
+  /** Where its last byte ends. */
+  public long size() {
+    return size;
+  }
+
+  /** Sets where it ends, and with which batch. */
+  public void endAt(long newSize, long lastBatch) {
+    assert state == State.RECENT || newSize <= size : this + " grows behind a checkpoint";
+    size = newSize;
+    last = lastBatch;
+  }
+
+  /** Bytes of the messages that are not released. */
+  public long live() {
+    return live;
+  }
+
+  /** Counts a message that is applied or restored. */
+  public void addMessage(long position) {
+    assert state == State.RECENT || state == State.CHECKPOINTED : this + " is " + state;
+    live += Position.size(position);
+  }
+
+  void release(long position) {
+    if (dead.add(Position.offset(position))) {
+      live -= Position.size(position);
+    }
+    assert live >= 0 : this + " has released more than it had";
+  }
+
+  /** The offsets of the released messages. */
+  public OffsetSet dead() {
+    return dead;
+  }
+
+  /** Takes the released messages from a checkpoint. */
+  public void restoreDead(OffsetSet offsets) {
+    dead = offsets;
+  }
+
+  /** Whether it has lost records. It is not sealed then. */
+  public boolean isDamaged() {
+    return isDamaged;
+  }
+
+  public void markDamaged() {
+    isDamaged = true;
   }
 
   /** Its journal and number, for people. */

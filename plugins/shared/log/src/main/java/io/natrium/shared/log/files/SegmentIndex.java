@@ -38,9 +38,9 @@ public final class SegmentIndex {
     byte[] head = new byte[HEAD];
     RecordFormat.putInt(head, 0, MAGIC);
     RecordFormat.putInt(head, 4, segment.number);
-    RecordFormat.putLong(head, 8, segment.size);
+    RecordFormat.putLong(head, 8, segment.size());
     RecordFormat.putLong(head, 16, secret);
-    RecordFormat.putLong(head, 24, segment.last);
+    RecordFormat.putLong(head, 24, segment.last());
     return head;
   }
 
@@ -78,7 +78,7 @@ public final class SegmentIndex {
           return reached;
         }
         if (length == 0) {
-          return segment.size;
+          return segment.size();
         }
         for (int at = 0; at < length; ) {
           long offset = (RecordFormat.getInt(block, at + 4) & 0xffffffffL) << 2;

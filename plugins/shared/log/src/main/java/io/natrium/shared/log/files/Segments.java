@@ -34,8 +34,15 @@ public final class Segments {
     return order;
   }
 
-  /** Frees the slot of a segment of which no position is in use any more. */
-  public void forget(Segment segment) {
+  /** Takes a segment without live messages out of the order. */
+  public void drop(Segment segment) {
+    segment.become(Segment.State.DROPPED);
+    order.remove(segment);
+  }
+
+  /** Frees the slot of a dropped segment. */
+  public void deleted(Segment segment) {
+    segment.become(Segment.State.DELETED);
     slots[segment.slot] = null;
     unused.add(segment.slot);
   }
@@ -43,9 +50,7 @@ public final class Segments {
   /** Releases a message; returns whether it was the last one of its segment. */
   public boolean release(long position) {
     Segment segment = at(Position.slot(position));
-    if (segment.dead.add(Position.offset(position))) {
-      segment.live -= Position.size(position);
-    }
-    return segment.live == 0;
+    segment.release(position);
+    return segment.live() == 0;
   }
 }

@@ -147,7 +147,7 @@ public final class StoreDirectory implements AutoCloseable {
     return open(Arrays.copyOf(note.array(), note.position()), NOTE_MAGIC);
   }
 
-  /** Notes the last batch on stable storage. The note itself is not forced. */
+  /** Notes the last batch on stable storage. The note itself is not fsynced. */
   public void note(long durable) throws IOException {
     lockFile.write(ByteBuffer.wrap(sealed(NOTE_MAGIC, 0, durable)), 0);
   }

@@ -85,7 +85,7 @@ public final class StoreFiles implements AutoCloseable {
   }
 
   /**
-   * Goes on with another kind of journal, which reads what there is. Everything is forced, and
+   * Goes on with another kind of journal, which reads what there is. Everything is fsynced, and
    * nobody else writes the files.
    */
   public void use(JournalProvider other) throws IOException {
@@ -204,7 +204,7 @@ public final class StoreFiles implements AutoCloseable {
 
   /** Keeps the file of a segment in a folder that no server touches, and returns that folder. */
   public Path quarantine(Segment segment) throws IOException {
-    return quarantine(folder(segment.isCompacted), segment.number, segment.size);
+    return quarantine(folder(segment.isCompacted), segment.number, segment.size());
   }
 
   /** Keeps a chunk file likewise. */

@@ -47,7 +47,7 @@ public final class BatchReader {
         secret = header.secret;
         offset = at;
         end = at + BatchHeader.LENGTH + header.length;
-        input.onSound();
+        input.onIntact();
         return true;
       }
       at += 4;

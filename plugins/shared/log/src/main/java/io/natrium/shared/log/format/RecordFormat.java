@@ -137,7 +137,7 @@ public final class RecordFormat {
   }
 
   /** True if the checksum of a record is right. The length has been checked. */
-  public static boolean isSound(byte[] bytes, int at, int length, int key, CRC32C crc) {
+  public static boolean isIntact(byte[] bytes, int at, int length, int key, CRC32C crc) {
     return getInt(bytes, at + 4) == checksum(bytes, at, length, key, crc);
   }
 
@@ -147,7 +147,7 @@ public final class RecordFormat {
     return (int) crc.getValue() ^ key;
   }
 
-  /** What the checksums of a store are mixed with: a payload cannot contain a sound record. */
+  /** What the checksums of a store are mixed with: a payload cannot contain an intact record. */
   public static int key(long secret) {
     return (int) (secret ^ secret >>> 32);
   }
@@ -193,7 +193,7 @@ public final class RecordFormat {
     return HEADER + subject + ((bytes[at + 9] & HAS_HEADERS) == 0 ? 0 : 4 + getInt(bytes, at + 32));
   }
 
-  /** Points a flyweight at a sound record. */
+  /** Points a flyweight at an intact record. */
   public static Record read(byte[] bytes, int at, int length, Record into) {
     int subject = (short) SHORT.get(bytes, at + 10) & 0xffff;
     int from = at + HEADER;

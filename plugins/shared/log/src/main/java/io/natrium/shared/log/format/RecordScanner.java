@@ -4,7 +4,7 @@ import io.natrium.spi.store.Journal;
 import java.io.IOException;
 
 /**
- * Gives away the records of a segment. Where a record is damaged it goes on with the next sound
+ * Gives away the records of a segment. Where a record is damaged it goes on with the next intact
  * one, also where the header of a batch is lost. Belongs to one thread.
  */
 public final class RecordScanner {
@@ -74,7 +74,7 @@ public final class RecordScanner {
   private void batch(long from, long end) throws IOException {
     long offset = from;
     while (offset < end) {
-      int length = soundLength(offset, end);
+      int length = intactLength(offset, end);
       if (length < 0) {
         receiver.lost();
         offset = afterDamage(offset, end);
@@ -96,7 +96,7 @@ public final class RecordScanner {
       receiver.lost();
     }
     while (offset < to) {
-      long next = nextSound(offset, to);
+      long next = nextIntact(offset, to);
       if (next - offset >= RecordFormat.HEADER && ++gaps > missingBatches
           || next - offset > MOST_BETWEEN) {
         receiver.lost();
@@ -114,23 +114,23 @@ public final class RecordScanner {
     int length = RecordFormat.getInt(input.bytes(), input.at(offset, 4));
     long next = offset + RecordFormat.padded(length);
     if (RecordFormat.isLength(length)
-        && (next == end || next < end && soundLength(next, end) >= 0)) {
+        && (next == end || next < end && intactLength(next, end) >= 0)) {
       return next;
     }
-    return nextSound(offset + 4, end);
+    return nextIntact(offset + 4, end);
   }
 
-  /** The next offset with a sound record; the end if there is none. */
-  private long nextSound(long from, long end) throws IOException {
+  /** The next offset with an intact record; the end if there is none. */
+  private long nextIntact(long from, long end) throws IOException {
     for (long offset = from; offset + RecordFormat.HEADER <= end && patience > 0; offset += 4) {
-      if (soundLength(offset, end) >= 0) {
+      if (intactLength(offset, end) >= 0) {
         return offset;
       }
     }
     return end;
   }
 
-  private int soundLength(long offset, long end) throws IOException {
+  private int intactLength(long offset, long end) throws IOException {
     int length = input.recordLength(offset, end, key);
     patience += Math.min(length, 0);
     return length;

@@ -25,7 +25,7 @@ public final class SegmentInput {
   private long from;
   private int filled;
 
-  /** Whether the window was read twice, and no sound record has been found since. */
+  /** Whether the window was read twice, and no intact record has been found since. */
   private boolean isReread;
 
   public SegmentInput(Journal journal, int segment, long size) {
@@ -108,8 +108,8 @@ public final class SegmentInput {
     return true;
   }
 
-  /** Says that sound data was found, so that the next damage is read twice again. */
-  void onSound() {
+  /** Says that intact data was found, so that the next damage is read twice again. */
+  void onIntact() {
     isReread = false;
   }
 
@@ -142,7 +142,7 @@ public final class SegmentInput {
     if (at < 0) {
       return -1;
     }
-    return RecordFormat.isSound(bytes, at, length, key, crc) ? length : -length;
+    return RecordFormat.isIntact(bytes, at, length, key, crc) ? length : -length;
   }
 
   private void fill(int until) throws IOException {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lends chunks to their streams, and reads their indexes back. Owner: the log's thread. */
+/** Gives streams handles of their chunks, and reads their indexes back. Owner: the log's thread. */
 public final class ChunkIndexes {
 
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
@@ -49,16 +49,16 @@ public final class ChunkIndexes {
     this.keptHeaders = keptHeaders;
   }
 
-  public SealedChunk lend(Chunk chunk) {
-    return new Lent(chunk);
+  public SealedChunk handle(Chunk chunk) {
+    return new Handle(chunk);
   }
 
   /** In the cache while its index is loaded and not taken yet. */
-  private final class Lent extends BlockCache.Entry implements SealedChunk {
+  private final class Handle extends BlockCache.Entry implements SealedChunk {
     private final Chunk chunk;
     private @Nullable ChunkIndex loaded;
 
-    Lent(Chunk chunk) {
+    Handle(Chunk chunk) {
       this.chunk = chunk;
     }
 
@@ -100,7 +100,7 @@ public final class ChunkIndexes {
     @Override
     public boolean pageOut() {
       ChunkFile file = chunk.file;
-      chunk.isPagedOut = !file.isBusy && !file.isDamaged && !file.hasDamagedFooter;
+      chunk.isPagedOut = !file.isMoving() && !file.isDamaged && !file.hasDamagedFooter;
       return chunk.isPagedOut;
     }
 

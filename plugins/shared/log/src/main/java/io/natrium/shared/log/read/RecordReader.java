@@ -54,16 +54,16 @@ public final class RecordReader {
     int size = Position.size(position);
     boolean isThere = has(wanted, offset, RecordFormat.HEADER);
     int at = isThere ? (int) (offset - from) : -1;
-    if (!isThere || !isSound(at)) {
+    if (!isThere || !isIntact(at)) {
       at = 0;
-      loadSound(wanted, offset, size);
+      loadIntact(wanted, offset, size);
     }
     int length = RecordFormat.getInt(bytes, at);
     RecordFormat.read(bytes, at, length, into);
   }
 
   /** A wrong checksum may come from the way and not from the disk, so it has to come twice. */
-  private void loadSound(Segment wanted, long offset, int size) throws IOException {
+  private void loadIntact(Segment wanted, long offset, int size) throws IOException {
     for (int read = 0; read < 2; read++) {
       if (load(wanted, offset, size)) {
         return;
@@ -73,14 +73,14 @@ public final class RecordReader {
         "The record at " + offset + " of segment " + wanted + " is damaged");
   }
 
-  private boolean isSound(int at) {
+  private boolean isIntact(int at) {
     int length = RecordFormat.getInt(bytes, at);
     return RecordFormat.isLength(length)
         && at + length <= filled
-        && RecordFormat.isSound(bytes, at, length, key, crc);
+        && RecordFormat.isIntact(bytes, at, length, key, crc);
   }
 
-  /** Fills the window from a record on; returns whether the record is sound. */
+  /** Fills the window from a record on; returns whether the record is intact. */
   private boolean load(Segment wanted, long offset, int size) throws IOException {
     boolean isNext = wanted == segment && offset >= from && offset <= from + filled + ahead;
     ahead = isNext ? Math.min(ahead * 2, MOST) : LEAST;
@@ -102,6 +102,6 @@ public final class RecordReader {
     filled = into.position();
     segment = wanted;
     from = offset;
-    return filled >= RecordFormat.HEADER && isSound(0);
+    return filled >= RecordFormat.HEADER && isIntact(0);
   }
 }

@@ -58,7 +58,7 @@ public final class RecordReads {
   }
 
   public byte[] copyPayload(long position) throws IOException {
-    byte[] lent = cache.exchangeCopy(new byte[0]);
+    byte[] inUse = cache.exchangeCopy(new byte[0]);
     try {
       Record record = new Record();
       if (Position.isInChunk(position)) {
@@ -69,7 +69,7 @@ public final class RecordReads {
       }
       return record.message().payload();
     } finally {
-      cache.exchangeCopy(lent);
+      cache.exchangeCopy(inUse);
     }
   }
 

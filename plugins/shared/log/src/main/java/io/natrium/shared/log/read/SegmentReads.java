@@ -55,7 +55,7 @@ public final class SegmentReads {
     private boolean has(long offset, int maxLength) {
       return offset >= begin
           && (offset + maxLength <= end
-              || end == segment.size
+              || end == segment.size()
               || offset + RecordFormat.HEADER <= end
                   && offset + RecordFormat.getInt(bytes, indexOf(offset)) <= end);
     }
@@ -130,7 +130,7 @@ public final class SegmentReads {
     if (former == null || !former.wasRead || recordSize > PAGE) {
       return;
     }
-    long size = segment.size;
+    long size = segment.size();
     int pages = (int) (size / PAGE); // the last one still grows
     int from = page.number + 1;
     while (page(segment, from) != null || loads.isLoading(segment, from)) {
@@ -161,8 +161,8 @@ public final class SegmentReads {
     int number = pageNumber(position);
     long begin = (long) number * PAGE;
     long offset = Position.offset(position);
-    long recordEnd = Math.min(segment.size, offset + Position.size(position));
-    long pageEnd = Math.max(recordEnd, Math.min(segment.size, begin + PAGE + OVERLAP));
+    long recordEnd = Math.min(segment.size(), offset + Position.size(position));
+    long pageEnd = Math.max(recordEnd, Math.min(segment.size(), begin + PAGE + OVERLAP));
     return () -> {
       Page page;
       try {
@@ -211,7 +211,7 @@ public final class SegmentReads {
     if (page == null) {
       loads.throwIfFailed(segment(position), pageNumber(position));
     }
-    for (int reads = 0; page == null || !isSound(page, position); reads++) {
+    for (int reads = 0; page == null || !isIntact(page, position); reads++) {
       if (reads == 2) {
         throw new CorruptRecordException(
             "The record at %d of segment %s is damaged"
@@ -226,7 +226,7 @@ public final class SegmentReads {
     cache.copyOut(into.message());
   }
 
-  private boolean isSound(Page page, long position) {
+  private boolean isIntact(Page page, long position) {
     long offset = Position.offset(position);
     if (offset + RecordFormat.HEADER > page.end) {
       return false;
@@ -235,7 +235,7 @@ public final class SegmentReads {
     int length = RecordFormat.getInt(page.bytes, at);
     return RecordFormat.isLength(length)
         && offset + length <= page.end
-        && RecordFormat.isSound(page.bytes, at, length, key, crc);
+        && RecordFormat.isIntact(page.bytes, at, length, key, crc);
   }
 
   /** Copies a batch that was written into the cache, for consumers that keep up. */

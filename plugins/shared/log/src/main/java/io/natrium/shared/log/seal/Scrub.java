@@ -20,7 +20,7 @@ public final class Scrub implements RecordScanner.Receiver {
   private final long size;
   private final long last;
 
-  /** Ranges of offsets without a sound record, from the first byte to behind the last. */
+  /** Ranges of offsets without an intact record, from the first byte to behind the last. */
   private final NavigableMap<Long, Long> damaged = new TreeMap<>();
 
   private long reached;
@@ -29,8 +29,8 @@ public final class Scrub implements RecordScanner.Receiver {
   /** Prepares to read what a segment holds now. */
   public Scrub(Segment segment) {
     this.segment = segment;
-    size = segment.size;
-    last = segment.last;
+    size = segment.size();
+    last = segment.last();
   }
 
   public Scrub run(StoreFiles files, long secret) throws IOException {

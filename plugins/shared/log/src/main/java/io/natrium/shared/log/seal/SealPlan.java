@@ -39,7 +39,7 @@ public record SealPlan(List<Segment> segments, List<List<Chunk>> runs, List<Chun
 
   /** The files that are read. */
   Stream<ChunkFile> sourceFiles() {
-    return Stream.concat(
-        files.stream(), runs.stream().flatMap(List::stream).map(each -> each.file));
+    return Stream.concat(files.stream(), runs.stream().flatMap(List::stream).map(each -> each.file))
+        .distinct();
   }
 }

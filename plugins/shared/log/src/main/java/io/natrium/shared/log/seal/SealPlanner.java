@@ -73,7 +73,7 @@ public final class SealPlanner {
   public boolean isWorthEmptying() {
     long live = 0;
     for (Segment segment : segments.order()) {
-      live += segment.isDamaged ? 0 : segment.live;
+      live += segment.isDamaged() ? 0 : segment.live();
     }
     return live >= keptSegments * segmentSize / 8;
   }
@@ -97,12 +97,12 @@ public final class SealPlanner {
     // An erased file takes its space twice until a checkpoint has let it be wiped and deleted.
     if (level != Level.ROOMY
         && (chunks.deadBytes() >= segmentSize
-            || chunks.flagged().stream().anyMatch(file -> file.erasing == Erasing.WIPE))) {
+            || chunks.flagged().stream().anyMatch(file -> file.erasing() == Erasing.WIPE))) {
       return null;
     }
     for (ChunkFile file : chunks.flagged()) {
       boolean isWanted =
-          file.erasing == Erasing.REWRITE || file.erasing == Erasing.NO && !file.isDamaged;
+          file.erasing() == Erasing.REWRITE || file.erasing() == Erasing.NO && !file.isDamaged;
       if (isWanted
           && file.backoff.isDue(clock.getAsLong())
           && isAffordable(file.size - file.garbage(), file.size)) {
@@ -115,7 +115,7 @@ public final class SealPlanner {
   /** Messages stay in the log for a while, because those of a work queue are gone by then. */
   private @Nullable SealPlan oldSegments() {
     List<Segment> order = segments.order();
-    long newer = order.stream().mapToLong(segment -> segment.size).sum();
+    long newer = order.stream().mapToLong(segment -> segment.size()).sum();
     boolean isAllDue =
         isLogFull
             || level != Level.ROOMY
@@ -125,7 +125,7 @@ public final class SealPlanner {
     List<Segment> chosen = new ArrayList<>();
     long live = 0;
     for (Segment segment : order) {
-      newer -= segment.size;
+      newer -= segment.size();
       if (!isSealable(segment)
           || segment.backoff.isLasting() && !segment.backoff.isDue(clock.getAsLong())) {
         continue;
@@ -134,19 +134,19 @@ public final class SealPlanner {
       boolean isAlone = segment.backoff.hasFailed();
       if (!isDue
           || !segment.backoff.isDue(clock.getAsLong())
-          || live > 0 && (isAlone || live + segment.live > segmentSize)) {
+          || live > 0 && (isAlone || live + segment.live() > segmentSize)) {
         break;
       }
-      if (isAffordable(segment.live, segment.size)) {
+      if (isAffordable(segment.live(), segment.size())) {
         chosen.add(segment);
-        live += isAlone ? segmentSize : segment.live;
+        live += isAlone ? segmentSize : segment.live();
       }
     }
     return chosen.isEmpty() ? null : new SealPlan(chosen, List.of(), List.of());
   }
 
   private static boolean isSealable(Segment segment) {
-    return segment.isSettled && segment.live > 0 && !segment.isDamaged;
+    return segment.isCheckpointed() && segment.live() > 0 && !segment.isDamaged();
   }
 
   private @Nullable SealPlan sparseFiles() {
@@ -172,7 +172,7 @@ public final class SealPlanner {
 
   private boolean isSparse(ChunkFile file) {
     long garbage = file.garbage();
-    if (file.liveChunks == 0 || file.isDamaged || file.erasing != Erasing.NO || garbage == 0) {
+    if (file.liveChunks == 0 || file.isDamaged || file.erasing() != Erasing.NO || garbage == 0) {
       return false;
     }
     return switch (level) {

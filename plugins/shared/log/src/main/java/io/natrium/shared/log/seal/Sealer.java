@@ -14,14 +14,17 @@ import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.seal.ChunkFileWriter.Encoding;
 import io.natrium.shared.log.seal.ChunkFileWriter.NewChunk;
 import io.natrium.shared.log.seal.ChunkFileWriter.NewFile;
+import io.natrium.shared.log.task.Lifecycle;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,12 +34,30 @@ import org.slf4j.LoggerFactory;
  * files count from the next checkpoint on; until then a recovery deletes them. Owner: the log's
  * thread.
  */
+@NullMarked
 public final class Sealer {
 
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
 
   /** Messages that move in one round of the owner: a few milliseconds. */
   private static final int MOVES_PER_ROUND = 16_384;
+
+  private enum State implements Lifecycle<State> {
+    IDLE,
+    /** A worker writes the new files. */
+    COPYING,
+    /** The owner tells the streams the new positions, some in each round. */
+    MOVING;
+
+    @Override
+    public boolean canBecome(State next) {
+      return switch (this) {
+        case IDLE -> next == COPYING;
+        case COPYING -> next == MOVING || next == IDLE;
+        case MOVING -> next == IDLE;
+      };
+    }
+  }
 
   private record Target(Chunk chunk, Bytes moves) {}
 
@@ -46,6 +67,10 @@ public final class Sealer {
   private final SealPlanner planner;
   private final RecordLog.Applier applier;
   private final ChunkFileWriter output;
+
+  /** Is told of a new chunk, once its messages have moved. */
+  private final Consumer<Chunk> onSealed;
+
   private final ArrayDeque<Target> targets = new ArrayDeque<>();
   private final List<ChunkFile> newFiles = new ArrayList<>();
 
@@ -53,8 +78,7 @@ public final class Sealer {
   private final Set<Long> erased = new HashSet<>();
 
   private @Nullable Sealing sealing;
-  private Consumer<Chunk> onSealed = chunk -> {};
-  private boolean isMoving;
+  private State state = State.IDLE;
 
   // the next message of the first target, and the sequence and position of the one before it
   private int ordinal;
@@ -67,8 +91,10 @@ public final class Sealer {
       Chunks chunks,
       SealPlanner planner,
       RecordLog.Applier applier,
+      Consumer<Chunk> onSealed,
       long segmentSize,
       long heap) {
+    this.onSealed = onSealed;
     this.files = files;
     this.segments = segments;
     this.chunks = chunks;
@@ -77,17 +103,17 @@ public final class Sealer {
     output = new ChunkFileWriter(files, segmentSize, heap, applier.keptHeaders());
   }
 
-  /** Sets who is told of a new chunk, once its messages have moved. */
-  public void onSealed(Consumer<Chunk> listener) {
-    onSealed = listener;
-  }
-
   public boolean isBusy() {
-    return sealing != null;
+    return state != State.IDLE;
   }
 
   public boolean hasWork() {
     return isBusy() || planner.next() != null;
+  }
+
+  /** See {@link SealPlanner#isWorthEmptying}. */
+  public boolean isWorthEmptying() {
+    return planner.isWorthEmptying();
   }
 
   /** Makes the next sealing for the caller to run; null if there is nothing to do. */
@@ -96,8 +122,9 @@ public final class Sealer {
     if (plan == null) {
       return null;
     }
-    markSources(plan, true);
-    plan.sourceFiles().forEach(chunks::copying);
+    state = state.to(State.COPYING);
+    plan.segments().forEach(segment -> segment.become(Segment.State.SEALING));
+    plan.sourceFiles().forEach(chunks::beginMoveOut);
     Map<Long, Codec> codecs = applier.codecs();
     Sealing.Encodings encodings =
         (stream, former) -> {
@@ -108,24 +135,24 @@ public final class Sealer {
     return sealing;
   }
 
-  private void markSources(SealPlan plan, boolean isBusy) {
-    plan.segments().forEach(segment -> segment.isBusy = isBusy);
-    plan.sourceFiles().forEach(file -> chunks.busy(file, isBusy));
+  private Sealing current() {
+    return Objects.requireNonNull(sealing);
   }
 
   public void erased(long position) {
-    if (sealing != null) {
+    if (isBusy()) {
       erased.add(position);
     }
   }
 
   /** Takes the result of the sealing. Its messages {@link #move} next. */
   public void sealed() {
-    for (NewFile written : sealing.written()) {
-      ChunkFile file = chunks.addFile(written.number, written.size);
-      chunks.busy(file, true);
+    state = state.to(State.MOVING);
+    for (NewFile written : current().written()) {
+      ChunkFile file = chunks.beginMoveIn(written.number, written.size);
+
       newFiles.add(file);
-      chunks.hasNewFiles(true);
+
       for (NewChunk each : written.chunks) {
         Chunk chunk = chunks.add(file, each.offset, each.descriptor, each.weight);
         targets.add(new Target(chunk, each.moves.position(0)));
@@ -133,8 +160,7 @@ public final class Sealer {
         planner.grown(chunk.stream());
       }
     }
-    sealing.indexes().forEach((chunk, index) -> chunk.movingIndex = index);
-    isMoving = true;
+    current().indexes().forEach((chunk, index) -> chunk.movingIndex = index);
   }
 
   /** Moves some messages; returns whether more are left. */
@@ -146,14 +172,21 @@ public final class Sealer {
     } catch (RuntimeException e) {
       throw new ApplyError("the move of message " + sequence, e);
     }
-    if (isMoving && targets.isEmpty()) {
-      sealing.plan().files().forEach(chunks::rewritten);
-      reportDamage(sealing);
+    if (state == State.MOVING && targets.isEmpty()) {
+      current().plan().files().forEach(chunks::rewritten);
+      reportDamage(current());
       List<Chunk> sealed = newFiles.stream().flatMap(file -> file.chunks.stream()).toList();
       end();
       sealed.forEach(onSealed);
     }
-    return isMoving;
+    return state == State.MOVING;
+  }
+
+  /** Moves the rest at once, since a checkpoint must not have a message in two places. */
+  public void finishMoves() {
+    while (state == State.MOVING) {
+      move();
+    }
   }
 
   private void moveNext(Target target) {
@@ -185,13 +218,13 @@ public final class Sealer {
   private boolean isLive(long position) {
     return Position.isInChunk(position)
         ? chunks.at(position).isLive(Position.ordinal(position))
-        : !segments.at(Position.slot(position)).dead.contains(Position.offset(position));
+        : !segments.at(Position.slot(position)).dead().contains(Position.offset(position));
   }
 
   private void reportDamage(Sealing ended) {
     Segment segment = ended.damagedSegment();
     if (segment != null) {
-      segment.isDamaged = true;
+      segment.markDamaged();
       LOG.error(
           "Segment {} of the store {} is damaged and stays in the log; see natrium store repair",
           segment,
@@ -204,29 +237,32 @@ public final class Sealer {
    * Ends a sealing that has failed, and returns the ns after which its sources may be tried again.
    */
   public long[] failed(long now) {
-    SealPlan plan = sealing.plan();
+    SealPlan plan = current().plan();
     end();
     return Stream.concat(
             plan.segments().stream().map(segment -> segment.backoff),
-            plan.sourceFiles().distinct().map(file -> file.backoff))
+            plan.sourceFiles().map(file -> file.backoff))
         .mapToLong(backoff -> backoff.fail(now))
         .distinct()
         .toArray();
   }
 
   private void end() {
-    markSources(sealing.plan(), false);
-    sealing.indexes().keySet().forEach(chunk -> chunk.movingIndex = null);
-    newFiles.forEach(file -> chunks.busy(file, false));
+    assert targets.isEmpty() : "a sealing ends before its moves";
+    state = state.to(State.IDLE);
+    SealPlan plan = current().plan();
+    plan.segments().forEach(segment -> segment.become(Segment.State.CHECKPOINTED));
+    plan.sourceFiles().forEach(chunks::endMove);
+    current().indexes().keySet().forEach(chunk -> chunk.movingIndex = null);
+    newFiles.forEach(chunks::endMove);
     newFiles.clear();
     erased.clear();
     sealing = null;
-    isMoving = false;
   }
 
   /** Frees the buffers if they are not in use. */
   public void trim() {
-    if (sealing == null) {
+    if (!isBusy()) {
       output.trim();
     }
   }

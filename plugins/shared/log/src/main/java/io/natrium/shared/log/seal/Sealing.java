@@ -81,8 +81,8 @@ public final class Sealing {
     keys = files.keys().snapshot();
     decoder = new RecordDecoder(keys::get);
     for (Segment segment : plan.segments()) {
-      deadOffsets.put(segment, segment.dead.copy());
-      liveBytes.put(segment, segment.live);
+      deadOffsets.put(segment, segment.dead().copy());
+      liveBytes.put(segment, segment.live());
     }
     for (Chunk chunk : plan.runs().stream().flatMap(List::stream).toList()) {
       deadOrdinals.put(chunk, chunk.released());
@@ -165,9 +165,9 @@ public final class Sealing {
           }
         };
     copiedBytes = 0;
-    Journal.Segment source = new Journal.Segment(segment.number, segment.size);
+    Journal.Segment source = new Journal.Segment(segment.number, segment.size());
     new RecordScanner(files.of(segment), source, 0, secret, receiver)
-        .run(0, segment.before, segment.last);
+        .run(0, segment.before, segment.last());
     return copiedBytes == liveBytes.get(segment);
   }
 

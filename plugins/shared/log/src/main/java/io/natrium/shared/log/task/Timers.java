@@ -59,10 +59,6 @@ public final class Timers {
     }
   }
 
-  public boolean isClosed() {
-    return isClosed;
-  }
-
   public void close() {
     isClosed = true;
   }

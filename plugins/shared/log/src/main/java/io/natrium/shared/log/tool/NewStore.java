@@ -63,7 +63,7 @@ public final class NewStore implements AutoCloseable {
     written += RecordFormat.length(stored);
     if (written >= segmentSize) {
       written = 0;
-      segment = new SegmentWriter(files.journal(), secret, segment.finish().orElseThrow().last);
+      segment = new SegmentWriter(files.journal(), secret, segment.finish().orElseThrow().last());
     }
   }
 

@@ -233,7 +233,7 @@ public final class StoreCommand implements OfflineCommand {
     out.println("segment                 bytes     in use");
     for (Segment segment : store.segments()) {
 
-      out.printf("%-18s %10d %10d%n", segment, segment.size, segment.live);
+      out.printf("%-18s %10d %10d%n", segment, segment.size(), segment.live());
     }
     for (ChunkFile file : store.chunkFiles()) {
       out.printf("%-18s %10d %10d%n", file, file.size, file.size - file.garbage());

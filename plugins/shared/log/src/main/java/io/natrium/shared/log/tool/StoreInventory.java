@@ -75,7 +75,7 @@ public final class StoreInventory implements Recovery.Receiver, AutoCloseable {
     }
   }
 
-  /** Takes each sound record. */
+  /** Takes each intact record. */
   public interface Visitor {
 
     /**
@@ -153,7 +153,7 @@ public final class StoreInventory implements Recovery.Receiver, AutoCloseable {
     List<String> damaged = new ArrayList<>();
     damagedFiles.forEach(file -> damaged.add(file.toString()));
     for (Segment one : segments()) {
-      if (one.isDamaged || new Scrub(one).run(files, secret).places() > 0) {
+      if (one.isDamaged() || new Scrub(one).run(files, secret).places() > 0) {
         damaged.add(one.toString());
       }
     }

@@ -6,7 +6,9 @@ import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.format.RecordFormat;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records that are stored together, behind a header, as they lie in the journal. Owner: the thread
@@ -20,7 +22,7 @@ public final class Batch {
   private byte[] bytes = new byte[FIRST_SIZE];
   private int end = BatchHeader.LENGTH;
   private int count;
-  private Segment segment;
+  private @Nullable Segment segment;
   private long offset;
 
   /** Adds a record. Its type is one of {@link RecordType} or of checkpoints. */
@@ -81,7 +83,7 @@ public final class Batch {
 
   /** The segment that it was written to. */
   public Segment segment() {
-    return segment;
+    return Objects.requireNonNull(segment);
   }
 
   /** Where it begins in its segment. */

@@ -6,7 +6,9 @@ import io.natrium.shared.log.format.CheckpointTypes;
 import io.natrium.shared.log.format.RecordFormat;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records that count all or not at all: one batch, or more if they are long. Owner: the thread of
@@ -22,12 +24,13 @@ public final class BatchGroup {
   private final List<Batch> batches = new ArrayList<>(1);
 
   /** The records that are stored in envelopes, as they were added; null if there are none. */
-  private Batch plain;
+  private @Nullable Batch plain;
 
   private int nextPlain;
   private int count;
   private boolean hasMessages;
   private boolean hasRemovals;
+  private boolean hasArchives;
   private boolean isAsync = true;
 
   /**
@@ -54,6 +57,7 @@ public final class BatchGroup {
     switch (record.type()) {
       case MESSAGE -> hasMessages = true;
       case REMOVED, PURGED, STREAM_DELETED -> hasRemovals = true;
+      case ARCHIVE -> hasArchives = true;
       default -> {}
     }
     isAsync &= record.isAsync();
@@ -93,8 +97,9 @@ public final class BatchGroup {
    * length as it was added.
    */
   public int nextPlain(Record into) {
-    int length = RecordFormat.getInt(plain.bytes(), nextPlain);
-    RecordFormat.read(plain.bytes(), nextPlain, length, into);
+    byte[] bytes = Objects.requireNonNull(plain).bytes();
+    int length = RecordFormat.getInt(bytes, nextPlain);
+    RecordFormat.read(bytes, nextPlain, length, into);
     nextPlain += RecordFormat.padded(length);
     return length;
   }
@@ -122,6 +127,10 @@ public final class BatchGroup {
     return count;
   }
 
+  boolean hasArchives() {
+    return hasArchives;
+  }
+
   boolean hasRemovals() {
     return hasRemovals;
   }
@@ -146,6 +155,7 @@ public final class BatchGroup {
     count = 0;
     hasMessages = false;
     hasRemovals = false;
+    hasArchives = false;
     isAsync = true;
   }
 }

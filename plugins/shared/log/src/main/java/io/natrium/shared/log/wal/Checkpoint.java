@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a log writes at the beginning of a segment, so that a start need not apply everything from
@@ -33,13 +34,13 @@ public final class Checkpoint {
 
   /** Writes what a start has to know of a segment. */
   public static void add(BatchGroup to, Segment segment, int place) {
-    byte[] payload = new byte[SEGMENT_HEAD + segment.dead.length()];
+    byte[] payload = new byte[SEGMENT_HEAD + segment.dead().length()];
     RecordFormat.putInt(payload, 0, segment.isCompacted ? 1 : 0);
-    RecordFormat.putInt(payload, 4, segment.isDamaged ? 1 : 0);
+    RecordFormat.putInt(payload, 4, segment.isDamaged() ? 1 : 0);
     RecordFormat.putLong(payload, 8, segment.before);
-    RecordFormat.putLong(payload, 16, segment.last);
-    segment.dead.write(payload, SEGMENT_HEAD);
-    Record record = new Record().set(RecordType.STREAM, segment.number, place, segment.size);
+    RecordFormat.putLong(payload, 16, segment.last());
+    segment.dead().write(payload, SEGMENT_HEAD);
+    Record record = new Record().set(RecordType.STREAM, segment.number, place, segment.size());
     record.message().wrap(payload).payload(0, payload.length);
     to.add(record, CheckpointTypes.SEGMENT);
   }
@@ -115,11 +116,12 @@ public final class Checkpoint {
               RecordFormat.getInt(record, at) != 0,
               RecordFormat.getInt(record, 12),
               RecordFormat.getLong(record, at + 8));
-      segment.isDamaged = RecordFormat.getInt(record, at + 4) != 0;
-      segment.last = RecordFormat.getLong(record, at + 16);
-      segment.size = RecordFormat.getLong(record, 24);
+      if (RecordFormat.getInt(record, at + 4) != 0) {
+        segment.markDamaged();
+      }
+      segment.endAt(RecordFormat.getLong(record, 24), RecordFormat.getLong(record, at + 16));
       int length = RecordFormat.getInt(record, 0);
-      segment.dead = OffsetSet.read(record, at + SEGMENT_HEAD, length - at - SEGMENT_HEAD);
+      segment.restoreDead(OffsetSet.read(record, at + SEGMENT_HEAD, length - at - SEGMENT_HEAD));
       return segment;
     }
 
@@ -174,7 +176,8 @@ public final class Checkpoint {
   }
 
   /** Reads the checkpoint at the beginning of a segment, whose first batches are given. */
-  static Found read(Journal journal, Journal.Segment segment, long secret, List<FoundBatch> batches)
+  static @Nullable Found read(
+      Journal journal, Journal.Segment segment, long secret, List<FoundBatch> batches)
       throws IOException {
     Found found = new Found();
     long nextBatch = segment.size();

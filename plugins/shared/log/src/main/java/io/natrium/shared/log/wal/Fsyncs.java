@@ -2,6 +2,7 @@ package io.natrium.shared.log.wal;
 
 import io.natrium.shared.log.DeferredFsync;
 import io.natrium.shared.log.files.StoreFiles;
+import io.natrium.shared.log.task.Lifecycle;
 import io.natrium.shared.log.task.Timers;
 import java.io.IOException;
 import java.util.Optional;
@@ -11,8 +12,27 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
 /** Runs the fsyncs of a journal, one at a time. Owner: the thread of the log. */
-public final class Fsyncs implements DeferredFsync {
+final class Fsyncs implements DeferredFsync {
+  private enum State implements Lifecycle<State> {
+    IDLE,
+    RUNNING,
+    /** One runs, and another was requested for later writes. */
+    RUNNING_AND_DUE,
+    /** The requested one has yet to begin. */
+    DUE;
+
+    @Override
+    public boolean canBecome(State next) {
+      return switch (this) {
+        case IDLE, DUE -> next == RUNNING;
+        case RUNNING -> next == IDLE || next == RUNNING_AND_DUE;
+        case RUNNING_AND_DUE -> next == DUE || next == RUNNING_AND_DUE;
+      };
+    }
+  }
+
   private final StoreFiles files;
+  private final JournalWriter writer;
   private final Timers timers;
   private final Consumer<Optional<IOException>> whenEnded;
   private final BlockingQueue<Optional<IOException>> results = new LinkedBlockingQueue<>();
@@ -25,12 +45,50 @@ public final class Fsyncs implements DeferredFsync {
       };
 
   private Optional<IOException> result = Optional.empty();
+  private State state = State.IDLE;
+
+  /** The last batch that the running fsync covers. */
+  private long covered;
 
   /** Begins; {@code whenEnded} gets each result on the owner's thread, empty for success. */
-  public Fsyncs(StoreFiles files, Timers timers, Consumer<Optional<IOException>> whenEnded) {
+  Fsyncs(
+      StoreFiles files,
+      JournalWriter writer,
+      Timers timers,
+      Consumer<Optional<IOException>> whenEnded) {
     this.files = files;
+    this.writer = writer;
     this.timers = timers;
     this.whenEnded = whenEnded;
+  }
+
+  boolean isRunning() {
+    return state == State.RUNNING || state == State.RUNNING_AND_DUE;
+  }
+
+  /** Fsyncs what is written, after the fsync that runs. */
+  void request() {
+    if (claim()) {
+      start();
+    }
+  }
+
+  /** Requests an fsync; true if it can run now, so that the caller must start or await it. */
+  boolean claim() {
+    if (isRunning()) {
+      state = state.to(State.RUNNING_AND_DUE);
+      return false;
+    }
+    state = state.to(State.RUNNING);
+    covered = writer.last();
+    return true;
+  }
+
+  /** Starts the fsync that was requested while the last one ran. */
+  void startDue() {
+    if (state == State.DUE) {
+      request();
+    }
   }
 
   @Override
@@ -45,8 +103,8 @@ public final class Fsyncs implements DeferredFsync {
   }
 
   /** Waits for the one that was started, and passes its result on at once. */
-  public void join() throws InterruptedException {
-    whenEnded.accept(results.take());
+  void join() throws InterruptedException {
+    finish(results.take());
   }
 
   private void call() {
@@ -70,7 +128,17 @@ public final class Fsyncs implements DeferredFsync {
   private void ended() {
     Optional<IOException> found = results.poll();
     if (found != null) { // or join has seen to it
-      whenEnded.accept(found);
+      finish(found);
     }
+  }
+
+  private void finish(Optional<IOException> failure) {
+    state = state.to(state == State.RUNNING ? State.IDLE : State.DUE);
+    if (failure.isPresent()) {
+      writer.fail(failure.get());
+    } else {
+      writer.durable(covered);
+    }
+    whenEnded.accept(failure);
   }
 }

@@ -5,13 +5,29 @@ import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.files.Segments;
 import io.natrium.shared.log.files.StoreFiles;
 import io.natrium.shared.log.format.BatchHeader;
+import io.natrium.shared.log.task.Lifecycle;
 import io.natrium.spi.store.Journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Appends batches to the journal and counts them. Owner: the thread of the log. */
 public final class JournalWriter {
+
+  /** Whether batches can be written. */
+  public enum State implements Lifecycle<State> {
+    WRITABLE,
+    /** A write has failed or the disk has no room. Batches that free space are still tried. */
+    DISK_FULL,
+    /** What the disk holds is uncertain, so nothing more is written. */
+    FAILED;
+
+    @Override
+    public boolean canBecome(State next) {
+      return this != FAILED && next != this;
+    }
+  }
 
   private final StoreFiles files;
   private final Segments segments;
@@ -20,10 +36,11 @@ public final class JournalWriter {
   private long last;
   private long durable;
   private long written;
-  private Segment current;
+  private @Nullable Segment current;
+  private State state = State.WRITABLE;
 
   /** Why the journal cannot be used any more, or null. */
-  private IOException failure;
+  private @Nullable IOException failure;
 
   public JournalWriter(StoreFiles files, Segments segments) {
     this.files = files;
@@ -53,7 +70,8 @@ public final class JournalWriter {
     return durable;
   }
 
-  public void durable(long newDurable) {
+  void durable(long newDurable) {
+    assert durable <= newDurable && newDurable <= last : "batch " + newDurable + " is out of order";
     durable = newDurable;
   }
 
@@ -63,16 +81,36 @@ public final class JournalWriter {
   }
 
   /** The segment that batches go to, null if the next one begins another. */
-  public Segment current() {
+  public @Nullable Segment current() {
     return current;
   }
 
-  public IOException failure() {
-    return failure;
+  public State state() {
+    return state;
   }
 
-  public void fail(IOException cause) {
-    failure = cause;
+  public boolean hasFailed() {
+    return state == State.FAILED;
+  }
+
+  public void diskFull() {
+    state = state.to(State.DISK_FULL);
+  }
+
+  public void diskHasRoom() {
+    state = state.to(State.WRITABLE);
+  }
+
+  /** Whether a batch waits for an fsync that can still succeed. */
+  boolean needsFsync() {
+    return durable != last && !hasFailed();
+  }
+
+  void fail(IOException cause) {
+    if (!hasFailed()) {
+      state = state.to(State.FAILED);
+      failure = cause;
+    }
   }
 
   /** Lets the next batch begin a segment. */
@@ -82,7 +120,7 @@ public final class JournalWriter {
   }
 
   /** Says that the journal begins another segment by itself. */
-  public void ended() {
+  void ended() {
     current = null;
   }
 
@@ -144,8 +182,7 @@ public final class JournalWriter {
       segments.order().add(current);
     }
     batch.isIn(current, Journal.offset(position));
-    current.size = batch.offset() + batch.end();
-    current.last = header.number;
+    current.endAt(batch.offset() + batch.end(), header.number);
     written += batch.end();
   }
 
@@ -158,7 +195,7 @@ public final class JournalWriter {
       }
     } catch (IOException e) {
       cause.addSuppressed(e);
-      failure = cause;
+      fail(cause);
     }
   }
 }

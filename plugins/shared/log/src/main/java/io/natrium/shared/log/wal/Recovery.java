@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,12 +73,14 @@ public final class Recovery {
   /** The batches in them. */
   private List<FoundBatch> batches = new ArrayList<>();
 
-  private Checkpoint.Found checkpoint;
+  private Checkpoint.@Nullable Found checkpoint;
 
   /** The batches after the checkpoint that count. */
   private List<FoundBatch> counted = List.of();
 
+  @SuppressWarnings("NullAway.Init") // set by apply
   private Receiver applier;
+
   private long secret;
   private long durable;
   private long highest;
@@ -120,7 +123,7 @@ public final class Recovery {
     checkpoint = findCheckpoint();
     if (checkpoint != null) {
       last = checkpoint.last;
-      batches.removeIf(batch -> batch.number <= checkpoint.last);
+      batches.removeIf(batch -> batch.number <= last);
     }
     counted = counted();
     clearOthers();
@@ -142,7 +145,7 @@ public final class Recovery {
   }
 
   /** Reads segments from the last one back to one with a checkpoint. */
-  private Checkpoint.Found findCheckpoint() throws IOException {
+  private Checkpoint.@Nullable Found findCheckpoint() throws IOException {
     List<Journal.Segment> all = files.journal().segments();
     for (int i = all.size() - 1; i >= 0; i--) {
       List<FoundBatch> found = find(all.get(i));
@@ -180,7 +183,7 @@ public final class Recovery {
 
   /**
    * True if all is there on which a checkpoint builds. It is, unless the power went while batches
-   * before it were written and not forced.
+   * before it were written and not fsynced.
    */
   private boolean isFounded(Checkpoint.Found one, List<Journal.Segment> before) throws IOException {
     List<FoundBatch> basis = new ArrayList<>();
@@ -195,9 +198,9 @@ public final class Recovery {
       }
     }
     Collections.reverse(basis);
-    Soundness soundness = new Soundness();
+    BatchCheck check = new BatchCheck();
     for (FoundBatch batch : basis) {
-      if (!soundness.test(batch)) {
+      if (!check.test(batch)) {
         return false;
       }
     }
@@ -205,9 +208,9 @@ public final class Recovery {
   }
 
   /** Checks batches, of which many lie in one segment. */
-  private final class Soundness {
+  private final class BatchCheck {
     private final int key = RecordFormat.key(secret);
-    private SegmentInput input;
+    private @Nullable SegmentInput input;
     private int segment;
 
     boolean test(FoundBatch batch) throws IOException {
@@ -239,7 +242,7 @@ public final class Recovery {
       }
     }
     Collections.reverse(chain);
-    Soundness soundness = new Soundness();
+    BatchCheck check = new BatchCheck();
     int count = 0;
     while (count < chain.size()) {
       FoundBatch batch = chain.get(count);
@@ -250,7 +253,7 @@ public final class Recovery {
       while (end < chain.size() && chain.get(end - 1).isPart()) {
         end++;
       }
-      if (batch.number > durable && !isWhole(chain.subList(count, end), soundness)) {
+      if (batch.number > durable && !isWhole(chain.subList(count, end), check)) {
         break;
       }
       count = end;
@@ -259,10 +262,10 @@ public final class Recovery {
     return chain.subList(0, count);
   }
 
-  private static boolean isWhole(List<FoundBatch> group, Soundness soundness) throws IOException {
+  private static boolean isWhole(List<FoundBatch> group, BatchCheck check) throws IOException {
     long previous = group.get(0).previous;
     for (FoundBatch batch : group) {
-      if (batch.previous != previous || !soundness.test(batch)) {
+      if (batch.previous != previous || !check.test(batch)) {
         return false;
       }
       previous = batch.number;
@@ -376,30 +379,31 @@ public final class Recovery {
   }
 
   private void restore(Segment segment, long size) throws IOException {
-    segment.isSettled = true;
+    segment.become(Segment.State.CHECKPOINTED);
     SegmentIndex.Receiver receiver =
         (offset, bytes, at, length) -> {
-          if (segment.dead.contains(offset)) {
+          if (segment.dead().contains(offset)) {
             return;
           }
           RecordFormat.read(bytes, at, length, record);
           if (offset + length <= size) {
             long position = Position.of(segment.slot, offset, length);
-            segment.live += Position.size(position);
+            segment.addMessage(position);
             applier.restore(record, position);
           } else {
             applier.lost(record.stream(), record.sequence());
           }
         };
     long reached = SegmentIndex.read(files.index(segment), segment, secret, receiver);
-    boolean isIndexed = reached == segment.size;
-    if (size < segment.size) {
-      segment.isDamaged = true;
-      segment.size = size;
+    boolean isIndexed = reached == segment.size();
+    if (size < segment.size()) {
+      segment.markDamaged();
+      segment.endAt(size, segment.last());
       lost();
     }
     if (size == 0) {
-      segments.forget(segment); // a new segment may get its number
+      segments.drop(segment);
+      segments.deleted(segment); // a new segment may get its number
       return;
     }
     segments.order().add(segment);
@@ -412,7 +416,7 @@ public final class Recovery {
       throws IOException {
     new RecordScanner(
             files.of(segment),
-            new Journal.Segment(segment.number, segment.size),
+            new Journal.Segment(segment.number, segment.size()),
             from,
             secret,
             new RecordScanner.Receiver() {
@@ -425,11 +429,11 @@ public final class Recovery {
 
               @Override
               public void lost() {
-                segment.isDamaged = true;
+                segment.markDamaged();
                 Recovery.this.lost();
               }
             })
-        .run(from, segment.before, segment.last);
+        .run(from, segment.before, segment.last());
   }
 
   /** Applies what came after the checkpoint. */
@@ -437,25 +441,25 @@ public final class Recovery {
     long number = checkpoint == null ? 0 : checkpoint.last;
     int next = 0;
     for (Journal.Segment one : recent) {
-      boolean hasCheckpoint = checkpoint != null && one == recent.get(0);
-      long from = hasCheckpoint ? checkpoint.end : 0;
+      Checkpoint.Found first = one == recent.get(0) ? checkpoint : null;
+      long from = first == null ? 0 : first.end;
       Segment segment = segments.create(false, one.number(), number);
-      segment.size = from;
+      long end = from;
       for (; next < counted.size() && counted.get(next).segment == one.number(); next++) {
-        segment.size = counted.get(next).end;
+        end = counted.get(next).end;
         number = counted.get(next).number;
       }
       // batches before the next one that counts may be here, without their headers
       long expected = next < counted.size() ? counted.get(next).previous : durable;
       boolean isMore = expected > number;
-      segment.last = isMore ? expected : number;
-      segment.size = isMore ? one.size() : segment.size;
-      if (segment.size == 0) {
-        segments.forget(segment);
+      segment.endAt(isMore ? one.size() : end, isMore ? expected : number);
+      if (segment.size() == 0) {
+        segments.drop(segment);
+        segments.deleted(segment);
         files.journal().delete(one.number());
       } else {
         segments.order().add(segment);
-        apply(segment, from, hasCheckpoint ? checkpoint.recordsEnd : 0);
+        apply(segment, from, first == null ? 0 : first.recordsEnd);
       }
     }
     if (recent.isEmpty() && durable > 0) {
@@ -466,7 +470,7 @@ public final class Recovery {
   private void apply(Segment segment, long from, long checkpointEnd) throws IOException {
     new RecordScanner(
             files.journal(),
-            new Journal.Segment(segment.number, segment.size),
+            new Journal.Segment(segment.number, segment.size()),
             from,
             secret,
             new RecordScanner.Receiver() {
@@ -477,18 +481,18 @@ public final class Recovery {
                 }
                 long position = Position.of(segment.slot, offset, length);
                 if (RecordFormat.isMessage(bytes, at)) {
-                  segment.live += Position.size(position);
+                  segment.addMessage(position);
                 }
                 applier.apply(RecordFormat.read(bytes, at, length, record), position);
               }
 
               @Override
               public void lost() {
-                segment.isDamaged = true;
+                segment.markDamaged();
                 Recovery.this.lost();
               }
             })
-        .run(from, segment.before, segment.last);
+        .run(from, segment.before, segment.last());
   }
 
   private void lost() {

@@ -59,7 +59,7 @@ public final class SegmentWriter {
     }
   }
 
-  /** Forces the segment, and describes it as a compacted one. Empty if it has no record. */
+  /** Fsyncs the segment, and describes it as a compacted one. Empty if it has no record. */
   public Optional<Segment> finish() throws IOException {
     flush();
     journal.force();
@@ -68,8 +68,7 @@ public final class SegmentWriter {
       return Optional.empty();
     }
     Segment written = new Segment(-1, true, Journal.segment(end), 0);
-    written.size = Journal.offset(end);
-    written.last = header.number;
+    written.endAt(Journal.offset(end), header.number);
     return Optional.of(written);
   }
 }

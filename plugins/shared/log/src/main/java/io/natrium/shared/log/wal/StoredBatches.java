@@ -1,4 +1,4 @@
-package io.natrium.shared.log.engine;
+package io.natrium.shared.log.wal;
 
 import io.natrium.shared.log.ApplyError;
 import io.natrium.shared.log.Record;
@@ -8,22 +8,22 @@ import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.format.RecordFormat;
-import io.natrium.shared.log.wal.Batch;
-import io.natrium.shared.log.wal.BatchGroup;
+import java.io.IOException;
+import java.util.function.LongConsumer;
 
 /** Gives the records of stored batches to the applier of a log. Owner: the thread of the log. */
-final class StoredBatches {
+public final class StoredBatches {
 
   private final RecordLog.Applier applier;
-  private final Shredding shredding;
+  private final LongConsumer onStreamDeleted;
   private final Record record = new Record();
 
   /** Bytes that were added to the log and are not applied yet. */
   private long waiting;
 
-  StoredBatches(RecordLog.Applier applier, Shredding shredding) {
+  public StoredBatches(RecordLog.Applier applier, LongConsumer onStreamDeleted) {
     this.applier = applier;
-    this.shredding = shredding;
+    this.onStreamDeleted = onStreamDeleted;
   }
 
   long waiting() {
@@ -35,8 +35,9 @@ final class StoredBatches {
   }
 
   /** Nothing that was added will be applied. */
-  void rejected() {
+  void reject(IOException cause, boolean isLost) {
     waiting = 0;
+    applier.rejected(cause, isLost);
   }
 
   /**
@@ -49,6 +50,7 @@ final class StoredBatches {
       for (Batch batch : group.batches()) {
         apply(group, batch);
       }
+      assert waiting >= 0 : "more was applied than added";
       applier.applied();
     } catch (RuntimeException e) {
       throw new ApplyError("a batch of the journal", e);
@@ -69,9 +71,9 @@ final class StoredBatches {
         RecordFormat.read(bytes, at, length, record);
       }
       if (RecordFormat.isMessage(bytes, at)) {
-        segment.live += Position.size(position);
+        segment.addMessage(position);
       } else if (record.type() == RecordType.STREAM_DELETED) {
-        shredding.deleted(record.stream());
+        onStreamDeleted.accept(record.stream());
       }
       applier.apply(record, position);
       at += RecordFormat.padded(length);

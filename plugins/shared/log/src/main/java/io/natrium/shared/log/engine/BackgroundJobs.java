@@ -1,0 +1,355 @@
+package io.natrium.shared.log.engine;
+
+import io.natrium.shared.log.StoreError;
+import io.natrium.shared.log.files.ChunkFile;
+import io.natrium.shared.log.files.Chunks;
+import io.natrium.shared.log.files.Erasure;
+import io.natrium.shared.log.files.Segment;
+import io.natrium.shared.log.files.Segments;
+import io.natrium.shared.log.files.StoreFiles;
+import io.natrium.shared.log.read.SegmentReads;
+import io.natrium.shared.log.seal.Sealer;
+import io.natrium.shared.log.seal.Sealing;
+import io.natrium.shared.log.task.Timers;
+import io.natrium.shared.log.task.Worker;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Queues erasures, deletions, sealings and scrubs, and gives the worker the most urgent one. Owner:
+ * the log's thread.
+ */
+final class BackgroundJobs {
+
+  private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
+
+  private static final long LOG_INTERVAL = TimeUnit.SECONDS.toNanos(10);
+
+  /** Chunk files that one job deletes, so that a large stream holds up no sealing for long. */
+  private static final int DELETED_AT_ONCE = 16;
+
+  private enum Kind {
+    ERASE,
+    DELETE,
+    RESERVE,
+    SCRUB,
+    SEAL
+  }
+
+  private final StoreFiles files;
+  private final Segments segments;
+  private final Chunks chunks;
+  private final Sealer sealer;
+  private final SegmentReads reads;
+  private final Timers timers;
+  private final long secret;
+  private final Worker worker;
+  private final RetryDelay retry = new RetryDelay();
+  private final ArrayDeque<Segment> unused = new ArrayDeque<>();
+  private final ArrayDeque<ChunkFile> unusedFiles = new ArrayDeque<>();
+  private final ArrayDeque<Erasure> erasures = new ArrayDeque<>();
+  private final Set<ChunkFile> wipes = new LinkedHashSet<>();
+
+  /** The kinds whose last job has failed. */
+  private final Set<Kind> failing = EnumSet.noneOf(Kind.class);
+
+  /** The kinds that have had their turn since the last sealing, for which writes may be waiting. */
+  private final Set<Kind> served = EnumSet.noneOf(Kind.class);
+
+  private @Nullable Job refill;
+  private @Nullable Supplier<Job> scrub;
+  private @Nullable Runnable whenPaused;
+  private Runnable onProgress = () -> {};
+
+  /** No failure is logged before this time. */
+  private long silentUntil;
+
+  BackgroundJobs(
+      StoreFiles files,
+      Segments segments,
+      Chunks chunks,
+      Sealer sealer,
+      SegmentReads reads,
+      Timers timers,
+      long secret) {
+    this.files = files;
+    this.segments = segments;
+    this.chunks = chunks;
+    this.sealer = sealer;
+    this.reads = reads;
+    this.timers = timers;
+    this.secret = secret;
+    worker = new Worker(timers);
+    silentUntil = timers.now();
+  }
+
+  /**
+   * Begins, once the store is recovered.
+   *
+   * @param progress told on any thread when {@link #startNext} may find a job
+   */
+  void begin(Runnable progress) {
+    onProgress = progress;
+    refill = refillJob();
+    worker.resume();
+  }
+
+  /** The erasures that are not done yet. */
+  Collection<Erasure> erasures() {
+    return erasures;
+  }
+
+  /** Whether a file is being overwritten, or waits for that. */
+  boolean isWiping(ChunkFile file) {
+    return wipes.contains(file);
+  }
+
+  /** Bytes of the segments that wait to be deleted. */
+  long unusedBytes() {
+    return unused.stream().mapToLong(Segment::size).sum();
+  }
+
+  /** Whether it will free space without anybody's help. */
+  boolean isFreeing() {
+    return !worker.isClosed()
+        && retry.isOver(timers.now())
+        && (!unused.isEmpty() || !unusedFiles.isEmpty() || !wipes.isEmpty() || sealer.hasWork());
+  }
+
+  /** Deletes what the durable checkpoint has dropped. */
+  void delete(List<Segment> dropped, List<ChunkFile> droppedFiles) {
+    unused.addAll(dropped);
+    unusedFiles.addAll(droppedFiles);
+    startNext();
+  }
+
+  /** Overwrites a message that is released. */
+  void erase(Erasure erasure) {
+    erasures.add(erasure);
+    startNext();
+  }
+
+  /** Overwrites files whose messages have moved. */
+  void wipe(List<ChunkFile> moved) {
+    wipes.addAll(moved);
+  }
+
+  /** Scrubs a file, which is chosen when the job begins. */
+  void scrub(Supplier<Job> job) {
+    scrub = job;
+    startNext();
+  }
+
+  /** Takes back what the reserve has given away. */
+  void refillReserve() {
+    refill = files.reserve().isWhole() ? null : refillJob();
+    startNext();
+  }
+
+  private Job refillJob() {
+    return new Job(files.reserve()::take, () -> {});
+  }
+
+  /** Begins no job until {@link #resume}; the answer comes when none runs any more. */
+  void pause(Runnable paused) {
+    whenPaused = paused;
+    startNext();
+  }
+
+  void resume() {
+    worker.resume();
+    startNext();
+  }
+
+  /** Begins the next job unless one runs. */
+  void startNext() {
+    if (!worker.isIdle()) {
+      return;
+    }
+    if (whenPaused != null) {
+      Runnable paused = whenPaused;
+      whenPaused = null;
+      worker.pause();
+      paused.run();
+    } else if (!startErasure() && !startSegmentDeletion() && !startInTurn()) {
+      served.clear();
+      if (!startSealing()) {
+        startInTurn();
+      }
+    }
+  }
+
+  /** Begins one of the jobs that take turns with sealing; false if there is none. */
+  private boolean startInTurn() {
+    return startFileDeletion() || startRefill() || startScrub();
+  }
+
+  private boolean mayTry(Kind kind) {
+    return !failing.contains(kind) || retry.isOver(timers.now());
+  }
+
+  private boolean startErasure() {
+    if (erasures.isEmpty() && wipes.isEmpty() || !mayTry(Kind.ERASE)) {
+      return false;
+    }
+    start(Kind.ERASE, erasures.isEmpty() ? wipeJob(wipes.iterator().next()) : erasureJob());
+    return true;
+  }
+
+  /** The erasure waits at the end of the queue, so that a failing one blocks no other. */
+  private Job erasureJob() {
+    Erasure erasure = erasures.remove();
+    erasures.add(erasure);
+    return new Job(
+        () -> erasure.run(files, secret),
+        () -> {
+          erasures.removeLastOccurrence(erasure);
+          reads.forget(erasure.segment());
+        });
+  }
+
+  private Job wipeJob(ChunkFile file) {
+    assert file.erasing() == ChunkFile.Erasing.WIPE : file + " is wiped before it is rewritten";
+    return new Job(
+        () -> files.wipe(file),
+        () -> {
+          wipes.remove(file);
+          chunks.wiped(file);
+        });
+  }
+
+  private boolean startSegmentDeletion() {
+    for (Segment segment : unused) {
+      if (mayTry(Kind.DELETE) && erasures.stream().noneMatch(each -> each.segment() == segment)) {
+        assert segment.state() == Segment.State.DROPPED : segment + " is " + segment.state();
+        start(Kind.DELETE, new Job(() -> files.delete(segment), () -> deleted(segment)));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void deleted(Segment segment) {
+    unused.remove(segment);
+    reads.forget(segment);
+    segments.deleted(segment);
+  }
+
+  private boolean startFileDeletion() {
+    if (unusedFiles.isEmpty() || !mayTry(Kind.DELETE) || !served.add(Kind.DELETE)) {
+      return false;
+    }
+    List<ChunkFile> some = unusedFiles.stream().limit(DELETED_AT_ONCE).toList();
+    Worker.Work deletion =
+        () -> {
+          for (ChunkFile file : some) {
+            files.chunks().delete(file.number);
+          }
+        };
+    start(
+        Kind.DELETE,
+        new Job(deletion, () -> some.forEach(any -> chunks.deleted(unusedFiles.remove()))));
+    return true;
+  }
+
+  private boolean startRefill() {
+    if (refill == null) {
+      return false;
+    }
+    start(Kind.RESERVE, refill);
+    refill = null;
+    return true;
+  }
+
+  private boolean startScrub() {
+    if (scrub == null || segments.order().isEmpty() || !served.add(Kind.SCRUB)) {
+      return false;
+    }
+    start(Kind.SCRUB, scrub.get());
+    scrub = null;
+    return true;
+  }
+
+  private boolean startSealing() {
+    Sealing sealing = sealer.isBusy() || !retry.isOver(timers.now()) ? null : sealer.begin(secret);
+    if (sealing == null) {
+      return false;
+    }
+    start(Kind.SEAL, new Job(() -> copy(sealing), this::copied, this::copyFailed));
+    return true;
+  }
+
+  /** On a worker. Only a failure of the disk is worth another try. */
+  private static void copy(Sealing sealing) throws IOException {
+    try {
+      sealing.run();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    } catch (RuntimeException | Error e) {
+      throw new StoreError("seal", e);
+    }
+  }
+
+  private void copied() {
+    sealer.sealed();
+    move();
+  }
+
+  private void copyFailed() {
+    for (long delay : sealer.failed(timers.now())) {
+      worker.schedule(onProgress, delay);
+    }
+  }
+
+  private void move() {
+    if (worker.isClosed()) {
+      return;
+    }
+    if (sealer.move()) {
+      timers.owner().execute(this::move);
+    } else {
+      onProgress.run();
+    }
+  }
+
+  private void start(Kind kind, Job job) {
+    worker.run(
+        job.work(),
+        failure -> {
+          if (failure.isPresent()) {
+            failed(kind, failure.get());
+            job.onFailure().run();
+          } else {
+            failing.remove(kind);
+            job.onSuccess().run();
+          }
+          onProgress.run();
+        });
+  }
+
+  private void failed(Kind kind, IOException cause) {
+    long now = timers.now();
+    failing.add(kind);
+    worker.schedule(onProgress, retry.fail(now));
+    if (now - silentUntil >= 0) {
+      silentUntil = now + LOG_INTERVAL;
+      LOG.warn("Cannot tidy the store {}: {}", files.directory().path(), cause.toString());
+    }
+  }
+
+  /** Waits for the job that runs; no other begins. */
+  void close() {
+    worker.close();
+  }
+}
