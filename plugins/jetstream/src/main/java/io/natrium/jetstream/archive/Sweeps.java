@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -152,7 +153,7 @@ final class Sweeps {
 
     private final String prefix;
     private final List<String> manifests = new ArrayList<>();
-    private final Set<String> chunks = new HashSet<>();
+    private final Set<String> chunks = new TreeSet<>();
 
     Sweep(Shelf shelf, Archive terms, boolean isFull) {
       this.shelf = shelf;

@@ -6,11 +6,11 @@ import io.natrium.spi.store.ArchiveStore;
 import io.natrium.spi.store.Archives;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -143,7 +143,7 @@ public final class Buckets {
 
   /** The sizes of all objects whose names begin with a prefix, by name. */
   public CompletableFuture<Map<String, Long>> list(String archive, String prefix) {
-    return list(archive, prefix, "", new HashMap<>());
+    return list(archive, prefix, "", new TreeMap<>());
   }
 
   private CompletableFuture<Map<String, Long>> list(

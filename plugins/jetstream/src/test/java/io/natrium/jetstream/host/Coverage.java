@@ -14,13 +14,30 @@ final class Coverage {
     INDEX_PAGED_IN,
     CHECKPOINT_WRITTEN,
     READ_FAILED,
-    CRASH_DURING_WRITE
+    CRASH_DURING_WRITE,
+    OBJECT_UPLOADED,
+    OBJECT_READ,
+    OBJECT_DELETED,
+    STREAM_DELETED,
+    STREAM_RESTORED,
+    STREAM_UPDATED,
+    STREAM_PURGED,
+    MESSAGE_DELETED,
+    ERASURE_CHECKED,
+    CONSUMER_DELETED,
+    MESSAGE_READ,
+    MESSAGE_DELIVERED,
+    ID_STORED
   }
 
   private final Map<Event, Long> counts = new EnumMap<>(Event.class);
 
   void add(Event event) {
     counts.merge(event, 1L, Long::sum);
+  }
+
+  void addAll(Coverage other) {
+    other.counts.forEach((event, count) -> counts.merge(event, count, Long::sum));
   }
 
   long count(Event event) {

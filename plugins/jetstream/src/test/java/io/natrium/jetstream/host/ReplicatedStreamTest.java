@@ -134,7 +134,7 @@ class ReplicatedStreamTest {
 
     cluster.found(1);
     restart("a");
-    cluster.want(List.of("c", "d", "e"));
+    cluster.main().want(List.of("c", "d", "e"));
 
     assertEquals(50, clients.stored().size());
     assertAllHave(new TreeMap<>(clients.stored()).tailMap(21L));
@@ -317,7 +317,7 @@ class ReplicatedStreamTest {
   void beginsEmptyWhenEveryReplicaHasLostEverything() {
     found(SimulatedCluster.stream());
     publish(3);
-    cluster.forgetTerms();
+    cluster.main().forgetTerms();
     List.of("a", "b", "c").forEach(this::wipe);
 
     assertAllHave(Map.of());

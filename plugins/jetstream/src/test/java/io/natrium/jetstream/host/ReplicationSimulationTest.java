@@ -3,72 +3,66 @@ package io.natrium.jetstream.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.jetstream.host.Coverage.Event;
 import java.io.IOException;
-import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /**
- * Replicated streams under random faults of network, disk, process and membership, with the real
- * streams, consumers and Raft library. {@code -Dnatrium.test.seed} repeats a failure.
+ * Streams under random changes and faults of network, disk, bucket, process and membership, with
+ * the real log, streams, consumers, archives and Raft library. {@code -Dnatrium.test.seed} repeats
+ * a failure.
  */
 class ReplicationSimulationTest {
 
-  private static final int SEEDS = Integer.getInteger("natrium.test.seeds", 90);
+  /** Enough to reach every {@link Event}. */
+  private static final int DEFAULT_SEEDS = 40;
+
+  private static final int SEEDS = Integer.getInteger("natrium.test.seeds", DEFAULT_SEEDS);
   private static final long FIRST = Long.getLong("natrium.test.seed", 1);
 
   @Test
-  void losesDoublesAndReordersNothing() {
-    long stored = LongStream.range(FIRST, FIRST + SEEDS).map(ReplicationSimulationTest::run).sum();
-    assertTrue(stored > SEEDS * 20L, "too little happened: " + stored);
-  }
-
-  @Test
-  void losesNothingWhileReadsFail() {
-    long stored = LongStream.range(FIRST, FIRST + SEEDS / 3).map(seed -> run(seed, true)).sum();
-    assertTrue(stored > SEEDS / 3 * 20L, "too little happened: " + stored);
+  void losesNothingAndAnswersEachRequestTruly() {
+    runAll(FIRST, SEEDS);
   }
 
   @Test
   @Tag("long")
-  void losesNothingInTenThousandRuns() {
-    LongStream.rangeClosed(1, 10_000).forEach(ReplicationSimulationTest::run);
+  void passesTwoThousandSeeds() {
+    runAll(1, 2000);
   }
 
-  /**
-   * A removal after two promotions; a damaged member that had missed changes of the members, or
-   * lost one.
-   */
-  @Test
-  void passesTheSeedsThatOnceFailed() {
-    LongStream.of(21, 39, 4329).forEach(ReplicationSimulationTest::run);
-    run(273, true); // a corrupt message whose second read fails
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void repeatsTheRunOfASeed(long seed) {
+    assertEquals(run(seed).history(), run(seed).history());
   }
 
-  @Test
-  void repeatsTheRunOfASeed() throws IOException {
-    try (SimulatedWorld first = new SimulatedWorld(7);
-        SimulatedWorld second = new SimulatedWorld(7)) {
-      List.of(first, second).forEach(world -> new ReplicationSimulation(world, true).run());
-      assertEquals(first.history(), second.history());
+  private static void runAll(long first, int seeds) {
+    Coverage coverage = new Coverage();
+    LongStream.range(first, first + seeds).forEach(seed -> coverage.addAll(run(seed).coverage));
+    LoggerFactory.getLogger(ReplicationSimulationTest.class)
+        .info("{} seeds have reached {}", seeds, coverage);
+    if (seeds >= DEFAULT_SEEDS) {
+      for (Event event : Event.values()) {
+        assertTrue(coverage.count(event) >= seeds / 5, "too little of " + event + ": " + coverage);
+      }
+      assertTrue(
+          coverage.count(Event.ID_STORED) > seeds * 20L, "too little was stored: " + coverage);
     }
   }
 
-  private static long run(long seed) {
-    return run(seed, false);
-  }
-
-  private static long run(long seed, boolean failsReads) {
+  private static SimulatedWorld run(long seed) {
     SimulatedWorld world = new SimulatedWorld(seed);
     try (world) {
-      ReplicationSimulation simulation = new ReplicationSimulation(world, seed % 2 == 0);
-      if (seed % 3 == 1) {
-        simulation.withSlowReads();
-      }
-      return (failsReads ? simulation.withFailingReads() : simulation).run();
+      new ReplicationSimulation(world).run();
+      return world;
     } catch (Error | RuntimeException | IOException e) {
-      throw new AssertionError("seed " + seed + "\n" + world.history(), e);
+      throw new AssertionError("seed " + seed + ": " + e + "\n" + world.history(), e);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.natrium.jetstream.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
@@ -15,6 +16,7 @@ import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.replica.LocalReplicas;
+import io.natrium.jetstream.replica.Replicas;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.shard.ShardReplicas;
 import io.natrium.jetstream.stream.ShardConsumers;
@@ -26,7 +28,6 @@ import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupHost;
 import io.natrium.shared.raft.GroupSpec;
-import io.natrium.shared.raft.GroupStatus;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.shared.raft.PeerExchange;
 import io.natrium.shared.raft.UncleanElection;
@@ -34,6 +35,7 @@ import io.natrium.spi.session.InternalClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +44,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -52,7 +53,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   static final String PREFIX = "groups";
   static final String STREAM = "S";
 
-  private static final long EPOCH = 1_800_000_000 * SimulatedWorld.SECOND;
+  static final long EPOCH = 1_800_000_000 * SimulatedWorld.SECOND;
 
   final SimulatedStore store;
   final LocalStreams streams;
@@ -82,9 +83,12 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   private final SimulatedWorld world;
   private final String name;
   private final GroupHost.Limits limits;
-  private final Consumer<GroupStatus> listener;
+  private final Replicas.Listener listener;
   private final ConsumerDirectory directory = new ConsumerDirectory();
   private final Shard shard;
+  private final Archiving archiving;
+  private final Map<String, Long> steppedDown = new HashMap<>();
+  private final List<Runnable> afterCrash = new ArrayList<>();
   private long alarm = Long.MAX_VALUE;
   private long pausedUntil;
   private boolean isUp = true;
@@ -94,7 +98,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
       String name,
       SimulatedStore store,
       GroupHost.Limits limits,
-      Consumer<GroupStatus> listener) {
+      Replicas.Listener listener) {
     this.world = world;
     this.name = name;
     this.store = store;
@@ -111,16 +115,26 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
                     // the simulation runs the rounds
                   }
                 });
+    StorageUsage usage = new StorageUsage(null, (kind, copies) -> -1);
+    archiving =
+        new Archiving(
+            world.bucket.archives(this),
+            new SimulatedWorkers(task -> store.work(this, store.loadTime, task), this::later),
+            () -> JetStreamOptions.DISABLED,
+            account -> usage,
+            store.directory,
+            world.random);
     streams =
         new LocalStreams(
             "A",
-            new StorageUsage(null, (kind, copies) -> -1),
+            usage,
             config -> shard,
-            Shard::delete,
+            archiving::delete,
             (millis, task) -> later(millis * SimulatedWorld.MILLISECOND, task));
     consumers = new ConsumerRequests(streams, directory);
     try {
       shard.open();
+      archiving.recovered();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -149,12 +163,23 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   void crash(boolean losesPower) {
     isUp = false;
     world.disconnect(this);
+    afterCrash.forEach(task -> world.after(0, task));
+    afterCrash.clear();
     store.disk.beforeChange = () -> {};
     if (losesPower) {
       store.disk.cutPower(world.random);
     } else {
       store.disk.kill();
     }
+  }
+
+  /** Whether its replica of a stream has been a follower since a time, a deletion aside. */
+  boolean hasSteppedDown(String stream, long since) {
+    return steppedDown.getOrDefault(stream, -1L) >= since;
+  }
+
+  void afterCrash(Runnable task) {
+    afterCrash.add(task);
   }
 
   private void later(long delay, Runnable task) {
@@ -209,18 +234,22 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
             .thenCompose(Function.identity()));
   }
 
-  /** Opens the replica of the stream. */
-  CompletionStage<ConsensusGroup> open(StreamConfig config, GroupSpec spec) {
+  /** Opens a replica. */
+  CompletionStage<ConsensusGroup> open(StreamConfig config, long created, GroupSpec spec) {
     return onShard(
         replicas ->
-            stream()
+            stream(config.name())
                 .map(CompletableFuture::completedStage)
-                .orElseGet(() -> replicas.create(StreamState.of("A", EPOCH, config), spec))
+                .orElseGet(() -> replicas.create(StreamState.of("A", created, config), spec))
                 .thenCompose(stream -> replicas.group(stream, spec)));
   }
 
   Optional<Stream> stream() {
-    return streams.find(STREAM).filter(any -> isUp);
+    return stream(STREAM);
+  }
+
+  Optional<Stream> stream(String stream) {
+    return streams.find(stream).filter(any -> isUp);
   }
 
   Optional<ConsensusGroup> group() {
@@ -270,10 +299,12 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   @Override
   public StreamTable.Listener listener(Shard of) {
     JetStreamOptions options = JetStreamOptions.DISABLED;
-    return new SeededIds(
-        new Subscriptions(
-            of, account -> streams, () -> options, new OpenBatches(options.limits()::batches)),
-        world.random);
+    return new Watching(
+        archiving.listener(
+            of,
+            new Subscriptions(
+                of, account -> streams, () -> options, new OpenBatches(options.limits()::batches))),
+        this);
   }
 
   @Override
@@ -283,7 +314,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
         new PeerExchange(new LocalPeer(name, world.client(this), PREFIX, LocalPeer.HEARTBEAT));
     GroupHost host = new GroupHost(exchange, of, () -> world.now() - started, world.random, limits);
     host.uncleanElections(uncleanElections);
-    return new LocalReplicas(of, log, host, (account, stream, status) -> listener.accept(status));
+    return new LocalReplicas(of, log, host, listener);
   }
 
   @Override
@@ -292,18 +323,22 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     return () -> EPOCH + skew + ahead + world.now();
   }
 
-  /** Seeds the hashes of message IDs. They are stored as varints, so file sizes depend on them. */
-  private record SeededIds(StreamTable.Listener next, Random random)
+  private record Watching(StreamTable.Listener next, SimulatedServer server)
       implements StreamTable.Listener {
     @Override
     public Stream make(long number, StreamState state) {
       Stream stream = next.make(number, state);
+      // The hashes of IDs are stored as varints, so file sizes depend on their seeds.
+      Random random = server.world.random;
       stream.ids().window().clear(new DuplicateWindow.Seeds(random.nextLong(), random.nextLong()));
       return stream;
     }
 
     @Override
     public void changed(Stream stream) {
+      if (stream.replica() != null && !stream.replica().leads() && !stream.lifecycle().isEnding()) {
+        server.steppedDown.put(stream.name(), server.world.now());
+      }
       next.changed(stream);
     }
 

@@ -20,10 +20,12 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
@@ -49,13 +51,31 @@ final class SimulatedWorld implements Closeable {
     }
   }
 
-  private record Event(long time, long number, Runnable task) {}
+  private record Event(long time, long number, Runnable task) implements Comparable<Event> {
+
+    @Override
+    public int compareTo(Event other) {
+      return time == other.time
+          ? Long.compare(number, other.number)
+          : Long.compare(time, other.time);
+    }
+  }
 
   private record Interest(Node node, String subject, String queue, long delivered, MessageSink sink)
-      implements Subscription {}
+      implements Subscription {
+
+    void deliver(Message message) {
+      node.run(
+          () -> {
+            sink.onMessage(message);
+            sink.onBatchEnd();
+          });
+    }
+  }
 
   final Random random;
   final Coverage coverage = new Coverage();
+  final SimulatedBucket bucket = new SimulatedBucket(this);
 
   /** Directions in which servers cannot reach each other, as {@code from + to}. */
   final Set<String> cuts = new HashSet<>();
@@ -65,9 +85,11 @@ final class SimulatedWorld implements Closeable {
 
   long latency = MILLISECOND;
 
-  private final PriorityQueue<Event> events =
-      new PriorityQueue<>(Comparator.comparingLong(Event::time).thenComparingLong(Event::number));
-  private final Map<Interest, byte[]> interests = new LinkedHashMap<>();
+  private final PriorityQueue<Event> events = new PriorityQueue<>();
+
+  /** With their patterns, by the first token of those, which is no wildcard. */
+  private final Map<String, Map<Interest, byte[]>> interests = new HashMap<>();
+
   private final StringBuilder history = new StringBuilder();
   private long now;
   private long numbered;
@@ -157,6 +179,20 @@ final class SimulatedWorld implements Closeable {
     }
   }
 
+  /** Lets time pass until an assertion holds, for at most a minute. */
+  void eventually(Runnable assertion) {
+    for (long end = now + 60 * SECOND; ; pass(SECOND / 2)) {
+      try {
+        assertion.run();
+        return;
+      } catch (AssertionError e) {
+        if (now >= end) {
+          throw e;
+        }
+      }
+    }
+  }
+
   /** Waits for a stage and returns its result. */
   <T> T await(CompletionStage<T> stage) {
     CompletableFuture<T> result = stage.toCompletableFuture();
@@ -166,12 +202,18 @@ final class SimulatedWorld implements Closeable {
 
   Subscription subscribe(Node node, String subject, MessageSink sink) {
     Interest interest = new Interest(node, subject, null, 0, sink);
-    interests.put(interest, subject.getBytes(UTF_8));
+    interests(subject).put(interest, subject.getBytes(UTF_8));
     return interest;
   }
 
   void disconnect(Node node) {
-    interests.keySet().removeIf(each -> each.node() == node);
+    interests.values().forEach(some -> some.keySet().removeIf(each -> each.node() == node));
+  }
+
+  private Map<Interest, byte[]> interests(String subject) {
+    int dot = subject.indexOf('.');
+    return interests.computeIfAbsent(
+        dot < 0 ? subject : subject.substring(0, dot), any -> new LinkedHashMap<>());
   }
 
   /** Sends a message that nobody changes any more. Only frames of groups meet faults. */
@@ -182,32 +224,44 @@ final class SimulatedWorld implements Closeable {
     trace(message.payloadLength());
     byte[] subject = to.getBytes(UTF_8);
     boolean isFrame = to.startsWith(SimulatedServer.PREFIX);
-    interests.forEach(
-        (interest, pattern) -> {
-          if (!Subjects.matches(pattern, subject, 0, subject.length)) {
-            return;
-          }
-          Runnable arrival =
-              () ->
-                  interest
-                      .node()
-                      .run(
-                          () -> {
-                            interest.sink().onMessage(message);
-                            interest.sink().onBatchEnd();
-                          });
-          if (!isFrame) {
-            after(MILLISECOND, arrival);
-          } else if (!cuts.contains(from.name() + interest.node().name())) {
-            if (random.nextInt(100) >= unreliability) {
-              after(latency, arrival);
-            }
-            if (random.nextInt(100) < unreliability) {
-              after(random.nextLong(SECOND), arrival);
-            }
-          }
-        });
+    interests(to)
+        .forEach(
+            (interest, pattern) -> {
+              if (!Subjects.matches(pattern, subject, 0, subject.length)) {
+                return;
+              }
+              Runnable arrival = () -> interest.deliver(message);
+              if (!isFrame) {
+                after(MILLISECOND, arrival);
+              } else if (!cuts.contains(from.name() + interest.node().name())) {
+                if (random.nextInt(100) >= unreliability) {
+                  after(latency, arrival);
+                }
+                if (random.nextInt(100) < unreliability) {
+                  after(random.nextLong(SECOND), arrival);
+                }
+              }
+            });
     return PublishResult.DELIVERED;
+  }
+
+  /** Sends a request to one of its subscribers, and returns that; empty for "no responders". */
+  Optional<Node> request(Message request) {
+    List<Interest> matching = new ArrayList<>();
+    interests(request.subject())
+        .forEach(
+            (interest, pattern) -> {
+              if (Subjects.matches(
+                  pattern, request.buffer(), request.subjectOffset(), request.subjectLength())) {
+                matching.add(interest);
+              }
+            });
+    if (matching.isEmpty()) {
+      return Optional.empty();
+    }
+    Interest chosen = any(matching);
+    after(MILLISECOND, () -> chosen.deliver(request));
+    return Optional.of(chosen.node());
   }
 
   /** A client inside a process. */
@@ -217,7 +271,8 @@ final class SimulatedWorld implements Closeable {
             switch (method.getName()) {
               case "publisher" -> proxy;
               case "subscribe" -> subscribe(node, (String) given[0], (MessageSink) given[2]);
-              case "unsubscribe", "drain" -> interests.remove((Interest) given[0]);
+              case "unsubscribe", "drain" ->
+                  interests(((Interest) given[0]).subject()).remove((Interest) given[0]);
               // Nobody wants advisories.
               case "hasInterest" ->
                   given[0] instanceof byte[] || !advisories.add((String) given[0]);
