@@ -12,6 +12,7 @@ import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.config.StreamRules;
 import io.natrium.jetstream.index.SubjectListing;
 import io.natrium.jetstream.index.SubjectPage;
+import io.natrium.jetstream.messages.Preparation;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.AccountStreams;
@@ -28,7 +29,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.LongStream;
 
 /** Requests about streams as a whole. Thread: any. */
 final class StreamEndpoints {
@@ -39,6 +39,9 @@ final class StreamEndpoints {
   /** How long a page of subjects may be. It is on the heap several times while it is sent. */
   private static final long SUBJECT_BYTES =
       Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 128);
+
+  /** How many deleted sequences are told at most. */
+  private static final int MAX_DELETED = (int) Math.min(1_000_000, SUBJECT_BYTES / 8);
 
   private final Listings listings = new Listings();
   private final StreamInfoJson json;
@@ -267,14 +270,6 @@ final class StreamEndpoints {
         return SubjectPage.of(listing, offset, limit, SUBJECT_BYTES);
       };
     }
-
-    long[] gone(StoredMessages messages) {
-      LongStream.Builder gone = LongStream.builder();
-      if (deleted) {
-        messages.deleted(gone);
-      }
-      return gone.build().toArray();
-    }
   }
 
   private CompletionStage<Consumer<JsonOut>> info(ApiCall call) {
@@ -283,12 +278,13 @@ final class StreamEndpoints {
   }
 
   private CompletionStage<Consumer<JsonOut>> info(ApiCall call, Question question) {
+    DeletedDetails deleted = new DeletedDetails(MAX_DELETED);
     return call.served()
         .streams()
         .info(
             call.stream(),
-            (info, messages) ->
-                answer(call, info, question.page(messages), question.gone(messages)));
+            question.deleted() ? deleted : Preparation.NONE,
+            (info, messages) -> answer(call, info, question.page(messages), deleted.sequences()));
   }
 
   private Consumer<JsonOut> answer(

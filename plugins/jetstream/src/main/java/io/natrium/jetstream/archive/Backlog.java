@@ -1,9 +1,10 @@
 package io.natrium.jetstream.archive;
 
 import io.natrium.jetstream.config.ArchivePolicy;
+import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.IndexPages;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
-import io.natrium.jetstream.index.PagedOut;
 import io.natrium.jetstream.messages.StreamMessages;
 
 /**
@@ -29,9 +30,11 @@ record Backlog(long before, long excess, long bytes, long count) {
    */
   static Backlog of(
       StreamMessages messages, ArchivePolicy policy, long from, long uploading, long now) {
-    long first = messages.pages().isPagedOut(from) ? from : messages.pages().index().next(from);
+    Cursor cursor = new Cursor();
+    Lookup next = messages.pages().index().nextSequence(from, cursor);
+    long first = cursor.sequence;
     long local = messages.bytes() - messages.catalog().bytes() - uploading;
-    if (first == 0 || local <= 0) {
+    if (next == Lookup.ABSENT || local <= 0) {
       return NONE;
     }
     long excess = policy.localBytes() < 0 ? 0 : Math.max(0, local - policy.localBytes());
@@ -46,23 +49,10 @@ record Backlog(long before, long excess, long bytes, long count) {
   private static long firstSince(StreamMessages messages, long first, long time) {
     IndexPages pages = messages.pages();
     MessageIndex.Entry entry = new MessageIndex.Entry();
-    pages.mayWait(false);
-    try {
-      boolean isYoung =
-          pages.isPagedOut(first)
-              ? pages.firstTime(first) >= time
-              : messages.find(first, entry) && entry.time() >= time;
-      if (isYoung) {
-        return first;
-      }
-      return pages.index().since(time, entry)
-          ? Math.max(first, entry.sequence)
-          : messages.lastSequence() + 1;
-    } catch (PagedOut stopped) {
-      pages.loadWanted(() -> {});
-      return Math.max(first, stopped.first() - 1);
-    } finally {
-      pages.mayWait(true);
+    Lookup young = pages.index().since(time, first, entry);
+    if (young == Lookup.PENDING) {
+      pages.prefetch(entry.sequence);
     }
+    return young == Lookup.ABSENT ? messages.lastSequence() + 1 : Math.max(first, entry.sequence);
   }
 }

@@ -1,9 +1,11 @@
 package io.natrium.jetstream.archive;
 
 import io.natrium.jetstream.cold.Catalog;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex.Entry;
+import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.MessageQueries;
 import io.natrium.jetstream.messages.ReadResult;
-import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.log.Packed;
@@ -15,7 +17,6 @@ import io.natrium.shared.log.chunk.ChunkDescriptor;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +40,9 @@ final class Gathering {
     boolean read(SealedRun.Receiver receiver) throws IOException;
   }
 
-  private final StreamMessages messages;
+  private final MessageQueries messages;
   private final RecordLog log;
-  private final Executor shard;
+
   private final Extent extent;
   private final boolean copiesAll;
   private final ArrayDeque<Part> parts = new ArrayDeque<>();
@@ -49,6 +50,8 @@ final class Gathering {
   private final Record record = new Record();
   private Packed copies = new Packed();
   private @Nullable SealedRun run;
+  private Runnable onResumed = () -> {};
+  private final Waiter waiter = Waiter.retrying(() -> onResumed.run());
   private long next;
   private int count;
   private long localBytes;
@@ -59,9 +62,9 @@ final class Gathering {
    * @param copiesAll whether to read sealed messages as consumers do, which reports damage
    */
   Gathering(Stream stream, Shard shard, Extent extent, boolean copiesAll) {
-    messages = stream.messages();
+    messages = stream.messages().queries();
     log = shard.log();
-    this.shard = shard;
+
     this.extent = extent;
     this.copiesAll = copiesAll;
     next = extent.from();
@@ -84,20 +87,20 @@ final class Gathering {
    * @throws IOException if a message cannot be read at the moment
    */
   boolean proceed(Runnable again) throws IOException {
+    onResumed = again;
     run = null; // the slot of its chunk may have another one by now
     while (count < ChunkDescriptor.MAX_COUNT && localBytes < extent.maxBytes()) {
-      if (!messages.pages().isResident(messages.pages().nextIfPaged(next))) {
-        if (!messages.loadIndex(again)) {
-          return false;
-        }
-      } else if (!messages.next(next, entry)
+      Lookup found = messages.next(next, Long.MAX_VALUE, entry, waiter);
+      if (found == Lookup.PENDING) {
+        return false;
+      } else if (found == Lookup.ABSENT
           || entry.sequence >= extent.before() && localBytes >= extent.minBytes()) {
         break;
-      } else if (!note() && !copy(again)) {
+      } else if (!note() && !copy()) {
         return false;
       } else if (copies.position() >= COPIED_AT_ONCE) {
         endCopies();
-        shard.execute(again);
+        messages.defer(waiter);
         return false;
       }
     }
@@ -122,12 +125,12 @@ final class Gathering {
     return true;
   }
 
-  private boolean copy(Runnable again) throws IOException {
+  private boolean copy() throws IOException {
     run = null;
-    if (!messages.load(entry.sequence, again)) {
+    ReadResult read = messages.read(entry.sequence, record, waiter);
+    if (read == ReadResult.PENDING) {
       return false;
     }
-    ReadResult read = messages.read(entry.sequence, record);
     if (read == ReadResult.FAILED) {
       String from = Catalog.holds(entry.position) ? "the archive, to merge it" : "the local disk";
       throw new IOException("message " + entry.sequence + " cannot be read from " + from);

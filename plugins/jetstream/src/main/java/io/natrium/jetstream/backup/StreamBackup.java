@@ -5,6 +5,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.natrium.jetstream.blocks.StreamFilesWriter;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.consumer.ConsumerSnapshot;
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.ReadQueue;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.AccountStreams;
@@ -70,6 +74,11 @@ public final class StreamBackup {
   private long passed;
 
   private long original;
+
+  /** Completes when a pending lookup can go on. Owner: the same. */
+  private CompletableFuture<Void> resumed = new CompletableFuture<>();
+
+  private final Waiter waiter = Waiter.failing(() -> resumed.complete(null));
 
   /**
    * Makes a backup.
@@ -179,33 +188,35 @@ public final class StreamBackup {
     ErrorCode.STREAM_NOT_FOUND.when(
         source != null && source != messages); // deleted and created again
     source = messages;
-    StoredMessages.Filter all = messages.choice(List.of());
+    StoredMessages.Filter all = messages.filter(List.of());
     Record record = new Record();
-    long sequence = messages.next(from, all);
-    CompletableFuture<Void> loaded = new CompletableFuture<>();
-    Runnable whenLoaded = () -> loaded.complete(null);
-    while (isWanted(sequence) && piece.position() < PIECE) {
-      if (!messages.load(sequence, whenLoaded)) {
-        long next = sequence;
-        return loaded.thenApply(done -> next);
-      }
-      if (messages.readOrFail(sequence, record)) {
+    Cursor cursor = new Cursor().at(from);
+    resumed = new CompletableFuture<>();
+    Lookup next = Lookup.FOUND;
+    while (next != Lookup.ABSENT && isWanted(cursor.sequence) && piece.position() < PIECE) {
+      long sequence = cursor.sequence;
+      next = messages.read(sequence, record, waiter).orFail(sequence);
+      if (next == Lookup.FOUND) {
         ArchiveEntry.write(piece, record.time(), sequence, record.message());
         passed++;
         original += sequence <= info.state().lastSeq() ? 1 : 0;
-        sequence++; // gaps are rare, so a read that misses finds them
-      } else {
-        sequence = messages.next(sequence + 1, all);
+        cursor.sequence++; // gaps are rare, so a read that misses finds them
+      } else if (next == Lookup.ABSENT) {
+        next = messages.seek(cursor.at(sequence + 1), all, ReadQueue.SLICE_STEPS, waiter);
+      }
+      if (next == Lookup.PENDING) {
+        return resumed.thenApply(done -> cursor.sequence);
       }
     }
     ErrorCode.CLUSTER_NOT_AVAILABLE.when(messages.awaitsRepair());
-    return CompletableFuture.completedFuture(isWanted(sequence) ? sequence : 0);
+    return CompletableFuture.completedFuture(
+        next != Lookup.ABSENT && isWanted(cursor.sequence) ? cursor.sequence : 0);
   }
 
   private boolean isWanted(long sequence) {
     StreamInfo.State begun = info.state();
     if (sequence <= begun.lastSeq()) {
-      return sequence > 0;
+      return true;
     }
     boolean replaces = info.config().maxMsgsPerSubject() > 0 || info.config().allowRollupHdrs();
     return replaces

@@ -2,6 +2,7 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.Preparation;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.meta.AssignedConfig;
@@ -21,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -165,8 +165,9 @@ record ClusterStreams(
   }
 
   @Override
-  public <T> CompletionStage<T> info(String name, BiFunction<StreamInfo, StoredMessages, T> body) {
-    return local().info(name, body);
+  public <T> CompletionStage<T> info(
+      String name, Preparation preparation, BiFunction<StreamInfo, StoredMessages, T> body) {
+    return local().info(name, preparation, body);
   }
 
   @Override
@@ -196,8 +197,8 @@ record ClusterStreams(
 
   @Override
   public <T> CompletionStage<T> read(
-      String name, BiPredicate<StoredMessages, Runnable> load, Function<StoredMessages, T> body) {
-    return local().read(name, load, body);
+      String name, Preparation preparation, Function<StoredMessages, T> body) {
+    return local().read(name, preparation, body);
   }
 
   @Override

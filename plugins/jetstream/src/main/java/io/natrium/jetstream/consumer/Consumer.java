@@ -9,8 +9,10 @@ import io.natrium.jetstream.config.OrderBy;
 import io.natrium.jetstream.config.PriorityPolicy;
 import io.natrium.jetstream.config.ReplayPolicy;
 import io.natrium.jetstream.consumer.Progress.Step;
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.Requester;
-import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.Timestamp;
@@ -44,7 +46,8 @@ final class Consumer {
     PASSED,
     SKIPPED,
     NO_MESSAGE,
-    SEARCHING,
+    /** A lookup is pending, and the read queue wakes the consumer. */
+    PENDING,
     FULL,
     HELD
   }
@@ -59,6 +62,9 @@ final class Consumer {
 
   /** The ns after which a consumer that lacks heap looks again. */
   private static final long HEAP_RETRY = 250_000_000;
+
+  /** Bytes after which a run ends. */
+  private static final int TURN_BYTES = 1 << 20;
 
   private final ConsumerContext context;
   private final StoredMessages messages;
@@ -78,10 +84,11 @@ final class Consumer {
   private final Receivers receivers;
   private final Record record;
   private final ReadBackoff backoff = new ReadBackoff();
-  private final MessageLoader loader;
+  private final Waiter waiter;
   private Runnable onLoaded = () -> {};
   private ConsumerConfig config;
   private long pausedUntil;
+  private long sentBytes;
   private @Nullable KeyOrder order;
 
   /** When it looks again for heap to deliver more; never unless it lacks some. */
@@ -101,7 +108,7 @@ final class Consumer {
     this.created = created;
     this.state = state;
     messages = context.messages();
-    loader = new MessageLoader(messages, this::loaded);
+    waiter = Waiter.retrying(this::loaded);
     record = context.record();
     pending = state.pending();
     this.name = name;
@@ -221,11 +228,12 @@ final class Consumer {
   Outcome run(long now, int most) {
     onTime(now);
     pacing.restart();
+    sentBytes = 0;
     Outcome unprepared = order == null ? null : order.prepare(now);
     if (unprepared != null) {
       return unprepared;
     }
-    for (int sent = 0; sent < most; ) {
+    for (int sent = 0; sent < most && sentBytes < TURN_BYTES; ) {
       if (now < pausedUntil) {
         receivers.onEnd(now); // a paused consumer looks empty
         return Outcome.BLOCKED;
@@ -236,8 +244,8 @@ final class Consumer {
       Turn turn = deliver(now);
       if (turn == Turn.SENT || turn == Turn.PASSED) {
         sent++;
-      } else if (turn == Turn.SEARCHING) {
-        return loader.loadIndex() ? Outcome.MORE : Outcome.BLOCKED;
+      } else if (turn == Turn.PENDING) {
+        return Outcome.BLOCKED;
       } else if (turn == Turn.NO_MESSAGE) {
         if (order == null || !order.awaitLog()) {
           receivers.onEnd(now);
@@ -253,7 +261,7 @@ final class Consumer {
   }
 
   private Turn deliver(long now) {
-    if (messages.awaitsRepair() || backoff.holds(now) || loader.isWaiting()) {
+    if (messages.awaitsRepair() || backoff.holds(now) || waiter.isWaiting()) {
       return Turn.HELD;
     }
     long again = redeliveries.first();
@@ -262,14 +270,15 @@ final class Consumer {
     }
     again = again == 0 && order != null ? order.ready() : again;
     if (again != 0) {
-      return upcoming.count() ? deliverPending(again, now) : Turn.SEARCHING;
+      return upcoming.count(waiter) == Lookup.FOUND ? deliverPending(again, now) : Turn.PENDING;
     }
+    Lookup next = upcoming.findFirst(waiter);
     long sequence = upcoming.first();
-    if (sequence <= 0 || order != null && order.isStalledAt(sequence)) {
-      return sequence == Upcoming.SEARCHING ? Turn.SEARCHING : Turn.NO_MESSAGE;
+    if (next != Lookup.FOUND || order != null && order.isStalledAt(sequence)) {
+      return next == Lookup.PENDING ? Turn.PENDING : Turn.NO_MESSAGE;
     }
-    if (!upcoming.count()) {
-      return Turn.SEARCHING;
+    if (upcoming.count(waiter) == Lookup.PENDING) {
+      return Turn.PENDING;
     }
     long growth = COPIES * pending.growth() + (order == null ? 0 : order.growth());
     if ((growth > 0 || state.givenUp().size() > 0) && !hasHeap(growth)) {
@@ -277,6 +286,9 @@ final class Consumer {
       return Turn.HELD;
     }
     ReadResult read = read(sequence, now);
+    if (read == ReadResult.PENDING) {
+      return Turn.PENDING;
+    }
     if (read == ReadResult.FAILED) {
       return Turn.HELD;
     }
@@ -314,6 +326,9 @@ final class Consumer {
       return Turn.SKIPPED;
     }
     ReadResult read = read(sequence, now);
+    if (read == ReadResult.PENDING) {
+      return Turn.PENDING;
+    }
     if (read == ReadResult.FAILED) {
       return Turn.HELD;
     }
@@ -330,15 +345,20 @@ final class Consumer {
     return Turn.SENT;
   }
 
+  /** Bytes that the last run has sent. */
+  long sentBytes() {
+    return sentBytes;
+  }
+
   private long undelivered() {
     return upcoming.size() + pending.held();
   }
 
-  /** Reads into the record. After a failure, which includes a cold message, it gets a turn. */
+  /** Reads into the record. The consumer gets a turn when a pending or failed read can go on. */
   ReadResult read(long sequence, long now) {
-    return backoff.holds(now) || !loader.load(sequence)
+    return backoff.holds(now)
         ? ReadResult.FAILED
-        : backoff.after(messages.read(sequence, record), now);
+        : backoff.after(messages.read(sequence, record, waiter), now);
   }
 
   /** Sends the message that was read; gives its size, or -1 if it does not go now. */
@@ -362,6 +382,7 @@ final class Consumer {
   }
 
   private void sent(int deliveries, int bytes, long now) {
+    sentBytes += bytes;
     redeliveries.delivered(deliveries, now);
     if (subscribers != null) {
       subscribers.delivered(bytes);
@@ -401,7 +422,7 @@ final class Consumer {
           reply,
           requester,
           body,
-          upcoming.sizeOrMany() + redeliveries.size() + pending.held(),
+          upcoming.estimate() + redeliveries.size() + pending.held(),
           requests.size() == 0 || hasHeap(reply.length),
           now);
     }
@@ -461,13 +482,13 @@ final class Consumer {
   /** Likewise, and with an advisory for each only if {@code tells}. */
   void dropGone(boolean tells, long now) {
     long first = messages.firstSequence();
-    int slot = pending.slots();
+    int slot = mayHaveGone() ? pending.slots() : 0;
     while (slot > 0) {
       // Backwards: what is taken out there moves no slot before it.
       slot = Math.min(slot, pending.slots()) - 1;
       if (slot >= 0 && !pending.isHole(slot)) {
         long sequence = pending.sequence(slot);
-        boolean isGone = sequence < first || !messages.contains(sequence);
+        boolean isGone = sequence < first || !messages.mayContain(sequence);
         if (isGone && tells) {
           settlement.drop(slot, now);
         } else if (isGone) {
@@ -478,10 +499,40 @@ final class Consumer {
     state.givenUp().removeBelow(first);
   }
 
+  private boolean mayHaveGone() {
+    int first = pending.slotFrom(0);
+    return first >= 0
+        && (messages.hasGaps()
+            || pending.sequence(first) < messages.firstSequence()
+            || state.next() > messages.lastSequence() + 1);
+  }
+
+  /** Forgets those from a cursor on that only a paged-out index knows to be gone. */
+  Lookup dropGone(Cursor cursor, Waiter request, long now) {
+    int slot = messages.hasGaps() ? pending.slotFrom(cursor.sequence) : -1;
+    while (slot >= 0 && slot < pending.slots()) {
+      Lookup found =
+          pending.isHole(slot)
+              ? Lookup.FOUND
+              : messages.contains(cursor.at(pending.sequence(slot)).sequence, request);
+      if (found == Lookup.PENDING) {
+        return found;
+      }
+      if (found == Lookup.ABSENT) {
+        settlement.drop(slot, now);
+        slot = pending.slotFrom(cursor.sequence + 1);
+      } else {
+        slot++;
+      }
+    }
+    cursor.at(Long.MAX_VALUE);
+    return Lookup.FOUND;
+  }
+
   /** Goes on at the first message there is, after a purge. */
   void onPurged(long now) {
     dropGone(now);
-    upcoming.forget();
+    upcoming.onPurged();
     state.take(Step.SKIPPED, messages.firstSequence(), now);
   }
 
@@ -565,7 +616,7 @@ final class Consumer {
     if (backoff.due() != NEVER) {
       return "the disk, a message cannot be read at the moment";
     }
-    if (loader.isWaiting()) {
+    if (waiter.isWaiting()) {
       return "the disk, a message is being read";
     }
     if (heapDue != NEVER) {
@@ -583,7 +634,7 @@ final class Consumer {
       String letters = settlement.waitsFor();
       return letters.isEmpty() ? "acknowledgements, max_ack_pending is reached" : letters;
     }
-    if (upcoming.sizeOrMany() > 0) {
+    if (upcoming.size() > 0) {
       return pacing.waitsFor();
     }
     if (order != null && pending.held() > 0) {

@@ -45,7 +45,7 @@ final class ConsumerIndex {
   FilterGroup group(List<String> subjects) {
     List<String> sorted = subjects.stream().sorted().toList();
     FilterGroup known = groups.get(sorted);
-    return known == null ? new FilterGroup(sorted, messages.filter(sorted)) : known;
+    return known == null ? new FilterGroup(sorted, messages.consumerFilter(sorted)) : known;
   }
 
   void add(FilterGroup group, ScheduledConsumer consumer) {

@@ -49,6 +49,32 @@ public record ConsumerInfo(
   }
 
   /**
+   * This info with the pending messages of a later one, and those that were delivered in between.
+   * Clients take a new consumer without pending messages for one that has nothing to deliver.
+   */
+  ConsumerInfo withPendingOf(ConsumerInfo later) {
+    long counted =
+        later.pending + Math.max(0, later.delivered.consumerSeq() - delivered.consumerSeq());
+    return new ConsumerInfo(
+        stream,
+        name,
+        created,
+        isNew,
+        config,
+        delivered,
+        ackFloor,
+        ackPending,
+        redelivered,
+        waiting,
+        counted,
+        pushBound,
+        pauseRemaining,
+        groups,
+        waitsFor,
+        order);
+  }
+
+  /**
    * A place in the order of deliveries.
    *
    * @param consumerSeq number of the delivery

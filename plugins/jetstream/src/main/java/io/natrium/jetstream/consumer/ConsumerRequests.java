@@ -1,14 +1,12 @@
 package io.natrium.jetstream.consumer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.ErrorCode;
-import io.natrium.jetstream.ingest.ByteKey;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StoredMessages;
-import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import java.time.Instant;
@@ -19,9 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -30,8 +26,12 @@ import java.util.function.Supplier;
  */
 public final class ConsumerRequests implements AccountConsumers {
 
-  /** After so many rounds a request counts to the end, because purges keep making it start over. */
-  private static final int MAX_COUNTING_ROUNDS = 4096;
+  /** The answer to a change, and whether its number of pending messages is exact. */
+  private record Changed<T>(T answer, boolean isCounted) {
+    Changed(T answer, ScheduledConsumer consumer) {
+      this(answer, consumer.consumer().upcoming().isCounted());
+    }
+  }
 
   private final AccountStreams streams;
   private final Map<StoredMessages, ConsumerDirectory.Place> places;
@@ -74,35 +74,21 @@ public final class ConsumerRequests implements AccountConsumers {
     return streams.read(stream, messages -> body.apply(place(messages)));
   }
 
-  /** Does something once pending messages are counted, which may take several rounds. */
+  /** Does something once the infos of some consumers are exact, which may take several rounds. */
   private <T> CompletionStage<T> counted(
       String stream,
-      Predicate<StreamConsumers> count,
-      Function<ConsumerDirectory.Place, T> body,
-      int round) {
-    boolean[] isCounted = {false};
-    BiPredicate<StoredMessages, Runnable> countSome =
-        (messages, whenLoaded) -> {
+      Function<StreamConsumers, List<ScheduledConsumer>> choice,
+      Function<ConsumerDirectory.Place, T> body) {
+    InfoLookups lookups = new InfoLookups(choice);
+    return streams.read(
+        stream,
+        (messages, waiter) -> {
           ConsumerDirectory.Place place = place(messages);
-          isCounted[0] =
-              round >= MAX_COUNTING_ROUNDS
-                  || !place.isRunning()
-                  || reading(() -> count.test(place.consumers()));
-          return isCounted[0] || messages.loadIndex(whenLoaded);
-        };
-    return streams
-        .read(
-            stream,
-            countSome,
-            messages ->
-                isCounted[0]
-                    ? Optional.of(reading(() -> body.apply(place(messages))))
-                    : Optional.<T>empty())
-        .thenCompose(
-            result ->
-                result.isPresent()
-                    ? CompletableFuture.completedStage(result.get())
-                    : counted(stream, count, body, round + 1));
+          return place.isRunning()
+              ? lookups.advance(place.consumers(), waiter, place.shard().now())
+              : Lookup.ABSENT;
+        },
+        messages -> reading(() -> body.apply(place(messages))));
   }
 
   /** An error in a read fails its request alone, and does not stop the shard. */
@@ -114,9 +100,9 @@ public final class ConsumerRequests implements AccountConsumers {
     }
   }
 
-  private CompletionStage<ConsumerInfo> countedInfo(String stream, String name, boolean isNew) {
+  private CompletionStage<ConsumerInfo> countedInfo(String stream, String name) {
     return counted(
-        stream, on -> on.countPending(name), running((on, now) -> on.info(name, isNew, now)), 0);
+        stream, on -> List.of(on.existing(name)), running((on, now) -> on.info(name, now)));
   }
 
   private ConsumerDirectory.Place place(StoredMessages messages) {
@@ -132,23 +118,24 @@ public final class ConsumerRequests implements AccountConsumers {
     return read(stream, storing(body)).thenCompose(Function.identity());
   }
 
-  /** Does so once the messages are loaded that decide where a start time is. */
-  private <T> CompletionStage<T> changeAtTime(
+  /** Does so right after some lookups. */
+  private <T> CompletionStage<T> change(
       String stream,
-      Function<StreamConsumers, Optional<Instant>> startTime,
+      BiFunction<StreamConsumers, Waiter, Lookup> lookups,
       BiFunction<StreamConsumers, Long, T> body) {
-    BiPredicate<StoredMessages, Runnable> load =
-        (messages, whenLoaded) ->
-            running((on, now) -> startTime.apply(on))
-                .apply(place(messages))
-                .filter(
-                    time ->
-                        messages.firstSince(Timestamp.nanos(time), whenLoaded)
-                            == StoredMessages.LOADING)
-                .isEmpty();
     return streams
-        .read(stream, load, messages -> running(storing(body)).apply(place(messages)))
+        .read(
+            stream,
+            (messages, waiter) ->
+                running((on, now) -> lookups.apply(on, waiter)).apply(place(messages)),
+            messages -> running(storing(body)).apply(place(messages)))
         .thenCompose(Function.identity());
+  }
+
+  private CompletionStage<ConsumerInfo> exact(String stream, ConsumerInfo info, boolean isCounted) {
+    return isCounted
+        ? CompletableFuture.completedStage(info)
+        : countedInfo(stream, info.name()).thenApply(info::withPendingOf);
   }
 
   private static <T> BiFunction<StreamConsumers, Long, CompletionStage<T>> storing(
@@ -202,22 +189,17 @@ public final class ConsumerRequests implements AccountConsumers {
   @Override
   public CompletionStage<ConsumerInfo> create(
       String stream, ConsumerConfig config, Action action, int most, int maxInTier) {
-    BiFunction<StreamConsumers, Long, ConsumerInfo> create =
+    StartTimes times = new StartTimes();
+    BiFunction<StreamConsumers, Long, Changed<ConsumerInfo>> create =
         (on, now) -> {
           if (action != Action.UPDATE) {
             new ConsumerTiers(on).requireRoom(config, maxInTier);
           }
-          return on.create(config, action, most, now);
+          ConsumerInfo info = on.create(config, action, most, times, now);
+          return new Changed<>(info, on.existing(info.name()));
         };
-    CompletionStage<ConsumerInfo> created =
-        config.optStartTime().isEmpty() || action == Action.UPDATE
-            ? change(stream, create)
-            : changeAtTime(stream, on -> config.optStartTime(), create);
-    return created.thenCompose(
-        info ->
-            info.pending() == Upcoming.MANY
-                ? countedInfo(stream, info.name(), info.isNew())
-                : CompletableFuture.completedStage(info));
+    return change(stream, (on, waiter) -> on.prepareCreation(config, times, waiter), create)
+        .thenCompose(created -> exact(stream, created.answer(), created.isCounted()));
   }
 
   @Override
@@ -243,8 +225,11 @@ public final class ConsumerRequests implements AccountConsumers {
   @Override
   public CompletionStage<List<String>> rollForward(
       String stream, Map<String, DurableConsumer> former, Map<String, DurableConsumer> current) {
+    StartTimes times = new StartTimes();
     return change(
-        stream, (on, now) -> new DurableDefinitions(on).rollForward(former, current, now));
+        stream,
+        (on, waiter) -> new DurableDefinitions(on).findStarts(former, current, times, waiter),
+        (on, now) -> new DurableDefinitions(on).rollForward(former, current, times, now));
   }
 
   @Override
@@ -291,7 +276,7 @@ public final class ConsumerRequests implements AccountConsumers {
             throw ErrorCode.CONSUMER_OFFLINE_REASON.exception(place.offline().reason(name));
           });
     }
-    return countedInfo(stream, name, false);
+    return countedInfo(stream, name);
   }
 
   @Override
@@ -305,12 +290,11 @@ public final class ConsumerRequests implements AccountConsumers {
   public CompletionStage<List<ConsumerInfo>> list(String stream) {
     return counted(
         stream,
-        on -> on.countPending(0, Integer.MAX_VALUE),
+        on -> on.page(0, Integer.MAX_VALUE),
         place -> {
           long now = place.shard().now();
           return place.isRunning() ? place.consumers().list(now) : place.replica().list(now);
-        },
-        0);
+        });
   }
 
   @Override
@@ -320,7 +304,7 @@ public final class ConsumerRequests implements AccountConsumers {
     }
     return counted(
         stream,
-        on -> on.countPending(offset, limit),
+        on -> on.page(offset, limit),
         place -> {
           long now = place.shard().now();
           if (place.isRunning()) {
@@ -329,8 +313,7 @@ public final class ConsumerRequests implements AccountConsumers {
           }
           List<ConsumerInfo> all = place.replica().list(now);
           return new Listing(all.size(), all.stream().skip(offset).limit(limit).toList(), Map.of());
-        },
-        0);
+        });
   }
 
   @Override
@@ -350,12 +333,17 @@ public final class ConsumerRequests implements AccountConsumers {
 
   @Override
   public CompletionStage<Reset> reset(String stream, String name, long sequence) {
-    byte[] key = name.getBytes(UTF_8);
-    return changeAtTime(
-        stream,
-        on ->
-            Optional.ofNullable(sequence == 0 ? null : on.find(new ByteKey(key, 0, key.length)))
-                .flatMap(known -> known.config().optStartTime()),
-        (on, now) -> on.reset(name, sequence, now));
+    StartTimes times = new StartTimes();
+    return change(
+            stream,
+            (on, waiter) ->
+                sequence == 0
+                    ? Lookup.ABSENT
+                    : times.find(on.existing(name).config(), on.messages(), waiter),
+            (on, now) -> new Changed<>(on.reset(name, sequence, times, now), on.existing(name)))
+        .thenCompose(
+            reset ->
+                exact(stream, reset.answer().info(), reset.isCounted())
+                    .thenApply(info -> new Reset(info, reset.answer().sequence())));
   }
 }

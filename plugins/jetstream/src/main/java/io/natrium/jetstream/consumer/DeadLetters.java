@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.consumer.Progress.Step;
-import io.natrium.jetstream.messages.MessageLoader;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonException;
@@ -40,7 +40,7 @@ final class DeadLetters {
   private final Consumer consumer;
   private final ConsumerContext context;
   private final ConsumerState state;
-  private final MessageLoader loader;
+  private final Waiter waiter;
   private final SequenceQueue waiting = new SequenceQueue();
 
   /** Those without an answer, and until when one is waited for; the oldest first. */
@@ -55,7 +55,7 @@ final class DeadLetters {
     this.consumer = consumer;
     this.context = context;
     state = consumer.state();
-    loader = new MessageLoader(context.messages(), consumer::loaded);
+    waiter = Waiter.retrying(consumer::loaded);
     state.dead().keySet().forEach(this::enqueue);
   }
 
@@ -96,7 +96,7 @@ final class DeadLetters {
   /** When {@link #run} has something to do, in ns since 1970. */
   long due() {
     long due = sent.isEmpty() ? NEVER : sent.values().iterator().next();
-    return waiting.isEmpty() || sent.size() >= most() || loader.isWaiting()
+    return waiting.isEmpty() || sent.size() >= most() || waiter.isWaiting()
         ? due
         : Math.min(due, resumesAt);
   }
@@ -121,12 +121,16 @@ final class DeadLetters {
     while (!waiting.isEmpty() && now >= resumesAt && sent.size() < most()) {
       long sequence = waiting.first();
       boolean isDead = state.dead().containsKey(sequence);
-      if (isDead && !stream.isEmpty() && !loader.load(sequence)) {
+      ReadResult read =
+          isDead && !stream.isEmpty()
+              ? context.messages().read(sequence, context.record(), waiter)
+              : ReadResult.DELETED;
+      if (read == ReadResult.PENDING) {
         break;
       }
       waiting.removeFirst();
       if (isDead) {
-        send(sequence, now);
+        send(sequence, read, now);
       }
     }
     if (waiting.isEmpty() && sent.isEmpty()) {
@@ -134,13 +138,13 @@ final class DeadLetters {
     }
   }
 
-  private void send(long sequence, long now) {
+  private void send(long sequence, ReadResult read, long now) {
     Record record = context.record();
     if (stream.isEmpty()) {
       settle(sequence, now);
       return;
     }
-    ReadResult read = context.messages().read(sequence, record);
+
     if (read == ReadResult.FAILED) {
       failed(sequence, "message " + sequence + " cannot be read at the moment", now);
     } else if (read != ReadResult.FOUND) {

@@ -9,6 +9,8 @@ import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StoredConfig;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -63,9 +65,30 @@ record DurableDefinitions(StreamConsumers consumers) {
     return ConsumerRules.scaled(stored.known(), consumers.config());
   }
 
+  /** Does a slice of the lookups that {@link #rollForward} needs. */
+  Lookup findStarts(
+      Map<String, DurableConsumer> former,
+      Map<String, DurableConsumer> current,
+      StartTimes times,
+      Waiter waiter) {
+    for (DurableConsumer each : current.values()) {
+      if (!each.equals(former.get(each.name()))) {
+        StoredConfig<ConsumerConfig> stored = StoredConfig.ofConsumer(each.config());
+        if (stored.unsupported() == null
+            && times.find(stored.known(), consumers.messages(), waiter) == Lookup.PENDING) {
+          return Lookup.PENDING;
+        }
+      }
+    }
+    return Lookup.FOUND;
+  }
+
   /** See {@link AccountConsumers#rollForward}. */
   List<String> rollForward(
-      Map<String, DurableConsumer> former, Map<String, DurableConsumer> current, long now) {
+      Map<String, DurableConsumer> former,
+      Map<String, DurableConsumer> current,
+      StartTimes times,
+      long now) {
     Map<String, DurableConsumer> here =
         list().stream().collect(Collectors.toMap(DurableConsumer::name, each -> each));
     // A work queue must give up subjects first. An interest stream must not lose interest first.
@@ -83,7 +106,7 @@ record DurableDefinitions(StreamConsumers consumers) {
     List<String> changed = new ArrayList<>();
     for (String name : outdated) {
       try {
-        replace(here.get(name), current.get(name), now);
+        replace(here.get(name), current.get(name), times, now);
         changed.add(name);
       } catch (ApiException e) {
         LOG.warn(
@@ -94,14 +117,14 @@ record DurableDefinitions(StreamConsumers consumers) {
   }
 
   /** Either may be null. */
-  private void replace(DurableConsumer here, DurableConsumer wanted, long now) {
+  private void replace(DurableConsumer here, DurableConsumer wanted, StartTimes times, long now) {
     ConsumerConfig config = wanted == null ? null : config(wanted);
     if (here != null && (wanted == null || wanted.created() != here.created())) {
       consumers.delete(here.name(), now);
     }
     if (config != null) {
-      consumers.create(config, AccountConsumers.Action.ANY, 0, now);
-      if (!config.pauseUntil().equals(consumers.info(wanted.name(), now).config().pauseUntil())) {
+      consumers.create(config, AccountConsumers.Action.ANY, 0, times, now);
+      if (!config.pauseUntil().equals(consumers.existing(wanted.name()).config().pauseUntil())) {
         consumers.pause(wanted.name(), config.pauseUntil(), now);
       }
     }

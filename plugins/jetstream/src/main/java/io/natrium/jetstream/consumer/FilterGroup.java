@@ -1,6 +1,8 @@
 package io.natrium.jetstream.consumer;
 
-import io.natrium.jetstream.messages.MessageCount;
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StoredMessages;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +24,7 @@ final class FilterGroup {
   private final StoredMessages.Filter filter;
   private final List<ScheduledConsumer> members = new ArrayList<>();
   private final List<Upcoming> counted = new ArrayList<>();
-  private final List<MessageCount> unfinished = new ArrayList<>();
+
   private final List<ScheduledConsumer> hungry = new ArrayList<>();
   private final List<ScheduledConsumer> full = new ArrayList<>();
   private final List<ScheduledConsumer> watching = new ArrayList<>();
@@ -104,11 +106,6 @@ final class FilterGroup {
     return false;
   }
 
-  /** The counts of members that go on in later rounds. */
-  List<MessageCount> unfinished() {
-    return unfinished;
-  }
-
   /** Consumers that had to wait for acknowledgements. */
   List<ScheduledConsumer> full() {
     return full;
@@ -133,17 +130,20 @@ final class FilterGroup {
    * Finds the next message like {@link StoredMessages#seek}. A consumer that has caught up needs no
    * search, however many messages of other subjects have come.
    */
-  long seek(StoredMessages messages, long from, long maxSteps) {
-    if (from <= recentAfter) {
-      return messages.seek(from, filter, maxSteps);
+  Lookup seek(StoredMessages messages, Cursor cursor, long maxSteps, Waiter waiter) {
+    if (cursor.sequence <= recentAfter) {
+      return messages.seek(cursor, filter, maxSteps, waiter);
     }
     for (long at = Math.max(0, stored - RECENT); at < stored; at++) {
       long sequence = recent[(int) (at % RECENT)];
-      if (sequence >= from && messages.contains(sequence)) {
-        return sequence;
+      Lookup found =
+          sequence < cursor.sequence ? Lookup.ABSENT : messages.contains(sequence, waiter);
+      if (found != Lookup.ABSENT) {
+        cursor.at(sequence);
+        return found;
       }
     }
-    return 0;
+    return Lookup.ABSENT;
   }
 
   /** A message was stored that matches. */
@@ -170,9 +170,7 @@ final class FilterGroup {
     for (int i = 0; i < watching.size(); i++) {
       watching.get(i).onRemoved(sequence);
     }
-    for (int i = 0; i < unfinished.size(); i++) {
-      unfinished.get(i).removed(sequence);
-    }
+
     if (sequence < nothingBelow) {
       return;
     }

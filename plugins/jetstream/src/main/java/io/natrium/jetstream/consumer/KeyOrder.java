@@ -5,7 +5,8 @@ import static io.natrium.jetstream.consumer.KeyQueues.NONE;
 import io.natrium.jetstream.config.OrderBy;
 import io.natrium.jetstream.consumer.Consumer.Turn;
 import io.natrium.jetstream.consumer.Progress.Step;
-import io.natrium.jetstream.messages.MessageLoader;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
@@ -40,7 +41,7 @@ final class KeyOrder {
   private final SequenceQueue ready = new SequenceQueue();
 
   /** Loads the message whose key an info names. */
-  private final MessageLoader nameLoader;
+  private final Waiter nameWaiter = Waiter.detached();
 
   /** Null once the order is switched off: what is still held then waits for nothing. */
   private final @Nullable MessageKey key;
@@ -70,7 +71,7 @@ final class KeyOrder {
     record = context.record();
     state = consumer.state();
     pending = state.pending();
-    nameLoader = new MessageLoader(messages, () -> {});
+
     key = by == null ? null : new MessageKey(by);
     lookAhead = by == null ? 0 : by.lookAhead();
     unstored =
@@ -122,7 +123,7 @@ final class KeyOrder {
   private boolean index(int slot, long now) {
     long sequence = pending.sequence(slot);
     ReadResult read = isDescribed(sequence) ? ReadResult.FOUND : consumer.read(sequence, now);
-    if (read == ReadResult.FAILED) {
+    if (read == ReadResult.PENDING || read == ReadResult.FAILED) {
       return false;
     }
     boolean isHeld = pending.isHeld(slot);
@@ -143,8 +144,7 @@ final class KeyOrder {
   /** Puts a message's subject into the record, if that has the key and needs no disk. */
   private boolean isDescribed(long sequence) {
     return (key == null || key.isInSubject())
-        && messages.isIndexResident(sequence)
-        && messages.describe(sequence, record);
+        && messages.describe(sequence, record) == Lookup.FOUND;
   }
 
   /** The held message whose turn it is, 0 for none. */
@@ -312,8 +312,7 @@ final class KeyOrder {
     }
     long sequence = queues.sequence(node);
     boolean isRead =
-        isDescribed(sequence)
-            || nameLoader.load(sequence) && messages.read(sequence, record) == ReadResult.FOUND;
+        isDescribed(sequence) || messages.read(sequence, record, nameWaiter) == ReadResult.FOUND;
     if (!isRead) {
       return ": a key waits for message " + sequence;
     }

@@ -16,6 +16,9 @@ final class ReadBackoff {
 
   /** Notes the result of a read, and returns it. */
   ReadResult after(ReadResult result, long now) {
+    if (result == ReadResult.PENDING) {
+      return result;
+    }
     delay = result == ReadResult.FAILED ? Math.min(Math.max(FIRST_DELAY, 2 * delay), MAX_DELAY) : 0;
     retryAt = delay == 0 ? 0 : now + delay;
     return result;

@@ -1,7 +1,9 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.Retention;
-import io.natrium.jetstream.messages.MessageLoader;
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
 import java.util.ArrayDeque;
@@ -22,11 +24,16 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
   /** With more sweeps than this, one over all messages takes their place. */
   private static final int MAX_SWEEPS = 16;
 
-  /** The chosen messages from {@code next} to before {@code end} are still to be looked at. */
+  /** The chosen messages from the cursor to before {@code end} are still to be looked at. */
   private static final class Sweep {
     private final StoredMessages.Filter filter;
     private final long end;
-    private long next;
+    private final Cursor cursor = new Cursor();
+
+    /**
+     * Whether the cursor is at a message whose removal is pending. A seek could evict that load.
+     */
+    private boolean isAtMessage;
 
     Sweep(StoredMessages.Filter filter, long end) {
       this.filter = filter;
@@ -39,7 +46,11 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
   private final Record record = new Record();
   private final Deque<Sweep> sweeps = new ArrayDeque<>(1);
   private final ConsumerSchedule schedule;
-  private final MessageLoader loader;
+  private final Waiter waiter = Waiter.retrying(this::wakeIfBusy);
+
+  /** Settled messages whose index entries have to be loaded. */
+  private final SequenceQueue deferred = new SequenceQueue();
+
   private Retention retention;
 
   RetentionCheck(
@@ -51,11 +62,10 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
     this.messages = messages;
     this.index = index;
     this.retention = retention;
-    loader = new MessageLoader(messages, this::loaded);
   }
 
-  private void loaded() {
-    if (!sweeps.isEmpty()) {
+  private void wakeIfBusy() {
+    if (!waiter.isWaiting() && (!sweeps.isEmpty() || !deferred.isEmpty())) {
       schedule.wake(this);
     }
   }
@@ -70,36 +80,61 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
 
   /** Ends all sweeps, because the consumers stop here. Whoever starts them again sweeps too. */
   void cancel() {
+    deferred.clear();
     sweeps.clear();
     schedule.remove(this);
   }
 
-  /** Ends what the sweeps have begun, so that a new consumer does not get a part of it. */
-  void finishSweeps() {
-    while (retention == Retention.INTEREST && !sweeps.isEmpty()) {
-      sweepSome(true);
+  /** Does a slice of what a new consumer has to wait for, so that it gets no part of it. */
+  Lookup finish(Waiter request) {
+    if (isUnfinished()) {
+      proceed(ConsumerSchedule.ROUND_STEPS, request);
     }
+    return isUnfinished() ? messages.defer(request) : Lookup.FOUND;
+  }
+
+  /** Does all of that which needs no disk. */
+  void finishAtOnce() {
+    while (isUnfinished()) {
+      if (proceed(Long.MAX_VALUE, waiter) == Lookup.PENDING) {
+        return;
+      }
+    }
+  }
+
+  private boolean isUnfinished() {
+    return !deferred.isEmpty() || (retention == Retention.INTEREST && !sweeps.isEmpty());
   }
 
   /** A consumer has settled a message. */
   void settled(long sequence) {
-    if (retention != Retention.LIMITS && !isNeeded(sequence, false)) {
-      messages.settled(sequence);
+    if (retention != Retention.LIMITS && release(sequence, false, waiter) == Lookup.PENDING) {
+      deferred.add(sequence);
     }
   }
 
   /**
-   * Whether a message has to stay.
+   * Lets go of a message unless it has to stay.
    *
    * @param untilAcknowledged whether it also stays unless some consumer has had it acknowledged
    */
+  private Lookup release(long sequence, boolean untilAcknowledged, Waiter reader) {
+    Lookup subject = index.lone() == null ? messages.describe(sequence, record) : Lookup.FOUND;
+    if (subject == Lookup.FOUND && isNeeded(sequence, untilAcknowledged)) {
+      return subject;
+    }
+    Lookup prepared = messages.prepareRemoval(sequence, reader); // pending if the subject is
+    if (prepared == Lookup.FOUND) {
+      messages.settled(sequence);
+    }
+    return prepared;
+  }
+
+  /** Unless one group has all consumers, {@link #record} has the subject of the message. */
   private boolean isNeeded(long sequence, boolean untilAcknowledged) {
     FilterGroup lone = index.lone();
     if (lone != null) {
-      return lone.needs(sequence) || untilAcknowledged && !lone.hasAcknowledged(sequence);
-    }
-    if (!messages.describe(sequence, record)) {
-      return false;
+      return lone.needs(sequence) || (untilAcknowledged && !lone.hasAcknowledged(sequence));
     }
     boolean lacksAck = untilAcknowledged;
     int count = index.match(record.message());
@@ -118,7 +153,7 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
    * are many.
    */
   void sweep() {
-    sweep(messages.filter(List.of()));
+    sweep(messages.consumerFilter(List.of()));
   }
 
   private void sweep(StoredMessages.Filter filter) {
@@ -141,7 +176,7 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
     }
     sweeps.add(new Sweep(filter, Math.min(end, neededFrom(filter))));
     if (sweeps.size() == 1) {
-      sweepSome(false);
+      work();
     }
   }
 
@@ -156,54 +191,69 @@ final class RetentionCheck extends ConsumerSchedule.Entry {
       return Long.MAX_VALUE;
     }
     Map<FilterGroup, Long> byGroup = new IdentityHashMap<>();
-    long neededFrom = 0;
-    long[] lasts = messages.lastPerSubject(first, messages.choice(List.of()));
-    for (long last : lasts) {
-      if (messages.describe(last, record) && filter.matches(record)) {
-        long from = last + 1;
-        for (int i = index.match(record.message()) - 1; i >= 0; i--) {
-          from =
-              Math.min(from, byGroup.computeIfAbsent(index.matched(i), FilterGroup::needsAllFrom));
-        }
-        neededFrom = Math.max(neededFrom, from);
-      }
-    }
-    return neededFrom;
+    long[] neededFrom = {0};
+    messages.describeLasts(
+        last -> {
+          if (filter.matches(last)) {
+            long from = last.sequence() + 1;
+            for (int i = index.match(last.message()) - 1; i >= 0; i--) {
+              from =
+                  Math.min(
+                      from, byGroup.computeIfAbsent(index.matched(i), FilterGroup::needsAllFrom));
+            }
+            neededFrom[0] = Math.max(neededFrom[0], from);
+          }
+        });
+    return neededFrom[0];
   }
 
   @Override
   void run(long now) {
-    if (!sweeps.isEmpty()) {
-      sweepSome(false);
+    work();
+  }
+
+  private void work() {
+    if (!waiter.isWaiting()) {
+      proceed(ConsumerSchedule.ROUND_STEPS, waiter);
+      wakeIfBusy();
     }
   }
 
-  private void sweepSome(boolean mayWait) {
-    Sweep sweep = sweeps.element();
-    long limit = messages.searchSteps() + ConsumerSchedule.ROUND_STEPS;
-    int swept = 0;
-    while (sweep.next < sweep.end && swept < SWEPT_AT_ONCE && messages.searchSteps() < limit) {
-      long found =
-          messages.seek(
-              sweep.next, sweep.filter, mayWait ? Long.MAX_VALUE : limit - messages.searchSteps());
-      if (found > 0 && found < sweep.end && !isNeeded(found, retention == Retention.WORKQUEUE)) {
-        messages.settled(found);
+  private Lookup proceed(long maxSteps, Waiter reader) {
+    for (int left = SWEPT_AT_ONCE; left > 0 && !deferred.isEmpty(); left--) {
+      if (release(deferred.first(), false, reader) == Lookup.PENDING) {
+        return Lookup.PENDING;
       }
-      sweep.next = found == 0 ? sweep.end : found < 0 ? -found : found + 1;
-      swept++;
-      if (found < 0 && sweep.next < sweep.end && !loader.loadIndex()) {
-        return;
-      }
+      deferred.removeFirst();
     }
-    if (sweep.next >= sweep.end) {
+    return sweeps.isEmpty() ? Lookup.FOUND : sweepSome(sweeps.element(), maxSteps, reader);
+  }
+
+  private Lookup sweepSome(Sweep sweep, long maxSteps, Waiter reader) {
+    Cursor cursor = sweep.cursor;
+    long start = messages.searchSteps();
+    int swept = 0;
+    Lookup next = Lookup.FOUND;
+    for (long left = maxSteps;
+        cursor.sequence < sweep.end && next != Lookup.PENDING && swept < SWEPT_AT_ONCE && left > 0;
+        left = maxSteps - (messages.searchSteps() - start)) {
+      next = sweep.isAtMessage ? Lookup.FOUND : messages.seek(cursor, sweep.filter, left, reader);
+      if (next == Lookup.ABSENT) {
+        cursor.at(sweep.end);
+      } else if (next == Lookup.FOUND && cursor.sequence < sweep.end) {
+        next = release(cursor.sequence, retention == Retention.WORKQUEUE, reader);
+        sweep.isAtMessage = next == Lookup.PENDING;
+        cursor.sequence += sweep.isAtMessage ? 0 : 1;
+      }
+      swept++;
+    }
+    if (cursor.sequence >= sweep.end) {
       sweeps.remove(sweep);
       schedule.spend(ConsumerSchedule.ROUND_STEPS * swept / SWEPT_AT_ONCE);
     } else {
       schedule.spend(ConsumerSchedule.ROUND_STEPS);
     }
-    if (!sweeps.isEmpty()) {
-      schedule.wake(this);
-    }
+    return next;
   }
 
   /**

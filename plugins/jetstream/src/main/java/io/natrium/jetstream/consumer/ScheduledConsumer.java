@@ -2,6 +2,10 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.consumer.Consumer.Outcome;
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.ReadQueue;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.HeapBudget;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +23,8 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   /** What a delivery costs, in the steps of a search. */
   private static final int DELIVERY_STEPS = 1000;
+
+  private static final int BYTES_PER_STEP = 2;
 
   /** Bytes of heap that a consumer takes beside its configuration. */
   private static final int OVERHEAD = 1500;
@@ -211,7 +217,11 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     consumer.upcoming().beginTurn();
     Outcome outcome = consumer.run(now, TURN);
     long deliveries = consumer.state().deliveredNumber() - before;
-    home.schedule().spend(consumer.upcoming().endTurn() + deliveries * DELIVERY_STEPS);
+    home.schedule()
+        .spend(
+            consumer.upcoming().endTurn()
+                + deliveries * DELIVERY_STEPS
+                + consumer.sentBytes() / BYTES_PER_STEP);
     long due = consumer.order() == null ? order.due() : endOrderedTurn(consumer.order(), now);
     count();
     long abandoned = consumer.abandonedAt(now);
@@ -280,14 +290,26 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     }
   }
 
-  /** Tells all about it. */
-  ConsumerInfo info(boolean isNew, long now) {
-    return info(isNew, consumer.upcoming().size(), now);
+  /** Does a slice of the lookups that an exact {@link #info} needs. */
+  Lookup prepareInfo(Cursor cursor, Waiter request, long now) {
+    int before = consumer.state().pending().size();
+    Lookup checked = consumer.dropGone(cursor, request, now);
+    if (consumer.state().pending().size() < before) {
+      onMessage(now);
+    }
+    return checked == Lookup.PENDING
+        ? checked
+        : consumer.upcoming().count(ReadQueue.SLICE_STEPS, request);
   }
 
-  /** Likewise, but with {@link Upcoming#MANY} pending messages if counting them takes long. */
+  /** Tells all about it. */
+  ConsumerInfo info(boolean isNew, long now) {
+    return info(isNew, consumer.upcoming().countAtOnce(), now);
+  }
+
+  /** Likewise, but with an upper bound of the pending messages if counting them takes long. */
   ConsumerInfo quickInfo(boolean isNew, long now) {
-    return info(isNew, consumer.upcoming().sizeOrMany(), now);
+    return info(isNew, consumer.upcoming().estimate(), now);
   }
 
   private ConsumerInfo info(boolean isNew, long left, long now) {
@@ -318,7 +340,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
         state.pending().inFlight(),
         config().maxDeliver() == 1 ? 0 : redelivered,
         requests == null ? 0 : requests.size(),
-        left == Upcoming.MANY ? left : left + state.pending().held(),
+        left + state.pending().held(),
         requests == null && consumer.subscribers().isActive(),
         paused > 0 ? Optional.of(Duration.ofNanos(paused)) : Optional.empty(),
         groups(),

@@ -4,9 +4,6 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.messages.StoredMessages;
-import io.natrium.jetstream.messages.Timestamp;
-import java.time.Instant;
-import java.util.List;
 
 /**
  * Where a new consumer begins.
@@ -26,7 +23,8 @@ record Start(long first, long resume) {
       ConsumerConfig config,
       StoredMessages messages,
       StoredMessages.Filter filter,
-      boolean onePerSubject) {
+      boolean onePerSubject,
+      StartTimes times) {
     long first = messages.firstSequence();
     long last = messages.lastSequence();
     return switch (config.deliverPolicy()) {
@@ -34,11 +32,7 @@ record Start(long first, long resume) {
       case LAST -> new Start(Math.max(first, last(config, messages, filter)), 0);
       case NEW -> new Start(last + 1, 0);
       case BY_START_SEQUENCE -> new Start(Math.max(first, config.optStartSeq()), 0);
-      case BY_START_TIME -> {
-        long since =
-            messages.firstSince(Timestamp.nanos(config.optStartTime().orElse(Instant.EPOCH)));
-        yield new Start(since == 0 ? last + 1 : since, 0);
-      }
+      case BY_START_TIME -> new Start(times.sequence(config, messages), 0);
       case LAST_PER_SUBJECT -> new Start(first, onePerSubject ? 0 : last);
     };
   }
@@ -48,20 +42,18 @@ record Start(long first, long resume) {
     // A bound that costs no scan.
     long max = Math.min(resume - first + 1, messages.subjectCount());
     if (resume > 0 && !heap.admitsWatcher(Long.BYTES * max)) {
-      long bytes = (long) Long.BYTES * messages.lastPerSubject(first, filter).length;
+      long bytes = (long) Long.BYTES * messages.lastPerSubjectAtOnce(first, resume, filter).length;
       ErrorCode.INSUFFICIENT_RESOURCES.when(!heap.admitsWatcher(bytes));
     }
   }
 
   /** Why a consumer cannot be reset to a sequence, empty if it can. */
-  static String resetProblem(ConsumerConfig config, StoredMessages messages, long sequence) {
+  static String resetProblem(
+      ConsumerConfig config, StoredMessages messages, long sequence, StartTimes times) {
     return switch (config.deliverPolicy()) {
       case ALL -> "";
       case BY_START_SEQUENCE -> sequence < config.optStartSeq() ? "below start seq" : "";
-      case BY_START_TIME -> {
-        Start start = Start.of(config, messages, messages.filter(List.of()), false);
-        yield sequence < start.first() ? "below start time" : "";
-      }
+      case BY_START_TIME -> sequence < times.sequence(config, messages) ? "below start time" : "";
       default -> "not allowed";
     };
   }

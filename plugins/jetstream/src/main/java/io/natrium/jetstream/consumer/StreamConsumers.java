@@ -10,6 +10,8 @@ import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.ByteKey;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamListener;
@@ -203,7 +205,7 @@ final class StreamConsumers implements StreamListener {
    * @return see {@link ScheduledConsumer#quickInfo}
    * @throws ApiException if it is rejected
    */
-  ConsumerInfo create(ConsumerConfig wanted, Action action, int most, long now) {
+  ConsumerInfo create(ConsumerConfig wanted, Action action, int most, StartTimes times, long now) {
     latest = now;
     String name = wanted.durableName().isEmpty() ? wanted.name() : wanted.durableName();
     ScheduledConsumer known = consumers.get(name);
@@ -215,7 +217,7 @@ final class StreamConsumers implements StreamListener {
       ConsumerConfig changed = wanted.sourcing() ? withStart(wanted, old) : wanted;
       change(known, ConsumerRules.pause(complete(changed), old.pauseUntil()), action, now);
       if (wanted.sourcing()) {
-        reset(name, 0, now); // what the copy has not acknowledged it may not have
+        reset(name, 0, times, now); // what the copy has not acknowledged it may not have
       }
       return known.quickInfo(false, now);
     }
@@ -236,10 +238,10 @@ final class StreamConsumers implements StreamListener {
     workQueue.check(name, complete);
     requireRoom(complete, 0);
     boolean isOrdered = OrderSwitch.admits(this, null, complete);
-    retention.finishSweeps();
+    retention.finishAtOnce();
     FilterGroup group = index.group(filters(complete));
     boolean onePerSubject = config.maxMsgsPerSubject() == 1;
-    Start start = Start.of(complete, messages, group.filter(), onePerSubject);
+    Start start = Start.of(complete, messages, group.filter(), onePerSubject, times);
     start.requireHeap(messages, group.filter(), context.heap());
     ConsumerState state = new ConsumerState(complete.ackPolicy(), start);
     ScheduledConsumer created = add(name, complete, isOrdered, now, state, now);
@@ -386,7 +388,7 @@ final class StreamConsumers implements StreamListener {
     context.heap().require(ScheduledConsumer.weight(ConsumerRecord.json(wanted, false)) - freed);
   }
 
-  private ScheduledConsumer existing(String name) {
+  ScheduledConsumer existing(String name) {
     ScheduledConsumer known = consumers.get(name);
     if (known == null) {
       throw ErrorCode.CONSUMER_NOT_FOUND.exception();
@@ -462,29 +464,23 @@ final class StreamConsumers implements StreamListener {
 
   /** A consumer at this moment. */
   ConsumerInfo info(String name, long now) {
-    return info(name, false, now);
+    return existing(name).info(false, now);
   }
 
-  ConsumerInfo info(String name, boolean isNew, long now) {
-    return existing(name).info(isNew, now);
+  /** Does a slice of the lookups that {@link #create} needs. */
+  Lookup prepareCreation(ConsumerConfig wanted, StartTimes times, Waiter waiter) {
+    if (consumers.containsKey(
+        wanted.durableName().isEmpty() ? wanted.name() : wanted.durableName())) {
+      return Lookup.FOUND;
+    }
+    return times.find(wanted, messages, waiter) == Lookup.PENDING
+        ? Lookup.PENDING
+        : retention.finish(waiter);
   }
 
-  /** Counts a consumer's pending messages for one round; true once its info is quick. */
-  boolean countPending(String name) {
-    return existing(name).consumer().upcoming().count(ConsumerSchedule.ROUND_STEPS);
-  }
-
-  /** Likewise for a page of the list. */
-  boolean countPending(int offset, int limit) {
-    long end = messages.searchSteps() + ConsumerSchedule.ROUND_STEPS;
-    return consumers.values().stream()
-        .filter(this::isShown)
-        .skip(offset)
-        .limit(limit)
-        .allMatch(
-            each ->
-                messages.searchSteps() < end
-                    && each.consumer().upcoming().count(end - messages.searchSteps()));
+  /** A page of the list of consumers, which has no direct ones. */
+  List<ScheduledConsumer> page(int offset, int limit) {
+    return consumers.values().stream().filter(this::isShown).skip(offset).limit(limit).toList();
   }
 
   /** All consumers at this moment, but the direct ones. */
@@ -493,12 +489,7 @@ final class StreamConsumers implements StreamListener {
   }
 
   List<ConsumerInfo> list(int offset, int limit, long now) {
-    return consumers.values().stream()
-        .filter(this::isShown)
-        .skip(offset)
-        .limit(limit)
-        .map(each -> each.info(false, now))
-        .toList();
+    return page(offset, limit).stream().map(each -> each.info(false, now)).toList();
   }
 
   List<ConsumerInfo> listDirect(long now) {
@@ -512,7 +503,7 @@ final class StreamConsumers implements StreamListener {
   ConsumerInfo pause(String name, Optional<Instant> until, long now) {
     ScheduledConsumer known = existing(name);
     change(known, ConsumerRules.pause(known.config(), until), Action.UPDATE, now);
-    return known.info(false, now);
+    return known.quickInfo(false, now);
   }
 
   /** Takes a priority group from the client that is pinned. */
@@ -526,14 +517,14 @@ final class StreamConsumers implements StreamListener {
   }
 
   /** Has a consumer deliver again from a sequence on, 0 for the first that is not settled. */
-  AccountConsumers.Reset reset(String name, long sequence, long now) {
+  AccountConsumers.Reset reset(String name, long sequence, StartTimes times, long now) {
     ScheduledConsumer known = existing(name);
     Consumer consumer = known.consumer();
     long first = sequence;
     if (sequence == 0) {
       first = consumer.state().floorSequence() + 1;
     } else {
-      String problem = Start.resetProblem(known.config(), messages, sequence);
+      String problem = Start.resetProblem(known.config(), messages, sequence, times);
       if (!problem.isEmpty()) {
         throw ErrorCode.CONSUMER_INVALID_RESET.exception(problem);
       }
@@ -543,7 +534,7 @@ final class StreamConsumers implements StreamListener {
     retention.sweepInterest(consumer.upcoming().group());
     log.writeAll(known, now);
     schedule.wake(known);
-    return new AccountConsumers.Reset(known.info(false, now), first);
+    return new AccountConsumers.Reset(known.quickInfo(false, now), first);
   }
 
   /** All consumers for a backup, but the direct ones. */

@@ -1,6 +1,11 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.ReadQueue;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.MessageCount;
+import io.natrium.jetstream.messages.Query;
 import io.natrium.jetstream.messages.StoredMessages;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -11,17 +16,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class Upcoming {
 
-  /** From {@link #first}: the search goes on in the next turn. */
-  static final long SEARCHING = -1;
-
-  /** From {@link #sizeOrMany}: more than any request asks for. */
-  static final long MANY = Long.MAX_VALUE / 2;
-
   /** Steps that the searches of one turn may take. */
-  private static final long TURN_STEPS = ConsumerSchedule.ROUND_STEPS / 4;
+  private static final long TURN_STEPS = ReadQueue.SLICE_STEPS;
 
   private final StoredMessages messages;
   private final ConsumerState state;
+  private final Cursor cursor = new Cursor();
+
+  /** Finishes a count that nobody may ask for again, because an open count costs each publish. */
+  private final Waiter background = Waiter.retrying(this::countOn);
+
   private FilterGroup group;
 
   /** Where only the last message of each subject is delivered: these, from {@link #at} on. */
@@ -29,13 +33,15 @@ final class Upcoming {
 
   private int at;
 
+  /** The search for those, until it is finished. */
+  private @Nullable Query<long[]> findingLasts;
+
   /** The count of the group at which nothing is left. */
   private long end;
 
-  /** A count that is not finished, and what to subtract its value from for {@link #end}. */
+  /** A count that is not finished. */
   private @Nullable MessageCount counting;
 
-  private long countingEnd;
   private int place = -1;
   private int unasked;
 
@@ -63,12 +69,24 @@ final class Upcoming {
   void forget() {
     stopCounting();
     lasts = null;
+    findingLasts = null;
+  }
+
+  /** Many messages are gone. What is unfinished does not start over, or purges could starve it. */
+  void onPurged() {
+    group.stopCounting(this);
+    lasts = null;
+    if (state.resume() > 0 && (findingLasts != null || counting != null)) {
+      findLastsAtOnce();
+    }
   }
 
   private void stopCounting() {
     group.stopCounting(this);
-    group.unfinished().remove(counting);
-    counting = null;
+    if (counting != null) {
+      counting.close();
+      counting = null;
+    }
   }
 
   /** The place in the group's list of those who are told of removals, -1 for none. */
@@ -97,46 +115,67 @@ final class Upcoming {
     return steps;
   }
 
-  /** The sequence of the next message, 0 if there is none; or {@link #SEARCHING}. */
-  long first() {
+  /** Looks for the next message, which is {@link #first} if it is found. */
+  Lookup findFirst(Waiter waiter) {
     if (state.resume() > 0) {
-      findLasts();
+      if (findLasts(waiter) == Lookup.PENDING) {
+        return Lookup.PENDING;
+      }
       if (at < lasts.length) {
-        return lasts[at];
+        cursor.at(lasts[at]);
+        return Lookup.FOUND;
       }
       state.endSkipping();
       lasts = null;
     }
     if (state.next() > messages.lastSequence()) {
-      return 0;
+      return Lookup.ABSENT;
     }
     long left = stepsLeft();
-    long found = left <= 0 ? -state.next() : group.seek(messages, state.next(), left);
-    if (found < 0) {
-      state.passTo(-found);
-      return SEARCHING;
+    if (left <= 0) {
+      return messages.defer(waiter);
     }
-    if (found == 0) {
+    Lookup found = group.seek(messages, cursor.at(state.next()), left, waiter);
+    if (found == Lookup.PENDING) {
+      state.passTo(cursor.sequence);
+    } else if (found == Lookup.ABSENT) {
       state.passTo(messages.lastSequence() + 1);
       end = group.stored();
     }
     return found;
   }
 
+  long first() {
+    return cursor.sequence;
+  }
+
   private long stepsLeft() {
     return turnStart < 0 ? Long.MAX_VALUE : turnStart + TURN_STEPS - messages.searchSteps();
   }
 
-  private void findLasts() {
+  private Lookup findLasts(Waiter waiter) {
     if (lasts == null) {
-      long[] found = messages.lastPerSubject(state.next(), group.filter());
-      int count = found.length;
-      while (count > 0 && found[count - 1] > state.resume()) {
-        count--;
+      if (findingLasts == null) {
+        findingLasts = messages.lastPerSubject(state.next(), state.resume(), group.filter());
       }
-      lasts = count == found.length ? found : Arrays.copyOf(found, count);
-      at = 0;
+      if (findingLasts.advance(waiter) == Lookup.PENDING) {
+        return Lookup.PENDING;
+      }
+      takeLasts(findingLasts.result());
     }
+    return Lookup.FOUND;
+  }
+
+  private void findLastsAtOnce() {
+    if (lasts == null) {
+      takeLasts(messages.lastPerSubjectAtOnce(state.next(), state.resume(), group.filter()));
+    }
+  }
+
+  private void takeLasts(long[] found) {
+    lasts = found;
+    at = 0;
+    findingLasts = null;
   }
 
   /** Bytes of heap for the last messages of subjects. */
@@ -170,53 +209,70 @@ final class Upcoming {
     return ++unasked;
   }
 
-  /** How many messages there are. It may take long unless {@link #count} has returned true. */
+  /** Whether {@link #size} is exact. The group counts messages before the consumer's start too. */
+  boolean isCounted() {
+    return place >= 0 || state.next() > messages.lastSequence() + 1;
+  }
+
+  /**
+   * How many messages there are; an upper bound unless they {@linkplain #isCounted are counted}.
+   */
   long size() {
     unasked = 0;
-    count(Long.MAX_VALUE);
-    return place < 0 ? 0 : Math.max(0, group.stored() - end);
+    return Math.max(
+        0,
+        place >= 0
+            ? group.stored() - end
+            : messages.lastSequence() + 1 - Math.max(state.next(), messages.firstSequence()));
   }
 
-  /** Likewise if one turn's steps suffice, else {@link #MANY}. */
-  long sizeOrMany() {
-    return count(TURN_STEPS) ? size() : MANY;
+  /** The {@link #size} after one slice of counting. The count goes on by itself. */
+  long estimate() {
+    if (!background.isWaiting()) {
+      count(TURN_STEPS, background);
+    }
+    return size();
   }
 
-  /** Counts for a while, also if the search has used the turn up; true once the size is known. */
-  boolean count() {
-    return place >= 0 || count(Math.max(TURN_STEPS / 4, stepsLeft()));
+  /** The {@link #size} after all the counting that needs no disk. */
+  long countAtOnce() {
+    if (!isCounted() && state.resume() > 0) {
+      findLastsAtOnce();
+    }
+    count(Long.MAX_VALUE, background);
+    return size();
   }
 
-  /** Counts for about so many steps; true once the size is known. */
-  boolean count(long maxSteps) {
-    // The group counts messages before the start of this consumer too.
-    if (place >= 0 || state.next() > messages.lastSequence() + 1) {
-      return true;
+  private void countOn() {
+    if (counting != null || findingLasts != null) {
+      count(TURN_STEPS, background);
     }
-    MessageCount count = counting == null ? beginCount(maxSteps) : counting;
-    if (count == null) {
-      return false;
+  }
+
+  /** Counts for a while, also if the search has used the turn up. */
+  Lookup count(Waiter waiter) {
+    return place >= 0 ? Lookup.FOUND : count(Math.max(TURN_STEPS / 4, stepsLeft()), waiter);
+  }
+
+  /** Counts for about so many steps. */
+  Lookup count(long maxSteps, Waiter waiter) {
+    if (isCounted()) {
+      return Lookup.FOUND;
     }
-    if (!count.advance(maxSteps)) {
-      if (counting == null) {
-        counting = count;
-        group.unfinished().add(count);
-      }
-      return false;
+    boolean skips = state.resume() > 0;
+    if (skips && findLasts(waiter) == Lookup.PENDING) {
+      return Lookup.PENDING;
     }
+    if (counting == null) {
+      counting = messages.count(skips ? state.resume() + 1 : state.next(), group.filter());
+    }
+    if (counting.advance(maxSteps, waiter) == Lookup.PENDING) {
+      return Lookup.PENDING;
+    }
+    end = group.stored() - counting.value() - (skips ? lasts.length - at : 0);
     stopCounting();
-    end = countingEnd - count.value();
     group.count(this);
-    return true;
-  }
-
-  private @Nullable MessageCount beginCount(long maxSteps) {
-    countingEnd = group.stored();
-    if (state.resume() == 0) {
-      return messages.beginCount(state.next(), group.filter(), Math.max(maxSteps, TURN_STEPS));
-    }
-    findLasts();
-    return MessageCount.of(lasts.length - at + messages.count(state.resume() + 1, group.filter()));
+    return Lookup.FOUND;
   }
 
   /** Whether a message that matches the filter will be delivered or waits for a settlement. */
@@ -224,7 +280,7 @@ final class Upcoming {
     if (sequence < state.next() || sequence > state.resume()) {
       return state.needs(sequence);
     }
-    findLasts();
+    findLastsAtOnce();
     return Arrays.binarySearch(lasts, at, lasts.length, sequence) >= 0;
   }
 }

@@ -6,12 +6,18 @@ import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.Reads;
 import io.natrium.jetstream.config.Versions;
-import io.natrium.jetstream.direct.WaitingGets.Lane;
 import io.natrium.jetstream.direct.WaitingGets.Rest;
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.ReadQueue;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.Receiver;
+import io.natrium.jetstream.messages.MessageCount;
+import io.natrium.jetstream.messages.MessageQueries;
+import io.natrium.jetstream.messages.MessageReader;
+import io.natrium.jetstream.messages.NextMessage;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
-import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.jetstream.objects.VersionGets;
 import io.natrium.jetstream.shard.Shard;
@@ -22,9 +28,8 @@ import io.natrium.spi.json.JsonException;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.LongStream;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,16 +44,14 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   /** Where the subject of a message begins in a request, as a token. */
   private static final int SUBJECT_TOKEN = 5;
 
-  private static final int MOST_SUBJECTS = 1024;
-
   /** Bytes that answers take where the request sets no limit. */
   private static final int MOST_BYTES = 64 << 20;
 
   /** Messages that are sent before others have their turn. */
   private static final int AT_ONCE = 500;
 
-  /** Steps that a search takes before others have their turn. */
-  private static final long SEARCH_STEPS = 1 << 20;
+  /** Likewise in bytes. */
+  private static final int BYTES_AT_ONCE = 1 << 20;
 
   private static final String NOT_FOUND = "404 Message Not Found";
 
@@ -59,17 +62,22 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   private static final String UNREADABLE = "500 Message Cannot Be Read At The Moment";
 
   private final Stream stream;
-  private final StreamMessages messages;
+  private final MessageQueries messages;
+  private final MessageReader reader;
   private final WaitingGets waiting;
   private final byte[] name;
   private final DirectAnswer answer = new DirectAnswer();
   private final Record record = new Record();
 
+  /** For reads of cached messages, which are never pending. */
+  private final Waiter cached = Waiter.detached();
+
   /** Begins to answer. */
   public DirectGets(Stream stream, Shard shard) {
     this.stream = stream;
-    this.messages = stream.messages();
-    waiting = new WaitingGets(shard, this);
+    messages = stream.messages().queries();
+    reader = stream.messages().reader();
+    waiting = new WaitingGets(shard, messages, this);
     name = stream.name().getBytes(UTF_8);
   }
 
@@ -81,48 +89,54 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   }
 
   @Override
-  public Rest answer(Message request, Lane lane) {
+  public Rest answer(Message request, Waiter waiter) {
     try {
-      return answer(request, lane, false);
+      return begin(request, waiter);
     } catch (RuntimeException | Error e) {
       failed(DirectAnswer.reply(request), e);
       return null;
     }
   }
 
-  /**
-   * Begins to answer.
-   *
-   * @param isLoaded whether the last messages that it asks for have just been loaded
-   */
-  private Rest answer(Message request, Lane lane, boolean isLoaded) {
+  private Rest begin(Message request, Waiter waiter) {
     if (!mayAnswer()) {
       return status(request, NO_RESPONDERS);
     }
     long sequence = plainSequence(request);
-    try {
-      if (sequence == 0) {
-        return Versions.suffice(HeaderBlock.of(request))
-            ? parse(request, lane, isLoaded)
-            : status(request, "412 Required Api Level");
-      }
-      if (!messages.load(sequence, lane.wake)) {
-        return again(request);
-      }
-      if (!messages.readOrFail(sequence, record)) {
-        return status(request, NOT_FOUND);
-      }
-      reply(answer.message(request, name, record));
-      return null;
-    } catch (ApiException unreadable) {
-      return status(request, UNREADABLE);
+    if (sequence == 0) {
+      return Versions.suffice(HeaderBlock.of(request))
+          ? parse(request, waiter)
+          : status(request, "412 Required Api Level");
     }
+    Lookup found = read(sequence, waiter);
+    if (found != Lookup.FOUND) {
+      return found == Lookup.PENDING ? again(request) : status(request, NOT_FOUND);
+    }
+    reply(answer.message(request, name, record));
+    return null;
+  }
+
+  private Lookup read(long sequence, Waiter waiter) {
+    return messages.read(sequence, record, waiter).orFail(sequence);
+  }
+
+  /** Repeats a lookup for as long as it is pending, and then goes on with its result. */
+  private Rest after(
+      Function<Waiter, Lookup> lookup,
+      Message request,
+      Waiter waiter,
+      Function<Lookup, Rest> then) {
+    Lookup found = lookup.apply(waiter);
+    return found != Lookup.PENDING
+        ? then.apply(found)
+        : same ->
+            mayAnswer() ? after(lookup, request, waiter, then) : status(request, NO_RESPONDERS);
   }
 
   /** Starts over with a request after a load. */
   private Rest again(Message request) {
     Message copy = request.copy();
-    return lane -> answer(copy, lane);
+    return waiter -> answer(copy, waiter);
   }
 
   /** Answers with what is wrong, which leaves no rest. */
@@ -141,7 +155,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   public boolean answerFromCache(Message request) {
     try {
       long sequence = mayAnswer() ? plainSequence(request) : 0;
-      return sequence != 0 && messages.isCached(sequence) && sendPlain(sequence, request);
+      return sequence != 0 && reader.isCached(sequence) && sendPlain(sequence, request);
     } catch (RuntimeException | Error e) {
       failed(DirectAnswer.reply(request), e);
       return true;
@@ -150,7 +164,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   @Override
   public void prefetch(Message request) {
-    messages.load(plainSequence(request), () -> {}); // its turn finds it in the cache
+    reader.prefetch(plainSequence(request), Waiter.detached()); // its turn finds it in the cache
   }
 
   @Override
@@ -167,6 +181,10 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   @Override
   public void failed(byte[] reply, Throwable cause) {
+    if (cause instanceof ApiException) { // a read error, which the log has reported
+      reply(answer.status(reply, mayAnswer() ? UNREADABLE : NO_RESPONDERS));
+      return;
+    }
     LOG.error("A direct get from '{} > {}' failed", stream.account(), stream.name(), cause);
     abort(reply);
   }
@@ -190,7 +208,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   }
 
   private boolean sendPlain(long sequence, Message request) {
-    if (messages.read(sequence, record) != ReadResult.FOUND) {
+    if (messages.read(sequence, record, cached) != ReadResult.FOUND) {
       return false;
     }
     reply(answer.message(request, name, record));
@@ -207,7 +225,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
         && (stream.isLatest() || stream.replica().takesGets() && stream.replica().sharesGets());
   }
 
-  private Rest parse(Message message, Lane lane, boolean isLoaded) {
+  private Rest parse(Message message, Waiter waiter) {
     String subject = subject(message);
     boolean hasBody = message.payloadLength() > 0;
     if (subject == null && !hasBody) {
@@ -239,9 +257,10 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     } catch (ApiException refusal) {
       return status(message, Reads.status(refusal));
     }
+    Message kept = message.copy();
     return request.multiLast().isEmpty()
-        ? get(message, request, lane)
-        : getLasts(message, request, lane, isLoaded);
+        ? get(kept, request, waiter)
+        : getLasts(kept, request, waiter);
   }
 
   /** The subject of the wanted message at the end of that of the request, null if it has none. */
@@ -263,86 +282,62 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     return at;
   }
 
-  private Rest get(Message message, DirectRequest request, Lane lane) {
+  private Rest get(Message message, DirectRequest request, Waiter waiter) {
+    Function<Lookup, Rest> send =
+        found -> found == Lookup.FOUND ? sendRecord(message, request) : status(message, NOT_FOUND);
     if (!request.lastOf().isEmpty()) {
-      long last = messages.last(request.lastOf());
-      return last == 0 ? sendVersions(message, request, lane) : send(last, message, request, lane);
+      return after(same -> readLast(request.lastOf(), waiter), message, waiter, send);
     }
-    long from = request.sequence();
-    if (request.since().isPresent()) {
-      from = messages.firstSince(Timestamp.nanos(request.since().get()), lane.wake);
-      if (from == StoredMessages.LOADING) {
-        return again(message);
-      }
-      if (from == 0) {
-        from = messages.lastSequence() + 1;
-      }
+    if (request.batch() == 0 && request.nextOf().isEmpty() && request.since().isEmpty()) {
+      return after(same -> read(request.sequence(), waiter), message, waiter, send);
     }
-    boolean isNext = !request.nextOf().isEmpty();
-    StoredMessages.Filter filter = messages.choice(isNext ? List.of(request.nextOf()) : List.of());
-    if (request.batch() == 0 && !isNext) {
-      return send(from, message, request, lane);
+    long since = request.since().map(time -> Math.max(1, Timestamp.nanos(time))).orElse(0L);
+    NextMessage first = new NextMessage(messages, request.sequence(), since, request.nextOf());
+    if (request.batch() == 0) {
+      return after(same -> readNext(first, waiter), message, waiter, send);
     }
-    return search(from, filter, message, request, lane);
-  }
-
-  /** Searches, in several turns if that takes long or needs the disk, and begins to answer. */
-  private Rest search(
-      long from, StoredMessages.Filter filter, Message message, DirectRequest request, Lane lane) {
-    long first = messages.seek(from, filter, SEARCH_STEPS);
-    if (first < 0) {
-      awaitSearch(lane);
-    }
-    if (first < 0 || first > 0 && !messages.load(first, lane.wake)) {
-      Message copy = message.copy();
-      return later -> searchOn(Math.abs(first), filter, copy, request, later);
-    }
-    if (first > 0 && request.batch() == 0) {
-      return send(first, message, request, lane);
-    }
-    if (first == 0) {
-      return status(message, NOT_FOUND);
-    }
-    byte[] reply = DirectAnswer.reply(message);
-    return new Batch(request, reply, filter, first, messages.count(from, filter)).resume(lane);
-  }
-
-  private Rest searchOn(
-      long from, StoredMessages.Filter filter, Message message, DirectRequest request, Lane lane) {
-    if (!mayAnswer()) {
-      return status(message, NO_RESPONDERS);
-    }
-    try {
-      return search(from, filter, message, request, lane);
-    } catch (ApiException unreadable) {
-      return status(message, UNREADABLE);
-    }
-  }
-
-  /** Has a lane woken when the search that has just stopped can go on. */
-  private void awaitSearch(Lane lane) {
-    if (messages.loadIndex(lane.wake)) {
-      lane.wakeSoon();
-    }
-  }
-
-  private Rest send(long sequence, Message message, DirectRequest request, Lane lane) {
-    if (sequence != 0 && !messages.load(sequence, lane.wake)) {
-      return again(message);
-    }
-    if (sequence == 0 || !messages.readOrFail(sequence, record)) {
-      return status(message, NOT_FOUND);
-    }
-    return sendRecord(message, request);
+    return after(
+        first::advance,
+        message,
+        waiter,
+        found ->
+            found == Lookup.FOUND
+                ? getBatch(message, request, first, waiter)
+                : status(message, NOT_FOUND));
   }
 
   /** A subject without a message may be the name of an object's versions. */
-  private Rest sendVersions(Message message, DirectRequest request, Lane lane) {
-    long made = VersionGets.last(messages, request.lastOf(), lane.wake, record);
-    if (made == StoredMessages.LOADING) {
-      return again(message);
-    }
-    return made == 0 ? status(message, NOT_FOUND) : sendRecord(message, request);
+  private Lookup readLast(String subject, Waiter waiter) {
+    long last = messages.last(subject);
+    return last == 0
+        ? VersionGets.last(stream.messages(), subject, waiter, record)
+        : read(last, waiter);
+  }
+
+  private Lookup readNext(NextMessage next, Waiter waiter) {
+    Lookup found = next.advance(waiter);
+    return found == Lookup.FOUND ? read(next.result(), waiter) : found;
+  }
+
+  private Rest getBatch(Message message, DirectRequest request, NextMessage first, Waiter waiter) {
+    // From the requested sequence, because a count from the stream's start needs no index entries.
+    MessageCount count =
+        messages.count(
+            request.since().isEmpty() ? request.sequence() : first.result(), first.filter());
+    return after(
+        same -> count.advance(ReadQueue.SLICE_STEPS, waiter),
+        message,
+        waiter,
+        counted -> {
+          count.close();
+          return new Batch(
+                  request,
+                  DirectAnswer.reply(message),
+                  first.filter(),
+                  first.result(),
+                  count.value())
+              .resume(waiter);
+        });
   }
 
   private Rest sendRecord(Message message, DirectRequest request) {
@@ -371,8 +366,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     private final byte[] reply;
     private final StoredMessages.Filter filter;
 
-    /** The next message, or minus the sequence from which to search for it. */
-    private long next;
+    private final Cursor cursor;
 
     private long pending;
     private long last;
@@ -389,37 +383,38 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
       this.reply = reply;
       this.filter = filter;
       this.pending = pending;
-      next = first;
+      cursor = new Cursor().at(first);
     }
 
     @Override
-    public Rest resume(Lane lane) {
+    public Rest resume(Waiter waiter) {
       if (!mayAnswer()) {
         return abort(reply);
       }
-      for (int left = AT_ONCE; next != 0 && isWanted(); left--) {
-        if (left == 0) {
-          lane.wakeSoon();
-          return this;
-        }
-        next = next < 0 ? messages.seek(-next, filter, SEARCH_STEPS) : next;
-        if (next == 0) {
+      long stepLimit = messages.searchSteps() + ReadQueue.SLICE_STEPS;
+      long byteLimit = bytes + BYTES_AT_ONCE;
+      for (int left = AT_ONCE; isWanted(); left--) {
+        long steps = stepLimit - messages.searchSteps();
+        Lookup next =
+            left == 0 || steps <= 0 || bytes >= byteLimit
+                ? messages.defer(waiter)
+                : messages.seek(cursor, filter, steps, waiter);
+        if (next == Lookup.ABSENT) {
           break;
         }
-        if (next < 0) {
-          awaitSearch(lane);
+        ReadResult read =
+            next == Lookup.FOUND
+                ? messages.read(cursor.sequence, record, waiter)
+                : ReadResult.PENDING;
+        if (read == ReadResult.PENDING) {
           return this;
         }
-        if (!messages.load(next, lane.wake)) {
-          return this;
-        }
-        ReadResult read = messages.read(next, record);
         if (read == ReadResult.FOUND) {
           send(record);
         } else if (read == ReadResult.FAILED || messages.awaitsRepair()) {
           return abort(reply);
         }
-        next = -(next + 1);
+        cursor.sequence++;
       }
       String end = "204 EOB\r\nNats-Num-Pending: " + pending + "\r\nNats-Last-Sequence: " + last;
       reply(answer.status(reply, end));
@@ -451,56 +446,21 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     return (long) message.subjectLength() + message.headerLength() + message.payloadLength();
   }
 
-  private Rest getLasts(Message message, DirectRequest request, Lane lane, boolean isLoaded) {
-    long upTo = request.upToSequence();
-    if (request.upToTime().isPresent()) {
-      long behind = messages.firstSince(Timestamp.nanos(request.upToTime().get()), lane.wake);
-      if (behind == StoredMessages.LOADING) {
-        return again(message);
-      }
-      upTo = behind == 0 ? messages.lastSequence() : behind - 1;
-      if (upTo < messages.firstSequence()) {
-        return status(message, "404 No Results");
-      }
-    }
-    if (upTo == 0) {
-      upTo = messages.lastSequence();
-    }
-    long[] lasts = messages.lasts(request.multiLast(), upTo, MOST_SUBJECTS + 1);
-    if (lasts.length > MOST_SUBJECTS) {
-      return status(message, "413 Too Many Results");
-    }
-    if (lasts.length == 0) {
-      return status(message, "404 No Results");
-    }
-    // The answer shows one moment, so it is chosen again once all of its messages are loaded.
-    long[] wanted =
-        LongStream.of(lasts)
-            .filter(sequence -> sequence >= request.sequence())
-            .limit(request.batch() > 0 ? request.batch() : Long.MAX_VALUE)
-            .toArray();
-    int loading = isLoaded ? wanted.length : load(wanted, 0, lane);
-    return loading < wanted.length
-        ? loadRest(message.copy(), wanted, loading + 1)
-        : new Lasts(request, DirectAnswer.reply(message), lasts, upTo).resume(lane);
-  }
-
-  /** Returns the index of the message that it waits for, or the length if all are loaded. */
-  private int load(long[] sequences, int from, Lane lane) {
-    int at = from;
-    while (at < sequences.length && messages.load(sequences[at], lane.wake)) {
-      at++;
-    }
-    return at;
-  }
-
-  private Rest loadRest(Message request, long[] sequences, int from) {
-    return lane -> {
-      int loading = load(sequences, from, lane);
-      return loading < sequences.length
-          ? loadRest(request, sequences, loading + 1)
-          : answer(request, lane, true);
-    };
+  private Rest getLasts(Message message, DirectRequest request, Waiter waiter) {
+    MultiLast query = new MultiLast(messages, reader, request);
+    return after(
+        query::advance,
+        message,
+        waiter,
+        found -> {
+          long[] lasts = query.result();
+          if (lasts.length > MultiLast.MAX_SUBJECTS) {
+            return status(message, "413 Too Many Results");
+          }
+          return found == Lookup.ABSENT
+              ? status(message, "404 No Results")
+              : new Lasts(request, DirectAnswer.reply(message), lasts, query.upTo()).resume(waiter);
+        });
   }
 
   /** An answer with the last messages of subjects. It waits only if the cache cannot hold them. */
@@ -523,7 +483,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
     }
 
     @Override
-    public Rest resume(Lane lane) {
+    public Rest resume(Waiter waiter) {
       if (!mayAnswer()) {
         return abort(reply);
       }
@@ -533,11 +493,11 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
           passed++;
           continue;
         }
-        if (!messages.load(sequence, lane.wake)) {
+        ReadResult read = messages.read(sequence, record, waiter);
+        if (read == ReadResult.PENDING) {
           return this;
         }
         passed++;
-        ReadResult read = messages.read(sequence, record);
         if (read == ReadResult.FOUND) {
           reply(answer.message(reply, name, record, lasts.length - passed, last));
           last = sequence;

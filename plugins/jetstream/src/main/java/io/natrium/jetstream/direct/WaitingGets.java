@@ -1,7 +1,9 @@
 package io.natrium.jetstream.direct;
 
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.ByteKey;
 import io.natrium.jetstream.ingest.ScratchBuffer;
+import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.shard.Parking;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.spi.session.Message;
@@ -20,15 +22,15 @@ final class WaitingGets {
   @FunctionalInterface
   interface Rest {
 
-    /** Goes on; returns what is left then, or null. Whoever leaves something has the lane woken. */
-    Rest resume(Lane lane);
+    /** Goes on; returns what is left then, or null. Something is left while a lookup is pending. */
+    Rest resume(Waiter waiter);
   }
 
   /** Answers gets. */
   interface Answerer {
 
     /** Begins to answer, and returns as {@link Rest#resume} does. */
-    Rest answer(Message request, Lane lane);
+    Rest answer(Message request, Waiter waiter);
 
     /** Answers if that needs no disk; false if it did nothing. */
     boolean answerFromCache(Message request);
@@ -53,10 +55,9 @@ final class WaitingGets {
   private static final int AT_ONCE = 256;
 
   /** The gets of one requester. */
-  final class Lane {
+  private final class Lane {
 
-    /** Goes on with the lane. Run it exactly once for each {@link Rest}. */
-    final Runnable wake = this::resume;
+    private final Waiter waiter = Waiter.failing(this::resume);
 
     private final ArrayDeque<Message> requests = new ArrayDeque<>();
     private ByteKey key;
@@ -66,21 +67,17 @@ final class WaitingGets {
     /** The reply subject of the get that {@link #rest} belongs to. */
     private byte[] reply;
 
-    /** Has the lane go on in the next round. */
-    void wakeSoon() {
-      shard.execute(wake);
-    }
-
     private void resume() {
       Rest first = rest;
       rest = null;
       try {
-        rest = first.resume(this);
+        rest = first.resume(waiter);
         for (int left = AT_ONCE; left > 0 && rest == null && !requests.isEmpty(); left--) {
           Message request = requests.remove();
           count(-Parking.size(request));
           reply = DirectAnswer.reply(request);
-          rest = answerer.answer(request, this);
+          waiter.forgetFailure();
+          rest = answerer.answer(request, waiter);
         }
       } catch (RuntimeException | Error e) {
         answerer.failed(reply, e);
@@ -89,14 +86,15 @@ final class WaitingGets {
           lanes.remove(key);
           count(-reserved);
         } else if (rest == null) {
-          rest = lane -> null;
-          wakeSoon();
+          rest = same -> null;
+          messages.defer(waiter);
         }
       }
     }
   }
 
   private final Shard shard;
+  private final StoredMessages messages;
   private final Answerer answerer;
   private final Map<ByteKey, Lane> lanes = new HashMap<>();
   private final ByteKey probe = new ByteKey();
@@ -106,7 +104,8 @@ final class WaitingGets {
 
   private long bytes;
 
-  WaitingGets(Shard shard, Answerer answerer) {
+  WaitingGets(Shard shard, StoredMessages messages, Answerer answerer) {
+    this.messages = messages;
     this.shard = shard;
     this.answerer = answerer;
   }
@@ -130,7 +129,7 @@ final class WaitingGets {
         answerer.prefetch(request);
       }
     } else {
-      spare.rest = answerer.answer(request, spare);
+      spare.rest = answerer.answer(request, spare.waiter);
       if (spare.rest != null) {
         spare.reply = DirectAnswer.reply(request);
         spare.key = new ByteKey(spare.reply, 0, requesterLength(request));

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.host;
 
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.PendingChanges;
 import io.natrium.jetstream.stream.RemovalPlan;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,11 @@ final class BatchedRemoval {
   private final RemovalPlan plan;
   private final Supplier<CompletionStage<Long>> last;
   private final CompletableFuture<Long> result = new CompletableFuture<>();
+
+  /** Complete unless a lookup of the plan is pending. */
+  private CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
+
+  private final Waiter waiter = Waiter.failing(() -> resumed.complete(null));
   private long batches;
   private long removed;
 
@@ -50,21 +56,22 @@ final class BatchedRemoval {
 
   private CompletionStage<Void> step() {
     LongStream.Builder batch = LongStream.builder();
-    if (!plan.next(batch)) {
+    if (!plan.next(batch, waiter)) {
       return last.get().thenAccept(count -> result.complete(removed + count));
     }
     long[] sequences = batch.build().toArray();
-    CompletableFuture<Void> loaded = new CompletableFuture<>();
+    if (waiter.isWaiting()) {
+      resumed = new CompletableFuture<>();
+    }
     // The first batch is always written: its result says that earlier records are applied.
-    if (batches++ > 0
-        && sequences.length == 0
-        && !place.stream().messages().loadIndex(() -> loaded.complete(null))) {
-      return loaded;
+    if (batches++ > 0 && sequences.length == 0 && waiter.isWaiting()) {
+      return resumed;
     }
     return place
         .write(
             PendingChanges.Kind.REMOVAL,
             (stream, ticket, now) -> stream.changes().remove(sequences, ticket, now))
-        .thenAccept(count -> removed += count);
+        .thenAccept(count -> removed += count)
+        .thenCompose(written -> resumed);
   }
 }

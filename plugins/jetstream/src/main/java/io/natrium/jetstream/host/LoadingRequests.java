@@ -1,25 +1,23 @@
 package io.natrium.jetstream.host;
 
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.shared.log.StoreError;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
-/** API requests that wait for a read, a bounded number for each stream. Thread: any shard. */
+/** API requests whose lookups are pending, a bounded number for each stream. Thread: any shard. */
+@NullMarked
 final class LoadingRequests {
 
   private static final int MAX_OF_STREAM = 1024;
-
-  /** A request that may need messages from a disk. */
-  @FunctionalInterface
-  interface Attempt<T> {
-
-    /** Returns the result, or null if it has begun a load that will run {@code whenLoaded}. */
-    CompletionStage<T> run(Runnable whenLoaded);
-  }
 
   private final Map<Stream, Integer> waiting = new ConcurrentHashMap<>();
 
@@ -28,26 +26,72 @@ final class LoadingRequests {
   }
 
   /**
-   * Makes an attempt, on the thread of the stream.
+   * Repeats a lookup for as long as it is pending, and then answers at once. On the shard.
    *
-   * @param again gets the end of the load, and makes the result from then on
+   * @param answer takes the result of the lookup
    */
-  <T> CompletionStage<T> attempt(
-      Stream stream,
-      Attempt<T> attempt,
-      Function<CompletableFuture<Void>, CompletionStage<T>> again) {
-    ErrorCode.STREAM_TOO_MANY_REQUESTS.when(isFull(stream));
-    CompletableFuture<Void> loaded = new CompletableFuture<>();
-    CompletionStage<T> result =
-        attempt.run(
-            () -> {
-              waiting.computeIfPresent(stream, (same, count) -> count == 1 ? null : count - 1);
-              loaded.complete(null);
-            });
-    if (result != null) {
-      return result;
+  <T> CompletionStage<T> run(
+      StreamPlace place,
+      Function<Waiter, Lookup> lookup,
+      Function<Lookup, CompletionStage<T>> answer) {
+    Request<T> request = new Request<>(place, lookup, answer);
+    request.attempt(place::now);
+    return request.result;
+  }
+
+  private void count(Stream stream, int delta) {
+    waiting.merge(stream, delta, (count, more) -> count + more == 0 ? null : count + more);
+  }
+
+  private final class Request<T> {
+    private final StreamPlace place;
+    private final Function<Waiter, Lookup> lookup;
+    private final Function<Lookup, CompletionStage<T>> answer;
+    private final CompletableFuture<T> result;
+    private final Waiter waiter = Waiter.failing(this::resume);
+
+    Request(
+        StreamPlace place,
+        Function<Waiter, Lookup> lookup,
+        Function<Lookup, CompletionStage<T>> answer) {
+      this.place = place;
+      this.lookup = lookup;
+      this.answer = answer;
+      result = place.shard().newResult();
     }
-    waiting.merge(stream, 1, Integer::sum);
-    return again.apply(loaded);
+
+    /**
+     * It has followed the earlier publishes already, and must use a load before that is evicted.
+     */
+    private void resume() {
+      count(place.stream(), -1);
+      if (!result.isDone()) {
+        attempt(place.stream().holdsRequests() ? place::ask : place::now);
+      }
+    }
+
+    private void attempt(
+        Function<Supplier<CompletionStage<Boolean>>, CompletionStage<Boolean>> when) {
+      when.apply(this::step).exceptionally(result::completeExceptionally);
+    }
+
+    private CompletionStage<Boolean> step() {
+      ErrorCode.STREAM_TOO_MANY_REQUESTS.when(isFull(place.stream()));
+      Lookup found;
+      try {
+        found = lookup.apply(waiter);
+      } catch (StoreError e) {
+        throw e;
+      } catch (Error e) {
+        return CompletableFuture.failedStage(e); // a read changes nothing, so only it fails
+      } finally {
+        if (waiter.isWaiting()) {
+          count(place.stream(), 1);
+        }
+      }
+      return found == Lookup.PENDING
+          ? CompletableFuture.completedStage(false)
+          : answer.apply(found).thenApply(result::complete);
+    }
   }
 }

@@ -7,14 +7,15 @@ import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
 import io.natrium.jetstream.host.StreamPlace.Change;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.ingest.PendingChanges.Kind;
 import io.natrium.jetstream.ingest.StorageUsage;
-import io.natrium.jetstream.messages.ReadResult;
+import io.natrium.jetstream.messages.Preparation;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.messages.StreamMessages;
-import io.natrium.jetstream.objects.VersionGets;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.CopyingStream;
@@ -38,7 +39,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -230,20 +230,6 @@ final class LocalStreams implements AccountStreams {
         : CompletableFuture.failedStage(ErrorCode.STREAM_OFFLINE_REASON.exception(offline));
   }
 
-  /** Does so again after each load; the body returns null while it waits for one. */
-  private <T> CompletionStage<T> withLoads(
-      String name, BiFunction<StreamPlace, Runnable, CompletionStage<T>> body) {
-    return with(name, place -> attempt(place, body));
-  }
-
-  private <T> CompletionStage<T> attempt(
-      StreamPlace place, BiFunction<StreamPlace, Runnable, CompletionStage<T>> body) {
-    return loading.attempt(
-        place.stream(),
-        whenLoaded -> body.apply(place, whenLoaded),
-        loaded -> loaded.thenCompose(done -> place.ask(() -> attempt(place, body))));
-  }
-
   private <T> CompletionStage<T> evenOffline(
       String name, Function<StreamPlace, CompletionStage<T>> body) {
     StreamPlace place = place(name);
@@ -266,27 +252,30 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public CompletionStage<StreamInfo> update(StreamConfig config) {
-    return with(config.name(), place -> update(place, config, new SourceRewind(place.stream())))
+    return with(config.name(), place -> update(place, config))
         .thenCompose(changed -> info(config.name()));
   }
 
-  private CompletionStage<Long> update(
-      StreamPlace place, StreamConfig config, SourceRewind rewind) {
+  private CompletionStage<Long> update(StreamPlace place, StreamConfig config) {
     Stream stream = place.stream();
+    bytes.heap().require(weight(config) - weight(stream.config()));
     Supplier<Set<String>> added =
         () -> place.shard().sources().addedWithStart(stream.config(), config);
-    CompletableFuture<Void> loaded = new CompletableFuture<>();
-    if (!rewind.load(added.get(), () -> loaded.complete(null))) {
-      return loaded.thenCompose(done -> place.ask(() -> update(place, config, rewind)));
-    }
-    bytes.heap().require(weight(config) - weight(stream.config()));
+    SourceRewind rewind = new SourceRewind(stream);
     Change update =
         (same, ticket, now) -> {
           rewind.rewind(added.get());
           stream.changes().update(config, ticket, now);
         };
+    Supplier<CompletionStage<Long>> write =
+        () ->
+            added.get().isEmpty()
+                ? place.write(Kind.UPDATE, update)
+                : loading.run(
+                    place,
+                    waiter -> rewind.search(added.get(), waiter),
+                    searched -> place.write(Kind.UPDATE, update));
     LimitPlan plan = new LimitPlan(stream, config);
-    Supplier<CompletionStage<Long>> write = () -> place.write(Kind.UPDATE, update);
     return plan.isQuick() ? write.get() : BatchedRemoval.run(place, plan, write);
   }
 
@@ -296,31 +285,46 @@ final class LocalStreams implements AccountStreams {
   }
 
   @Override
-  public <T> CompletionStage<T> info(String name, BiFunction<StreamInfo, StoredMessages, T> body) {
-    Function<StreamPlace, CompletionStage<T>> answer =
-        place ->
-            StreamPlace.reading(
-                () ->
-                    CompletableFuture.completedStage(
-                        body.apply(
-                            place.shard().info(place.stream(), false), place.stream().messages())));
+  public <T> CompletionStage<T> info(
+      String name, Preparation preparation, BiFunction<StreamInfo, StoredMessages, T> body) {
     return with(
         name,
         place -> {
-          StreamMessages messages = place.stream().messages();
-          if (loading.isFull(place.stream())) {
-            return answer.apply(place);
-          }
-          // Listings and usage wait for every stream, so a slow read costs only precision.
-          return loading.attempt(
-              place.stream(),
-              whenLoaded ->
-                  messages.reader().loadTime(messages.firstSequence(), whenLoaded)
-                      ? answer.apply(place)
-                      : null,
-              loaded ->
-                  orTimeout(loaded).thenCompose(done -> place.ask(() -> answer.apply(place))));
+          StoredMessages messages = place.stream().messages().queries();
+          Supplier<CompletionStage<T>> answer =
+              () -> reading(() -> body.apply(place.shard().info(place.stream(), false), messages));
+          return withFirstTime(place, () -> prepared(place, preparation, answer));
         });
+  }
+
+  /** Listings and usage wait for every stream, so a slow read costs only precision. */
+  private <T> CompletionStage<T> withFirstTime(
+      StreamPlace place, Supplier<CompletionStage<T>> answer) {
+    StreamMessages messages = place.stream().messages();
+    long first = messages.firstSequence();
+    CompletableFuture<Void> loaded = new CompletableFuture<>();
+    loading
+        .run(
+            place,
+            waiter -> messages.reader().loadTime(first, waiter),
+            CompletableFuture::completedStage)
+        .whenComplete((found, failure) -> loaded.complete(null));
+    return loaded.isDone()
+        ? answer.get()
+        : orTimeout(loaded).thenCompose(done -> place.ask(answer));
+  }
+
+  private <T> CompletionStage<T> prepared(
+      StreamPlace place, Preparation preparation, Supplier<CompletionStage<T>> answer) {
+    StoredMessages messages = place.stream().messages().queries();
+    return preparation.equals(Preparation.NONE)
+        ? answer.get()
+        : loading.run(
+            place, waiter -> preparation.advance(messages, waiter), found -> answer.get());
+  }
+
+  private static <T> CompletionStage<T> reading(Supplier<T> read) {
+    return StreamPlace.reading(() -> CompletableFuture.completedStage(read.get()));
   }
 
   private CompletableFuture<Void> orTimeout(CompletableFuture<Void> loaded) {
@@ -345,9 +349,9 @@ final class LocalStreams implements AccountStreams {
     }
     PurgePlan plan = new PurgePlan(place.stream(), purge);
     RemovalPlan checked =
-        batch -> {
+        (batch, waiter) -> {
           requirePurgeable(place);
-          return plan.next(batch);
+          return plan.next(batch, waiter);
         };
     return BatchedRemoval.run(place, checked, () -> writePurge(place, plan.rest()));
   }
@@ -366,24 +370,30 @@ final class LocalStreams implements AccountStreams {
   public CompletionStage<Void> deleteMessage(String name, long sequence, boolean erase) {
     Change delete =
         (stream, ticket, now) -> stream.changes().deleteMessage(sequence, erase, ticket, now);
-    return withLoads(
+    return with(
             name,
-            (place, whenLoaded) -> {
-              place.stream().config().requireMessageDeletable();
-              StreamMessages messages = place.stream().messages();
-              if (!messages.pages().isResident(sequence) && !messages.loadIndex(whenLoaded)) {
-                return null;
-              }
-              return messages.contains(sequence)
-                  ? place.write(Kind.REMOVAL, delete)
-                  : CompletableFuture.<Long>failedStage(notThere(place.stream(), sequence));
-            })
+            place ->
+                loading.run(
+                    place,
+                    waiter -> prepareDeletion(place.stream(), sequence, waiter),
+                    found ->
+                        found == Lookup.FOUND
+                            ? place.write(Kind.REMOVAL, delete)
+                            : CompletableFuture.<Long>failedStage(
+                                notThere(place.stream(), sequence))))
         .thenAccept(
             count -> {
               if (count == 0) {
                 throw ErrorCode.SEQUENCE_NOT_FOUND.exception(sequence);
               }
             });
+  }
+
+  private static Lookup prepareDeletion(Stream stream, long sequence, Waiter waiter) {
+    stream.config().requireMessageDeletable();
+    StoredMessages messages = stream.messages().queries();
+    Lookup prepared = messages.prepareRemoval(sequence, waiter);
+    return prepared == Lookup.FOUND ? messages.contains(sequence, waiter) : prepared;
   }
 
   /** Why a message cannot be deleted, in the words of nats-server for each kind of storage. */
@@ -437,87 +447,37 @@ final class LocalStreams implements AccountStreams {
 
   @Override
   public <T> CompletionStage<T> get(String name, Get get, Function<Record, T> reader) {
-    long[] searched = {0};
-    return withLoads(
+    return with(
         name,
-        (place, whenLoaded) ->
-            StreamPlace.reading(() -> get(place, get, searched, whenLoaded, reader)));
-  }
-
-  /** Returns null while it waits for a load. */
-  private static <T> CompletionStage<T> get(
-      StreamPlace place,
-      Get get,
-      long[] searched,
-      Runnable whenLoaded,
-      Function<Record, T> reader) {
-    if (!place.stream().isLatest()) {
-      throw ErrorCode.CLUSTER_NOT_AVAILABLE.exception();
-    }
-    Record record = new Record();
-    StreamMessages messages = place.stream().messages();
-    long sequence = find(messages, get, searched, whenLoaded);
-    if (sequence == 0) {
-      long made = VersionGets.last(messages, get.lastOf(), whenLoaded, record);
-      if (made != 0) {
-        return made == StoredMessages.LOADING
-            ? null
-            : CompletableFuture.completedStage(reader.apply(record));
-      }
-    }
-    if (sequence == StoredMessages.LOADING || !messages.load(sequence, whenLoaded)) {
-      return null;
-    }
-    ReadResult read = sequence == 0 ? ReadResult.DELETED : messages.read(sequence, record);
-    if (read == ReadResult.FAILED && place.stream().isLatest()) {
-      throw ReadResult.failure(sequence);
-    }
-    if (read != ReadResult.FOUND) {
-      // A replica that meets damage stops leading, and the next leader has the message.
-      throw (place.stream().isLatest()
-              ? ErrorCode.NO_MESSAGE_FOUND
-              : ErrorCode.CLUSTER_NOT_AVAILABLE)
-          .exception();
-    }
-    return CompletableFuture.completedStage(reader.apply(record));
-  }
-
-  /** Finds a message. {@code searched} keeps how far the attempts before have come. */
-  private static long find(StreamMessages messages, Get get, long[] searched, Runnable whenLoaded) {
-    if (!get.lastOf().isEmpty()) {
-      return messages.last(get.lastOf());
-    }
-    long from = get.since() > 0 ? messages.firstSince(get.since(), whenLoaded) : get.sequence();
-    if (get.nextOf().isEmpty() || from == StoredMessages.LOADING) {
-      return from;
-    }
-    if (get.since() > 0 && from == 0) {
-      return 0;
-    }
-    StoredMessages.Filter filter = messages.choice(List.of(get.nextOf()));
-    long found;
-    do {
-      found = messages.seek(Math.max(from, searched[0]), filter, Integer.MAX_VALUE);
-      searched[0] = Math.abs(found);
-    } while (found < 0 && messages.loadIndex(whenLoaded));
-    return found < 0 ? StoredMessages.LOADING : found;
+        place -> {
+          MessageGet query = new MessageGet(place.stream(), get);
+          return loading.run(
+              place,
+              query::advance,
+              found -> {
+                ErrorCode.NO_MESSAGE_FOUND.when(found == Lookup.ABSENT);
+                return reading(() -> reader.apply(query.result()));
+              });
+        });
   }
 
   @Override
   public <T> CompletionStage<T> read(String name, Function<StoredMessages, T> body) {
-    return with(
-        name, place -> CompletableFuture.completedStage(body.apply(place.stream().messages())));
+    return read(name, Preparation.NONE, body);
   }
 
   @Override
   public <T> CompletionStage<T> read(
-      String name, BiPredicate<StoredMessages, Runnable> load, Function<StoredMessages, T> body) {
-    return withLoads(
+      String name, Preparation preparation, Function<StoredMessages, T> body) {
+    return with(
         name,
-        (place, whenLoaded) ->
-            load.test(place.stream().messages(), whenLoaded)
-                ? CompletableFuture.completedStage(body.apply(place.stream().messages()))
-                : null);
+        place ->
+            prepared(
+                place,
+                preparation,
+                () ->
+                    CompletableFuture.completedStage(
+                        body.apply(place.stream().messages().queries()))));
   }
 
   @Override
@@ -526,9 +486,6 @@ final class LocalStreams implements AccountStreams {
     if (place == null) {
       return CompletableFuture.failedStage(ErrorCode.STREAM_NOT_FOUND.exception());
     }
-    return place.peek(
-        () ->
-            StreamPlace.reading(
-                () -> CompletableFuture.completedStage(body.apply(place.stream().messages()))));
+    return place.peek(() -> reading(() -> body.apply(place.stream().messages().queries())));
   }
 }

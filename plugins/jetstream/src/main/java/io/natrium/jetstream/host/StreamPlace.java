@@ -50,6 +50,11 @@ record StreamPlace(
     return run(shard, body);
   }
 
+  /** Runs a step of a request at once. On the shard. */
+  <T> CompletionStage<T> now(Supplier<CompletionStage<T>> body) {
+    return run(Runnable::run, body);
+  }
+
   private <T> CompletionStage<T> run(Executor order, Supplier<CompletionStage<T>> body) {
     return call(
         shard,

@@ -66,6 +66,11 @@ public final class IndexCache {
     return fresh.messages >= fresh.max / 2;
   }
 
+  /** Whether a chunk can be read ahead without evicting the one that is in use. */
+  boolean hasRoomAhead(SealedChunk chunk) {
+    return used.max >= 3L * chunk.live();
+  }
+
   void sealed(IndexPages pages, SealedChunk chunk) {
     fresh.add(pages, chunk);
   }

@@ -1,15 +1,14 @@
 package io.natrium.jetstream.index;
 
-import io.natrium.shared.log.ApplyError;
+import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.shared.log.SealedChunk;
-import io.natrium.shared.log.chunk.ChunkIndex;
 import io.natrium.shared.log.chunk.ChunkSubjects;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,40 +16,47 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves the entries of a stream's sealed messages between its {@link MessageIndex} and the footers
- * of their chunks. Readers ask ahead with {@link #load}; searches and removals learn what they lack
- * and {@linkplain #loadWanted load that}. Anything else that touches a paged block waits for the
- * disk. Owner: the shard.
+ * of their chunks. All readers that {@linkplain #await wait} for a chunk share one load. Owner: the
+ * shard.
  */
 public final class IndexPages {
 
   private static final Logger LOG = LoggerFactory.getLogger(IndexPages.class);
 
-  /** A change cannot be applied without the entries, so the shard stops after this time. */
-  private static final long MAX_WAIT = TimeUnit.SECONDS.toNanos(30);
-
-  private static final long RETRY_DELAY = TimeUnit.MILLISECONDS.toNanos(50);
+  /** Entries that are unpacked in one round. */
+  private static final int UNPACKED_AT_ONCE = 4096;
 
   /** What a message in a file counts for the limits beside its subject, headers and payload. */
   private static final int FRAMING = 30;
 
   private static final int HEADER_FRAMING = 4;
 
+  /** A block that is being paged in: loaded on a reader thread, and then unpacked here. */
+  private final class PageIn {
+    private final PagedBlock block;
+    private final List<Waiter> readers = new ArrayList<>(1);
+    private final Waiter self = Waiter.retrying(() -> proceed(this));
+    private @Nullable Unpacking unpacking;
+
+    PageIn(PagedBlock block) {
+      this.block = block;
+    }
+  }
+
   private final MessageIndex index;
   private final BlockList blocks;
   private final SubjectIndex subjects;
   private IndexCache cache = new IndexCache(Long.MAX_VALUE, Long.MAX_VALUE);
   private BooleanSupplier isPaged = () -> false;
-  private boolean mayWait = true;
-
-  /** A sequence of the entries that the last lookup has lacked, 0 for none. */
-  private long wanted;
+  private ReadQueue queue = new ReadQueue(Runnable::run);
+  private final Map<PagedBlock, PageIn> pageIns = new LinkedHashMap<>();
 
   /** Makes the pages of an index, which keeps all entries until {@link #use}. */
   public IndexPages(MessageIndex index, SubjectIndex subjects) {
     this.index = index;
     this.subjects = subjects;
     blocks = index.blocks();
-    index.pages(this);
+    index.onApproach(this::readAhead);
   }
 
   /** What messages in a file count for the limits; the same as in nats-server. */
@@ -59,7 +65,8 @@ public final class IndexPages {
   }
 
   /** Has entries paged out as a cache demands, while a condition holds. */
-  public void use(IndexCache shared, BooleanSupplier condition) {
+  public void use(IndexCache shared, ReadQueue readers, BooleanSupplier condition) {
+    queue = readers;
     cache = shared;
     isPaged = condition;
   }
@@ -115,7 +122,10 @@ public final class IndexPages {
     }
     long first = chunk.descriptor().first();
     long last = chunk.descriptor().last();
-    if (chunk.live() < chunk.descriptor().count() && index.next(0) >= first) {
+    Cursor oldest = new Cursor();
+    if (chunk.live() < chunk.descriptor().count()
+        && index.nextSequence(0, oldest) == Lookup.FOUND
+        && oldest.sequence >= first) {
       return true; // the stream's limits are removing its messages, which cannot wait for a disk
     }
     if (!index.isOrdered()) {
@@ -156,22 +166,15 @@ public final class IndexPages {
       return false;
     }
     List<Block> instead = new ArrayList<>();
-    pack(before, instead);
+    before.packInto(instead);
     instead.add(paged);
-    pack(behind, instead);
+    behind.packInto(instead);
     blocks.replace(from, to + 1, instead);
     return true;
   }
 
-  private static void pack(OpenBlock entries, List<Block> to) {
-    if (entries.count() > 0) {
-      to.add(new PackedBlock(entries));
-      entries.reset();
-    }
-  }
-
   /** The block that may have a sequence if it is paged out, else null. */
-  private @Nullable PagedBlock paged(long sequence) {
+  @Nullable PagedBlock paged(long sequence) {
     return blocks.hasPaged()
             && blocks.get(blocks.find(sequence)) instanceof PagedBlock paged
             && paged.first() <= sequence
@@ -190,53 +193,7 @@ public final class IndexPages {
     return blocks.hasPaged();
   }
 
-  /** While this is false, a lookup that needs the disk throws {@link PagedOut}. */
-  public void mayWait(boolean newMayWait) {
-    mayWait = newMayWait;
-    wanted = mayWait ? wanted : 0;
-  }
-
-  /** Whether a sequence can be looked up without the disk. If not, it is wanted next. */
-  public boolean isResident(long sequence) {
-    PagedBlock paged = paged(sequence);
-    return paged == null || takeIfLoaded(paged);
-  }
-
-  private boolean takeIfLoaded(PagedBlock paged) {
-    boolean isTaken = paged.chunk.isLoaded() && tryRequire(paged);
-    wanted = isTaken ? 0 : paged.first();
-    return isTaken;
-  }
-
-  /** Where the first message from a sequence on may be, if it is paged out; else 0. */
-  public long nextIfPaged(long from) {
-    long at = !hasPaged() || isPagedOut(from) ? from : index.next(from);
-    return isPagedOut(at) ? at : 0;
-  }
-
-  /**
-   * Loads the entries that the last lookup has lacked.
-   *
-   * @param whenLoaded runs once if this returns false; after a pause if the read has failed
-   * @return true if there is nothing to wait for
-   */
-  public boolean loadWanted(Runnable whenLoaded) {
-    PagedBlock paged = paged(wanted);
-    wanted = 0;
-    if (paged == null) {
-      return true;
-    }
-    if (!paged.chunk.load(whenLoaded)) {
-      return false;
-    }
-    boolean isTaken = tryRequire(paged);
-    if (!isTaken) {
-      paged.chunk.retryLater(whenLoaded);
-    }
-    return isTaken;
-  }
-
-  /** Whether looking a sequence up may wait for the disk. */
+  /** Whether the entry of a sequence may be only on disk. */
   public boolean isPagedOut(long sequence) {
     return paged(sequence) != null;
   }
@@ -246,99 +203,151 @@ public final class IndexPages {
     return paged(sequence).value(Block.TIME, 0) << MessageIndex.TIME_SHIFT;
   }
 
-  /** Prepares {@link #pageIn}, as {@code RecordLog.load} prepares a read. */
-  public boolean load(long sequence, Runnable whenLoaded) {
-    PagedBlock paged = paged(sequence);
-    return paged == null || paged.chunk.load(whenLoaded);
+  /** What a client is told when a message or its index entry cannot be read. */
+  public static ApiException unreadable(long sequence) {
+    return ErrorCode.STREAM_FAILED.exception(
+        "message " + sequence + " cannot be read at the moment, try again");
   }
 
-  /** Makes sure that looking a sequence up next does not wait. */
-  public void pageIn(long sequence) throws IOException {
+  /** Resumes a reader in a later round, and returns {@link Lookup#PENDING}. */
+  public Lookup defer(Waiter waiter) {
+    queue.defer(waiter);
+    return Lookup.PENDING;
+  }
+
+  /**
+   * Resumes a reader when a lookup that has stopped at a sequence can go on.
+   *
+   * @return {@link Lookup#PENDING}
+   * @throws ApiException if a {@linkplain Waiter#failing request} has waited for that index in vain
+   */
+  public Lookup await(long sequence, Waiter waiter) {
+    PagedBlock paged = paged(sequence);
+    if (paged == null || waiter.isWaiting()) {
+      return defer(waiter);
+    }
+    if (waiter.takeFailure(paged) && !waiter.retries()) {
+      throw unreadable(sequence);
+    }
+    waiter.suspend();
+    begin(paged).readers.add(waiter);
+    return Lookup.PENDING;
+  }
+
+  /** Returns the result of an index lookup, and {@linkplain #await waits} if it is pending. */
+  public Lookup awaitIfPending(Lookup result, Cursor at, Waiter waiter) {
+    return result == Lookup.PENDING ? await(at.sequence, waiter) : result;
+  }
+
+  /** Reports once that a reader has waited in vain for the entry of a sequence. */
+  public boolean takeFailure(long sequence, Waiter waiter) {
+    PagedBlock paged = paged(sequence);
+    return paged != null && waiter.takeFailure(paged);
+  }
+
+  /** Begins to page in the entries around a sequence, for which nobody waits. */
+  public void prefetch(long sequence) {
     PagedBlock paged = paged(sequence);
     if (paged != null) {
-      unpack(paged, paged.chunk.pageIn());
+      begin(paged);
     }
   }
 
-  /** Pages a block in if it can be read. */
-  boolean tryRequire(PagedBlock paged) {
+  private void readAhead(PagedBlock paged) {
+    if (cache.hasRoomAhead(paged.chunk)) {
+      begin(paged);
+    }
+  }
+
+  private PageIn begin(PagedBlock paged) {
+    PageIn pageIn = pageIns.get(paged);
+    if (pageIn == null) {
+      pageIn = new PageIn(paged);
+      pageIns.put(paged, pageIn);
+      if (load(pageIn)) {
+        queue.defer(pageIn.self); // the blocks must not change during the caller's lookup
+      }
+    }
+    return pageIn;
+  }
+
+  private static boolean load(PageIn pageIn) {
+    boolean isLoaded = pageIn.block.chunk.load(pageIn.self.whenLoaded());
+    if (!isLoaded) {
+      pageIn.self.suspend();
+    }
+    return isLoaded;
+  }
+
+  private void proceed(PageIn pageIn) {
+    if (!pageIn.equals(pageIns.get(pageIn.block))) {
+      return; // a change has overtaken it
+    }
     try {
-      unpack(paged, paged.chunk.pageIn());
-      return true;
+      if (pageIn.unpacking == null && !load(pageIn)) {
+        return;
+      }
+      // No cache counts an index while it is unpacked, so only a few may wait for their next slice.
+      if (unpack(pageIn, queue.isBacklogged() ? Integer.MAX_VALUE : UNPACKED_AT_ONCE)) {
+        pageIn.readers.forEach(ReadQueue::resume);
+      } else {
+        queue.defer(pageIn.self);
+      }
     } catch (IOException e) {
-      LOG.debug("Cannot read {}", describe(paged), e); // the log has reported the cause
+      LOG.debug("Cannot read {}", pageIn.block, e); // the log has reported the cause
+      fail(pageIn);
+    } catch (RuntimeException e) {
+      LOG.error("Cannot unpack {}", pageIn.block, e);
+      pageIn.block.chunk.pageOut();
+      fail(pageIn);
+    }
+  }
+
+  private void fail(PageIn pageIn) {
+    pageIns.remove(pageIn.block);
+    for (Waiter reader : pageIn.readers) {
+      reader.failedAt(pageIn.block);
+      if (reader.retries()) {
+        pageIn.block.chunk.retryLater(reader.whenLoaded());
+      } else {
+        ReadQueue.resume(reader);
+      }
+    }
+  }
+
+  /** Returns true once the entries are in the index. Blocks unless the chunk's index is loaded. */
+  private boolean unpack(PageIn pageIn, int maxEntries) throws IOException {
+    SealedChunk chunk = pageIn.block.chunk;
+    if (pageIn.unpacking == null) {
+      pageIn.unpacking = new Unpacking(chunk, chunk.pageIn(), subjects);
+    }
+    if (!pageIn.unpacking.advance(maxEntries)) {
       return false;
     }
-  }
-
-  /** Pages a block in, however long that takes if it {@link #mayWait}. */
-  void require(PagedBlock paged) {
-    if (!mayWait) {
-      if (takeIfLoaded(paged)) {
-        return;
-      }
-      throw new PagedOut(paged.first());
-    }
-    long deadline = System.nanoTime() + MAX_WAIT;
-    while (true) {
-      try {
-        unpack(paged, paged.chunk.pageIn());
-        return;
-      } catch (IOException e) {
-        if (System.nanoTime() - deadline > 0) {
-          throw new ApplyError(describe(paged), new UncheckedIOException(e));
-        }
-        LockSupport.parkNanos(RETRY_DELAY); // the journal logs the cause, and fails health
-      }
-    }
-  }
-
-  /** Begins to page a block in that a scan is approaching. */
-  void readAhead(PagedBlock paged) {
-    paged.isRequested = true;
-    paged.chunk.load(
-        () -> {
-          try {
-            if (paged(paged.first()) == paged && paged.chunk.load(() -> {})) {
-              pageIn(paged.first());
-            }
-          } catch (IOException e) {
-            LOG.debug("Cannot read {} ahead", describe(paged), e);
-          }
-        });
-  }
-
-  private void unpack(PagedBlock paged, ChunkIndex stored) {
-    SealedChunk chunk = paged.chunk;
-    ChunkSubjects named = stored.subjects();
-    int[] numbers = new int[named.size()];
-    for (int id = 0; id < numbers.length; id++) {
-      numbers[id] = subjects.find(named.text(), named.offset(id), named.length(id));
-    }
-    List<Block> instead = new ArrayList<>();
-    OpenBlock entries = new OpenBlock();
-    for (ChunkIndex.Cursor at = stored.cursor(); at.next(); ) {
-      if (!chunk.isLive(at.ordinal())) {
-        continue;
-      }
-      entries.add(
-          at.sequence(),
-          chunk.position(at.ordinal(), at.length()),
-          numbers[at.subject()],
-          (int) size(at.length(), 1, at.hasHeaders() ? 1 : 0),
-          at.time() >>> MessageIndex.TIME_SHIFT);
-      if (entries.isFull()) {
-        pack(entries, instead);
-      }
-    }
-    pack(entries, instead);
-    int number = blocks.find(paged.first());
-    blocks.replace(number, number + 1, instead);
+    int number = blocks.find(pageIn.block.first());
+    blocks.replace(number, number + 1, pageIn.unpacking.blocks());
+    pageIns.remove(pageIn.block);
     cache.pagedIn(this, chunk);
+    return true;
   }
 
-  private static String describe(PagedBlock paged) {
-    return "the index of messages %d to %d of stream %d"
-        .formatted(paged.first(), paged.last(), paged.chunk.descriptor().stream());
+  /** Pages a block in on this thread. Only for {@link BlockingIndex}. */
+  void pageInBlocking(PagedBlock paged) throws IOException {
+    PageIn pageIn = pageIns.getOrDefault(paged, new PageIn(paged));
+    unpack(pageIn, Integer.MAX_VALUE);
+    resumeLater(pageIn);
+  }
+
+  /** Ends all waits, because the index has no messages any more. */
+  public void cleared() {
+    pageIns.values().forEach(this::resumeLater);
+    pageIns.clear();
+  }
+
+  /** Readers must not see a record that is half applied. */
+  private void resumeLater(PageIn pageIn) {
+    if (!pageIn.readers.isEmpty()) {
+      queue.defer(Waiter.retrying(() -> pageIn.readers.forEach(ReadQueue::resume)));
+    }
   }
 }

@@ -1,21 +1,20 @@
 package io.natrium.jetstream.index;
 
-import io.natrium.shared.log.SealedChunk;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
-import java.util.stream.IntStream;
 
 /**
  * Where the messages of a stream are, by sequence. Takes a few bytes a message, however many were
- * removed between them, and nothing for those that {@link IndexPages} has paged out. Owner: the
- * shard.
+ * removed between them, and nothing for those that {@link IndexPages} has paged out.
+ *
+ * <p>A lookup never blocks. If it is {@linkplain Lookup#PENDING pending}, its cursor has a sequence
+ * whose entry is paged out, and no match lies between the start and there. Owner: the shard.
  */
 public final class MessageIndex {
 
   /** A message as the index has it. */
-  public static final class Entry {
-    public long sequence;
+  public static final class Entry extends Cursor {
     public long position;
     public int subject;
     public int size;
@@ -26,13 +25,13 @@ public final class MessageIndex {
       return time << TIME_SHIFT;
     }
 
-    private Entry set(Block from, int at) {
+    private Lookup set(Block from, int at) {
       sequence = from.sequence(at);
       position = from.value(Block.POSITION, at);
       subject = (int) from.value(Block.SUBJECT, at);
       size = (int) from.value(Block.SIZE, at);
       time = from.value(Block.TIME, at);
-      return this;
+      return Lookup.FOUND;
     }
   }
 
@@ -54,8 +53,7 @@ public final class MessageIndex {
 
   private final BlockList blocks = new BlockList();
 
-  /** Null for an index that is never paged. */
-  private IndexPages pages;
+  private Consumer<PagedBlock> onApproach = paged -> {};
 
   private OpenBlock late;
   private long last;
@@ -64,8 +62,9 @@ public final class MessageIndex {
     return blocks;
   }
 
-  void pages(IndexPages newPages) {
-    pages = newPages;
+  /** Sets who is told, once for each, of the paged blocks that lookups are approaching. */
+  void onApproach(Consumer<PagedBlock> listener) {
+    onApproach = listener;
   }
 
   /** The highest sequence that was added. */
@@ -129,14 +128,18 @@ public final class MessageIndex {
     }
   }
 
-  /** Brings what was restored into order. */
-  public void order() {
+  /**
+   * Brings what was restored into order.
+   *
+   * @param pageIn makes the entries around a sequence resident
+   */
+  void order(LongConsumer pageIn) {
     if (late == null) {
       return;
     }
     OpenBlock moved = late;
     for (int at = 0; at < moved.count(); at++) {
-      locate(moved.sequence(at)); // so that none falls into a paged block
+      pageIn.accept(moved.sequence(at)); // so that none falls into a paged block
     }
     late = null;
     int[] order = new RunSort(moved.column(Block.SEQUENCE), moved.count()).order();
@@ -166,29 +169,26 @@ public final class MessageIndex {
     }
   }
 
-  /**
-   * Makes sure that a block is in memory.
-   *
-   * @param sequence the place in it that is of interest
-   * @return the number that the block with this place has then
-   */
-  private int resident(int number, long sequence) {
-    if (!blocks.hasPaged()) {
-      return number;
+  /** Ends a lookup at the sequence of a paged block that is nearest to another. */
+  private static Lookup pending(PagedBlock paged, long nearest, Cursor into) {
+    into.sequence = Math.max(paged.first(), Math.min(nearest, paged.last()));
+    return Lookup.PENDING;
+  }
+
+  /** The block that a forward scan enters. */
+  private Block enter(int number) {
+    Block block = blocks.get(number);
+    if (blocks.hasPaged() && !(block instanceof PagedBlock)) {
+      readAhead(number + 1);
+      readAhead(number + READ_AHEAD);
     }
-    int found = number;
-    if (blocks.get(number) instanceof PagedBlock paged) {
-      pages.require(paged);
-      found = blocks.find(Math.max(paged.first(), Math.min(sequence, paged.last())));
-    }
-    readAhead(found + 1);
-    readAhead(found + READ_AHEAD);
-    return found;
+    return block;
   }
 
   private void readAhead(int number) {
     if (number < blocks.end() && blocks.get(number) instanceof PagedBlock it && !it.isRequested) {
-      pages.readAhead(it);
+      it.isRequested = true;
+      onApproach.accept(it);
     }
   }
 
@@ -197,12 +197,10 @@ public final class MessageIndex {
     return blocks.get(number) instanceof PagedBlock paged && paged.last() < sequence;
   }
 
-  /** The number of the block in memory that has a sequence if any has; -1 if none can have it. */
+  /** The number of the block that has a sequence if any has; -1 if none can have it. */
   private int locate(long sequence) {
     int number = blocks.find(sequence);
-    return blocks.isBehind(number, sequence) || isPagedBefore(number, sequence)
-        ? -1
-        : resident(number, sequence);
+    return blocks.isBehind(number, sequence) || isPagedBefore(number, sequence) ? -1 : number;
   }
 
   /** The place of a message in the block that {@link #locate} has found, -1 if it is not there. */
@@ -210,67 +208,76 @@ public final class MessageIndex {
     if (number < 0) {
       return -1;
     }
-    Block block = blocks.get(number);
+    Block block = enter(number);
+    if (block instanceof PagedBlock) {
+      throw new IllegalStateException("Not in memory: " + block);
+    }
     int at = block.at(sequence);
     return at < block.count() && block.isLive(at) && block.sequence(at) == sequence ? at : -1;
   }
 
-  /** Looks a message up; false if it is not there. */
-  public boolean get(long sequence, Entry into) {
+  /** Looks a message up. */
+  public Lookup get(long sequence, Entry into) {
     int number = locate(sequence);
-    int at = place(number, sequence);
-    if (at >= 0) {
-      into.set(blocks.get(number), at);
+    if (number >= 0 && blocks.get(number) instanceof PagedBlock paged) {
+      return pending(paged, sequence, into);
     }
-    return at >= 0;
+    int at = place(number, sequence);
+    return at < 0 ? Lookup.ABSENT : into.set(blocks.get(number), at);
   }
 
-  /** The first message from a sequence on, 0 if there is none. Seldom needs the disk. */
-  public long next(long from) {
+  /** Looks for the first sequence with a message from one on. Pending only amid gaps. */
+  public Lookup nextSequence(long from, Cursor into) {
     for (int number = blocks.find(from); number <= blocks.end(); number++) {
       if (blocks.get(number) instanceof PagedBlock paged) {
         if (from > paged.last()) {
           continue;
         } else if (from <= paged.first() || !paged.hasGaps()) {
-          return Math.max(from, paged.first());
+          into.sequence = Math.max(from, paged.first());
+          return Lookup.FOUND;
         }
-        number = resident(number, from);
+        return pending(paged, from, into);
       }
       Block block = blocks.get(number);
       int count = block.count();
       for (int at = count == 0 ? 0 : block.at(from); at < count; at++) {
         if (block.isLive(at)) {
-          return block.sequence(at);
+          into.sequence = block.sequence(at);
+          return Lookup.FOUND;
         }
       }
     }
-    return 0;
+    return Lookup.ABSENT;
   }
 
-  /** The last of some messages that follow a stored one without a gap. Needs no disk. */
+  /** The last of some messages that follow a stored one without a gap. */
   public long endOfRun(long sequence) {
-    return blocks.get(blocks.find(sequence)) instanceof PagedBlock paged && !paged.hasGaps()
-        ? paged.last()
-        : sequence;
+    Block block = blocks.get(blocks.find(sequence));
+    if (block instanceof PagedBlock paged) {
+      return paged.hasGaps() ? sequence : paged.last();
+    }
+    long end = block.sequence(block.count() - 1);
+    return end - block.sequence(0) < block.live() ? end : sequence;
   }
 
-  /** Looks for the first message from a sequence on; false if there is none. */
-  public boolean next(long from, Entry into) {
+  /** Looks for the first message from a sequence on. */
+  public Lookup next(long from, Entry into) {
     for (int number = blocks.find(from); number <= blocks.end(); number++) {
       if (isPagedBefore(number, from)) {
         continue;
       }
-      number = resident(number, from);
-      Block block = blocks.get(number);
+      Block block = enter(number);
+      if (block instanceof PagedBlock paged) {
+        return pending(paged, from, into);
+      }
       int count = block.count();
       for (int at = count == 0 ? 0 : block.at(from); at < count; at++) {
         if (block.isLive(at)) {
-          into.set(block, at);
-          return true;
+          return into.set(block, at);
         }
       }
     }
-    return false;
+    return Lookup.ABSENT;
   }
 
   private boolean isWithin(int number, long to) {
@@ -283,50 +290,60 @@ public final class MessageIndex {
   }
 
   /** Looks for the first message with a subject from one sequence to another. */
-  public boolean next(long from, long to, int subject, Entry into) {
+  public Lookup next(long from, long to, int subject, Entry into) {
     for (int number = blocks.find(from); isWithin(number, to); number++) {
       if (!blocks.get(number).mayHave(subject) || isPagedBefore(number, from)) {
         continue;
       }
-      number = resident(number, from);
-      Block block = blocks.get(number);
+      Block block = enter(number);
+      if (block instanceof PagedBlock paged) {
+        return pending(paged, from, into);
+      }
       for (int at = block.at(from), limit = limit(block, to); at < limit; at++) {
         if (block.value(Block.SUBJECT, at) == subject && block.isLive(at)) {
-          into.set(block, at);
-          return true;
+          return into.set(block, at);
         }
       }
     }
-    return false;
+    return Lookup.ABSENT;
   }
 
   /** Looks for the first chosen message from one sequence to another. */
-  public boolean next(long from, long to, Choice choice, Entry into) {
+  public Lookup next(long from, long to, Choice choice, Entry into) {
     for (int number = blocks.find(from); isWithin(number, to); number++) {
       if (!choice.mayBeAmong(blocks.get(number)) || isPagedBefore(number, from)) {
         continue;
       }
-      number = resident(number, from);
-      Block block = blocks.get(number);
+      Block block = enter(number);
+      if (block instanceof PagedBlock paged) {
+        return pending(paged, from, into);
+      }
       for (int at = block.at(from), limit = limit(block, to); at < limit; at++) {
         if (block.isLive(at) && choice.chooses((int) block.value(Block.SUBJECT, at))) {
-          into.set(block, at);
-          return true;
+          return into.set(block, at);
         }
       }
     }
-    return false;
+    return Lookup.ABSENT;
   }
 
-  /** Counts chosen messages from one sequence to another. */
-  public long count(long from, long to, Choice choice) {
+  /**
+   * Counts chosen messages from a cursor to a sequence, or to where entries are paged out. Moves
+   * the cursor behind what it has counted.
+   */
+  public long count(Cursor cursor, long to, Choice choice) {
+    long from = cursor.sequence;
     long found = 0;
+    cursor.sequence = to + 1;
     for (int number = blocks.find(from); isWithin(number, to); number++) {
       if (!choice.mayBeAmong(blocks.get(number)) || isPagedBefore(number, from)) {
         continue;
       }
-      number = resident(number, from);
-      Block block = blocks.get(number);
+      Block block = enter(number);
+      if (block instanceof PagedBlock paged) {
+        cursor.sequence = Math.max(from, paged.first());
+        break;
+      }
       for (int at = block.at(from), limit = limit(block, to); at < limit; at++) {
         if (block.isLive(at) && choice.chooses((int) block.value(Block.SUBJECT, at))) {
           found++;
@@ -336,7 +353,7 @@ public final class MessageIndex {
     return found;
   }
 
-  /** Counts messages from a sequence on. */
+  /** Counts messages from a sequence on, for which {@link #nextSequence} is not pending. */
   public long count(long from) {
     long found = 0;
     for (int number = blocks.find(from); number <= blocks.end(); number++) {
@@ -345,7 +362,7 @@ public final class MessageIndex {
           found += from <= paged.first() ? paged.count() : Math.max(0, paged.last() - from + 1);
           continue;
         }
-        number = resident(number, from);
+        throw new IllegalStateException("Not in memory: " + paged);
       }
       Block block = blocks.get(number);
       int count = block.count();
@@ -361,27 +378,40 @@ public final class MessageIndex {
     return found;
   }
 
-  /** Looks for the last message with a subject before a sequence. None is before {@code floor}. */
-  public boolean previous(long before, long floor, int subject, Entry into) {
+  /** The first sequence of the block that lies so many before that of a sequence, else 0. */
+  public long blocksBefore(long sequence, int count) {
+    int number = blocks.find(sequence) - count;
+    return number < blocks.start() ? 0 : blocks.get(number).sequence(0);
+  }
+
+  /** Looks for the last chosen message before a sequence, down to the block of {@code floor}. */
+  public Lookup previous(long before, long floor, Choice choice, Entry into) {
     boolean isAboveFloor = true;
     for (int number = blocks.find(before); number >= blocks.start() && isAboveFloor; number--) {
-      if (blocks.get(number).mayHave(subject) && !blocks.isBehind(number, before - 1)) {
-        number = resident(number, before);
-        Block block = blocks.get(number);
+      Block block = blocks.get(number);
+      if (!blocks.isBehind(number, before - 1) && choice.mayBeAmong(block)) {
+        if (block instanceof PagedBlock paged) {
+          return pending(paged, before - 1, into);
+        }
         for (int at = block.at(before); at-- > 0; ) {
-          if (block.value(Block.SUBJECT, at) == subject && block.isLive(at)) {
-            into.set(block, at);
-            return true;
+          if (block.isLive(at) && choice.chooses((int) block.value(Block.SUBJECT, at))) {
+            return into.set(block, at);
           }
         }
       }
       isAboveFloor = blocks.isBehind(number, floor);
     }
-    return false;
+    return Lookup.ABSENT;
   }
 
-  /** Looks for the first message that is not older than a time in ns since 1970. */
-  public boolean since(long time, Entry into) {
+  /**
+   * Looks for the first message that is not older than a time in ns since 1970. It needs the
+   * entries of one chunk at most.
+   *
+   * @param from all messages before this sequence are known to be older
+   * @param into gets only the sequence and the time
+   */
+  public Lookup since(long time, long from, Entry into) {
     long wanted = time >>> TIME_SHIFT;
     int low = blocks.start();
     int high = blocks.end();
@@ -393,20 +423,28 @@ public final class MessageIndex {
         high = middle - 1;
       }
     }
-    for (int number = low; number <= blocks.end(); number++) {
-      number = resident(number, 0);
+    for (int number = Math.max(low, blocks.find(from)); number <= blocks.end(); number++) {
       Block block = blocks.get(number);
+      if (block instanceof PagedBlock paged) {
+        if (paged.last() < from) {
+          continue;
+        }
+        into.sequence = paged.first();
+        into.time = paged.value(Block.TIME, 0);
+        return into.time < wanted ? Lookup.PENDING : Lookup.FOUND;
+      }
       for (int at = 0; at < block.count(); at++) {
         if (block.value(Block.TIME, at) >= wanted && block.isLive(at)) {
-          into.set(block, at);
-          return true;
+          return into.set(block, at);
         }
       }
     }
-    return false;
+    return Lookup.ABSENT;
   }
 
-  /** Removes a message, and says what it was; false if it is not there. */
+  /**
+   * Removes a message whose entry is not paged out, and says what it was; false if it is not there.
+   */
   public boolean remove(long sequence, Entry into) {
     int number = locate(sequence);
     int at = place(number, sequence);
@@ -415,27 +453,6 @@ public final class MessageIndex {
       blocks.remove(number, at);
     }
     return at >= 0;
-  }
-
-  /** Passes the sequences of the messages at chosen positions, ascending. */
-  public void sequencesAt(LongPredicate positions, LongConsumer each) {
-    for (int number = blocks.start(); number <= blocks.end(); number++) {
-      if (blocks.get(number) instanceof PagedBlock paged) {
-        SealedChunk chunk = paged.chunk;
-        if (IntStream.range(0, chunk.descriptor().count())
-                .noneMatch(ordinal -> positions.test(chunk.position(ordinal, 0)))
-            || !pages.tryRequire(paged)) {
-          continue;
-        }
-        number = blocks.find(paged.first());
-      }
-      Block block = blocks.get(number);
-      for (int at = 0; at < block.count(); at++) {
-        if (block.isLive(at) && positions.test(block.value(Block.POSITION, at))) {
-          each.accept(block.sequence(at));
-        }
-      }
-    }
   }
 
   /**
@@ -457,7 +474,7 @@ public final class MessageIndex {
     }
   }
 
-  /** Gives a message another position, if it is there. */
+  /** Gives a message whose entry is not paged out another position, if it is there. */
   public void move(long sequence, long position) {
     int number = locate(sequence);
     int at = place(number, sequence);

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.index;
 
 import java.util.Arrays;
+import java.util.List;
 
 /** The last messages of a stream. Begins small, since most streams are. */
 final class OpenBlock extends Block {
@@ -85,5 +86,13 @@ final class OpenBlock extends Block {
   @Override
   public boolean mayHaveBetween(int min, int max) {
     return true;
+  }
+
+  /** Moves its messages, if it has any, to a packed block at the end of a list. */
+  void packInto(List<Block> to) {
+    if (count() > 0) {
+      to.add(new PackedBlock(this));
+      reset();
+    }
   }
 }

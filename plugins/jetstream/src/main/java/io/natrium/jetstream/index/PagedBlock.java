@@ -95,4 +95,10 @@ final class PagedBlock extends Block {
   long bytes() {
     return 400;
   }
+
+  @Override
+  public String toString() {
+    return "the index of messages %d to %d of stream %d"
+        .formatted(first, last, chunk.descriptor().stream());
+  }
 }

@@ -3,6 +3,7 @@ package io.natrium.jetstream.index;
 import static io.natrium.jetstream.index.SubjectBlocks.slot;
 
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ public final class SubjectIndex {
 
   /** An index that is empty and smaller than this keeps its arrays. */
   private static final int SMALL = 64 << 10;
+
+  /** A listing with more candidates than this matches them on another thread. */
+  private static final int MAX_MATCHED_AT_ONCE = 8192;
 
   /** So that nobody can choose subjects whose hashes collide. */
   private final long seed = ThreadLocalRandom.current().nextLong();
@@ -368,6 +372,10 @@ public final class SubjectIndex {
     return pattern.isLiteral() ? 1 : tokens.cost(pattern);
   }
 
+  TokenIndex tokens() {
+    return tokens;
+  }
+
   /** Whether searches by wildcard would be faster after {@link #indexTokens}. */
   public boolean isIndexingDue() {
     return tokens.isBuildDue();
@@ -378,17 +386,28 @@ public final class SubjectIndex {
     tokens.buildNext();
   }
 
-  /** The subjects with messages that match a pattern, as they are now. */
+  /**
+   * The subjects with messages that match a pattern, as they are now. If there are many candidates,
+   * it takes a snapshot of each block and leaves the matching to the listing's reader.
+   */
   public SubjectListing list(SubjectPattern pattern) {
-    SubjectListing listing = new SubjectListing(end(), (int) Math.min(size, cost(pattern)));
-    forEach(
-        pattern,
-        number -> {
-          SubjectBlock block = blocks.of(number);
-          if (block.lasts.get(slot(number)) != 0) {
-            listing.add(number, block);
-          }
-        });
+    long cost = cost(pattern);
+    SubjectListing listing = new SubjectListing(end(), (int) Math.min(size, cost));
+    if (cost > MAX_MATCHED_AT_ONCE) {
+      BitSet unstored = new BitSet();
+      for (int number : inFlight.subjects()) {
+        unstored.set(number, !has(number));
+      }
+      listing.addMatching(blocks, pattern, unstored);
+    } else {
+      forEach(
+          pattern,
+          number -> {
+            if (last(number) != 0) {
+              listing.add(number, blocks.of(number));
+            }
+          });
+    }
     return listing;
   }
 

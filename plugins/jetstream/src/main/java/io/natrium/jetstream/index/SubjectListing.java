@@ -4,12 +4,15 @@ import static io.natrium.jetstream.index.SubjectBlocks.slot;
 import static io.natrium.jetstream.index.SubjectTexts.SLOT_BITS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.BitSet;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of some subjects and their counts. It shares the texts with the index, so taking it is
- * quick, and the slow part, sorting, can run on another thread. Belongs to one thread at a time.
+ * quick, and the slow parts, matching and sorting, can run on another thread. Belongs to one thread
+ * at a time.
  */
 public final class SubjectListing {
 
@@ -21,6 +24,9 @@ public final class SubjectListing {
   private int size;
   private byte[] pivot = {};
 
+  /** The matching that is left for the first reader. */
+  private @Nullable Runnable matching;
+
   /** Makes room for subjects whose numbers are below an end. */
   SubjectListing(int end, int maxSize) {
     texts = new SubjectTexts[end >>> SLOT_BITS];
@@ -29,16 +35,49 @@ public final class SubjectListing {
   }
 
   void add(int number, SubjectBlock block) {
-    int at = number >>> SLOT_BITS;
+    share(number >>> SLOT_BITS, block);
+    numbers[size++] = number;
+  }
+
+  private void share(int at, SubjectBlock block) {
     if (texts[at] == null) {
       texts[at] = block.texts.snapshot();
       counts[at] = block.histories == null ? ALL_SINGLE : block.histories.copyCounts();
     }
-    numbers[size++] = number;
+  }
+
+  /**
+   * Adds the subjects that match a pattern, but for some. Looks at no subject before {@link #size}.
+   */
+  void addMatching(SubjectBlocks blocks, SubjectPattern pattern, BitSet except) {
+    long[] used = new long[blocks.end() / Long.SIZE];
+    for (int word = 0; word < used.length; word++) {
+      used[word] = blocks.used(word);
+      if (used[word] != 0) {
+        share((word * Long.SIZE) >>> SLOT_BITS, blocks.of(word * Long.SIZE));
+      }
+    }
+    BitSet candidates = BitSet.valueOf(used);
+    candidates.andNot(except);
+    matching = () -> match(candidates, pattern);
+  }
+
+  private void match(BitSet candidates, SubjectPattern pattern) {
+    for (int number = candidates.nextSetBit(0);
+        number >= 0 && size < numbers.length;
+        number = candidates.nextSetBit(number + 1)) {
+      numbers[size] = number;
+      int length = load(size);
+      size += pattern.matches(pivot, 0, length) ? 1 : 0;
+    }
   }
 
   /** How many subjects there are. */
   public int size() {
+    if (matching != null) {
+      matching.run();
+      matching = null;
+    }
     return size;
   }
 
@@ -51,7 +90,7 @@ public final class SubjectListing {
   public void retainContaining(String text, int skipped) {
     String wanted = text.toLowerCase(Locale.ROOT);
     int kept = 0;
-    for (int at = 0; at < size; at++) {
+    for (int at = 0; at < size(); at++) {
       if (subject(at).toLowerCase(Locale.ROOT).indexOf(wanted, skipped) >= 0) {
         numbers[kept++] = numbers[at];
       }
@@ -61,7 +100,7 @@ public final class SubjectListing {
 
   /** Brings the subjects from one rank to before another into the order of their bytes. */
   void sort(int from, int to) {
-    sort(0, size, from, to);
+    sort(0, size(), from, to);
   }
 
   String subject(int at) {

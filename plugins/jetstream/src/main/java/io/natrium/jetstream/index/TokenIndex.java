@@ -150,10 +150,16 @@ final class TokenIndex {
 
   /** About how many steps {@link #forEach} takes. */
   long cost(SubjectPattern pattern) {
+    return cost(pattern, 0, ranges.length);
+  }
+
+  /** Likewise for the ranges from one to before another. */
+  long cost(SubjectPattern pattern, int from, int to) {
     Search search = new Search(pattern, seed);
-    long cost = ranges.length;
-    for (Range range : ranges) {
-      cost += range.unindexed();
+    long cost = 0;
+    for (int at = from; at < Math.min(to, ranges.length); at++) {
+      Range range = ranges[at];
+      cost += 1 + range.unindexed();
       Match match = range.segment == null ? Match.NONE : range.segment.prepare(search);
       if (match != Match.NONE) {
         cost += match == Match.CANDIDATES ? search.candidates() : range.size;
@@ -191,9 +197,14 @@ final class TokenIndex {
 
   /** Passes the number of each subject that matches, once. The index must not change meanwhile. */
   void forEach(SubjectPattern pattern, IntConsumer each) {
+    forEach(pattern, 0, ranges.length, each);
+  }
+
+  /** Likewise for the ranges from one to before another. It may index one of them. */
+  void forEach(SubjectPattern pattern, int from, int to, IntConsumer each) {
     Search search = new Search(pattern, seed);
     boolean mayBuild = true;
-    for (int at = 0; at < ranges.length; at++) {
+    for (int at = from; at < Math.min(to, ranges.length); at++) {
       Range range = ranges[at];
       range.compared += range.unindexed();
       if (mayBuild

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.ApiError;
-import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
@@ -45,7 +44,6 @@ public final class Counters {
   }
 
   private final StreamMessages messages;
-  private final Record record = new Record();
 
   /** What messages say that are in flight, or were written lately, by sequence. */
   private final Map<Long, Total> known = new LinkedHashMap<>();
@@ -80,13 +78,13 @@ public final class Counters {
    * Counts.
    *
    * @param headers have an increment that is valid
-   * @param last the message before it on its subject, in flight or not; 0 for none
+   * @param last the message before it on its subject, which it {@link #knows}; 0 for none
    * @param sequence that the message gets if it is stored
    * @return an error, or null
    */
   ApiError count(Message message, PublishHeaders headers, long last, long sequence) {
     try {
-      Total before = last == 0 ? Total.ZERO : total(last);
+      Total before = last == 0 ? Total.ZERO : known.get(last);
       byte[] block = message.headers();
       BigInteger change = number(headers.text(PublishHeader.INCREMENT));
       Map<String, Map<String, String>> sources = before.sources();
@@ -108,8 +106,6 @@ public final class Counters {
       return null;
     } catch (JsonException | NumberFormatException broken) {
       return ErrorCode.MESSAGE_COUNTER_BROKEN.with();
-    } catch (ApiException unreadable) {
-      return unreadable.error();
     }
   }
 
@@ -141,22 +137,20 @@ public final class Counters {
     return known.containsKey(sequence);
   }
 
-  private Total total(long sequence) {
-    Total total = known.get(sequence);
-    if (total != null) {
-      return total;
-    }
-    if (!messages.readOrFail(sequence, record)) {
-      throw new JsonException("message " + sequence + " is damaged");
-    }
-    Message message = record.message();
+  /** Notes the total of a stored message; returns an error, or null. */
+  ApiError learn(Record stored) {
+    Message message = stored.message();
     String sources = HeaderBlock.value(HeaderBlock.of(message), SOURCES);
-    total =
-        new Total(
-            new BigInteger(value(message)),
-            sources == null ? Map.of() : read(JsonObject.read(sources)));
-    remember(sequence, total); // an atomic batch is checked again after each load
-    return total;
+    try {
+      remember(
+          stored.sequence(),
+          new Total(
+              new BigInteger(value(message)),
+              sources == null ? Map.of() : read(JsonObject.read(sources))));
+      return null;
+    } catch (JsonException | NumberFormatException broken) {
+      return ErrorCode.MESSAGE_COUNTER_BROKEN.with();
+    }
   }
 
   private static Map<String, Map<String, String>> read(JsonObject json) {

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -108,11 +110,22 @@ public final class Ingest {
       clean = transform(clean);
       headers.read(clean);
     }
-    if (!publishing.check().loadDisplaced(clean, headers)) {
-      return false;
-    }
     Message asked = FastReply.isIn(message) ? message : withOriginalReply(message);
-    if (FastReply.isIn(asked)) {
+    boolean isFast = FastReply.isIn(asked);
+    boolean getsPubAck =
+        message.replyLength() > 0
+            && !stream.config().noAck()
+            && !isFast
+            && !headers.has(PublishHeader.BATCH_ID);
+    try {
+      if (publishing.check().loadDisplaced(clean, headers, getsPubAck) == Lookup.PENDING) {
+        return false;
+      }
+    } catch (ApiException unreadable) {
+      reject(message, unreadable.error(), answers);
+      return true;
+    }
+    if (isFast) {
       return fast.take(message, asked, clean, headers, now, answers);
     }
     Answer answer = answers.next();

@@ -56,7 +56,7 @@ public final class PendingRemovals {
 
   /** Whether a publish has to wait because any message may be about to go. */
   boolean awaitAny() {
-    if (unwanted != 0 && !messages.contains(unwanted)) {
+    if (unwanted != 0 && !messages.queries().mayContain(unwanted)) {
       unwanted = 0;
     }
     return changes.awaitRemovals() || unwanted != 0 || remover > messages.lastSequence();

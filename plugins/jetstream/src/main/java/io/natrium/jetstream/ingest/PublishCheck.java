@@ -15,14 +15,15 @@ import static io.natrium.jetstream.ingest.PublishHeader.STREAM_SOURCE;
 import static io.natrium.jetstream.ingest.PublishHeader.TTL;
 
 import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Reads;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.DuplicateWindow;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
-import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
@@ -46,9 +47,6 @@ public final class PublishCheck {
 
   /** Stands for no error: what is in flight has to be applied first, or a message loaded. */
   private static final ApiError LATER = new ApiError(0, 0, "");
-
-  /** After so many loads a publish reads without one: its batch needs more than the cache holds. */
-  private static final int MAX_LOADS = 10_000;
 
   private static final ApiError WINDOW_FULL =
       new ApiError(
@@ -76,8 +74,7 @@ public final class PublishCheck {
   private final PendingChanges changes = new PendingChanges();
   private final PendingRemovals removals;
   private final Record record = new Record();
-  private final MessageLoader loader;
-  private int loads;
+  private final PublishReads reads;
   private StreamConfig config;
   private Message passed;
   private boolean isTrusted;
@@ -98,7 +95,7 @@ public final class PublishCheck {
     subjects = messages.subjects();
     counters = new Counters(messages);
     removals = new PendingRemovals(messages, inFlight, changes);
-    loader = new MessageLoader(messages, () -> loads++); // the shard then offers the publish again
+    reads = new PublishReads(messages, inFlight);
     heap = new StreamHeap(usage.heap(), messages, inFlight, ids);
   }
 
@@ -131,7 +128,7 @@ public final class PublishCheck {
   /** Lets go of the last publish, whose array may be large. */
   void release() {
     passed = null;
-    loads = loader.isWaiting() ? loads : 0;
+    reads.release();
   }
 
   /**
@@ -139,19 +136,21 @@ public final class PublishCheck {
    * removal.
    */
   public boolean isLoading() {
-    return loader.isWaiting() || changes.holdsForLong();
+    return reads.isWaiting() || changes.holdsForLong();
   }
 
-  /** Loads a message that a decision needs; false if the publish has to wait for that. */
-  public boolean load(long sequence) {
-    return loads >= MAX_LOADS || loader.load(sequence);
+  public PublishReads reads() {
+    return reads;
   }
 
-  /** Loads what the limits will remove for a publish; false if it has to wait for that. */
-  public boolean loadDisplaced(Message message, PublishHeaders headers) {
-    return Displaced.areResident(
-            messages, inFlight.count(), inFlight.bytes(), config, message, headers)
-        || loader.loadIndex();
+  /**
+   * Loads what the limits will remove for a publish.
+   *
+   * @param mayFail whether a read error throws an {@link ApiException}; if not, the read is
+   *     repeated
+   */
+  public Lookup loadDisplaced(Message message, PublishHeaders headers, boolean mayFail) {
+    return reads.loadDisplaced(config, message, headers, mayFail);
   }
 
   public Counters counters() {
@@ -383,12 +382,13 @@ public final class PublishCheck {
     if (subject == SubjectIndex.NONE) {
       return null;
     }
-    if (subjects.flights(subject) > 0
-        || removals.await(subjects.last(subject), config)
-        || !load(subjects.last(subject))) {
+    if (subjects.flights(subject) > 0 || removals.await(subjects.last(subject), config)) {
       return LATER;
     }
-    ReadResult read = messages.read(subjects.last(subject), record);
+    ReadResult read = reads.read(subjects.last(subject), record);
+    if (read == ReadResult.PENDING) {
+      return LATER;
+    }
     if (read == ReadResult.FAILED) {
       return ReadResult.failure(subjects.last(subject)).error();
     }
@@ -396,6 +396,16 @@ public final class PublishCheck {
         read == ReadResult.FOUND
             && HeaderBlock.value(HeaderBlock.of(record.message()), "Nats-Schedule") != null;
     return isSchedule ? null : ErrorCode.MESSAGE_SCHEDULES_SCHEDULER_INVALID.with();
+  }
+
+  /** Has the counters learn the total of a stored message; null once they have. */
+  private ApiError readTotal(long sequence) {
+    return switch (reads.read(sequence, record)) {
+      case FOUND -> counters.learn(record);
+      case PENDING -> LATER;
+      case FAILED -> ReadResult.failure(sequence).error();
+      case DELETED, CORRUPT -> ErrorCode.MESSAGE_COUNTER_BROKEN.with();
+    };
   }
 
   /** Makes of the message what is to be stored. */
@@ -412,8 +422,9 @@ public final class PublishCheck {
           return LATER;
         }
       }
-      if (last != 0 && !counters.knows(last) && !load(last)) {
-        return LATER;
+      ApiError unknown = last == 0 || counters.knows(last) ? null : readTotal(last);
+      if (unknown != null) {
+        return unknown;
       }
       long sequence = inFlight.next() + batch.count();
       ApiError error = counters.count(message, headers, last, sequence);
@@ -469,7 +480,7 @@ public final class PublishCheck {
   private long latest(Message message, PublishHeaders headers) {
     if (headers.has(EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT)) {
       String subject = headers.text(EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT);
-      return messages.latest(subject);
+      return messages.queries().latest(subject);
     }
     int subject = find(message);
     return subject == SubjectIndex.NONE ? 0 : subjects.latest(subject);
@@ -547,7 +558,7 @@ public final class PublishCheck {
       boolean fits =
           replaces
               && inFlight.count() + batch.count() == 0
-              && messages.limits().oldestSize(subject) >= size;
+              && messages.queries().oldestSize(subject) >= size;
       return fits ? "" : "maximum bytes exceeded";
     }
     return "";

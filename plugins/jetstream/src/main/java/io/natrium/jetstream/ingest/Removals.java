@@ -34,8 +34,15 @@ public final class Removals {
     return settling;
   }
 
-  /** Takes a settled message out of the stream ahead of its record; false if it is not there. */
+  /**
+   * Takes a settled message out of the stream ahead of its record; false if it is not there, or
+   * needs index entries that only the apply of a record may wait for.
+   */
   public boolean settle(long sequence) {
+    if (!messages.isDetachable(sequence)) {
+      writeDeletion(sequence, false, 0, messages.lastTime());
+      return false;
+    }
     long position = messages.detach(sequence);
     if (position >= 0) {
       settling.add(sequence, position);
@@ -86,7 +93,9 @@ public final class Removals {
         messages.release(settled);
         from++;
       }
-      while (from <= removal.to() && messages.next(from, entry) && entry.sequence <= removal.to()) {
+      while (from <= removal.to()
+          && messages.blocking().next(from, entry)
+          && entry.sequence <= removal.to()) {
         from = entry.sequence + 1;
         gone += messages.remove(entry.sequence, removal.erases()) ? 1 : 0;
       }

@@ -87,7 +87,7 @@ public final class StreamHeap {
         && !headers.has(PublishHeader.MSG_ID)
         && (isOverwrite
                 && replaces(config, subject, headers)
-                && (!isInMemory || size <= messages.limits().oldestSize(subject))
+                && (!isInMemory || size <= messages.queries().oldestSize(subject))
             || displaces && (!isInMemory || isAtMaxBytes(config, size)))) {
       return true;
     }

@@ -3,7 +3,7 @@ package io.natrium.jetstream.messages;
 import io.natrium.jetstream.cold.ArchivedChunk;
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.cold.ChunkState;
-import io.natrium.jetstream.index.MessageIndex;
+import io.natrium.jetstream.index.BlockingIndex;
 import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
@@ -53,7 +53,7 @@ public final class ArchivedMessages {
     }
     ArchivedChunk chunk = catalog.add(state, footer);
     ChunkDescriptor sealed = chunk.descriptor();
-    long next = messages.pages().index().next(sealed.first());
+    long next = messages.blocking().nextSequence(sealed.first());
     if (next == 0 || next > sealed.last()) {
       restore(chunk, footer);
     } else {
@@ -67,7 +67,7 @@ public final class ArchivedMessages {
   public void removeAll(ArchivedChunk chunk) {
     long from = chunk.descriptor().first();
     while (chunk.live() > 0
-        && messages.next(from, entry)
+        && messages.blocking().next(from, entry)
         && entry.sequence <= chunk.descriptor().last()) {
       from = entry.sequence + 1;
       if (chunk.holds(entry.position)) {
@@ -111,10 +111,10 @@ public final class ArchivedMessages {
       }
       return;
     }
-    MessageIndex index = messages.pages().index();
+    BlockingIndex index = messages.blocking();
     index.order();
     for (long from = lost.first(); from <= lost.last(); ) {
-      long present = index.next(from);
+      long present = index.nextSequence(from);
       long to = present == 0 ? lost.last() : Math.min(lost.last(), present - 1);
       if (from <= to) {
         messages.losses().add(from, to);
@@ -134,7 +134,7 @@ public final class ArchivedMessages {
       if (!chunk.isLive(at.ordinal())) {
         continue;
       }
-      if (messages.find(at.sequence(), entry)) {
+      if (messages.blocking().get(at.sequence(), entry)) {
         if (Catalog.holds(entry.position)) {
           catalog.count(catalog.at(entry.position), -entry.size);
         }

@@ -2,9 +2,10 @@ package io.natrium.jetstream.messages;
 
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.index.IndexPages;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Entry;
-import io.natrium.jetstream.index.PagedOut;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.shared.log.CorruptRecordException;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -20,9 +21,6 @@ public final class MessageReader {
 
   private static final Logger LOG = LoggerFactory.getLogger(MessageReader.class);
 
-  /** The ns to which the index rounds times down. */
-  private static final long INDEX_TICK = 1 << 20;
-
   private final RecordLog log;
   private final long stream;
   private final MessageIndex index;
@@ -35,88 +33,81 @@ public final class MessageReader {
   /** The message whose read has failed last, 0 once it has been read or is deleted. */
   private long failed;
 
-  private boolean isRetrying;
-
-  /** The message whose entry could not be loaded, so that its next read fails without waiting. */
-  private long unindexed;
+  private final Waiter retrying = Waiter.failing(this::retry);
 
   /** The message whose exact time is known. */
   private long timed;
 
   private long time;
-  private boolean isTiming;
-  private final Runnable timeLoaded = () -> isTiming = false;
+  private final Waiter timing = Waiter.detached();
 
   MessageReader(
-      RecordLog log,
-      long stream,
-      MessageIndex index,
-      IndexPages pages,
-      LostMessages losses,
-      Catalog catalog) {
+      RecordLog log, long stream, IndexPages pages, LostMessages losses, Catalog catalog) {
     this.catalog = catalog;
     this.log = log;
     this.stream = stream;
-    this.index = index;
+    index = pages.index();
     this.pages = pages;
     this.losses = losses;
   }
 
-  /** See {@link StoredMessages#load}. */
-  public boolean load(long sequence, Runnable whenLoaded) {
-    if (!pages.load(sequence, whenLoaded)) {
-      return false;
-    }
-    unindexed = pageIn(sequence) ? 0 : sequence;
-    if (unindexed != 0 || !index.get(sequence, entry)) {
-      return true;
-    }
-    return Catalog.holds(entry.position)
-        ? catalog.load(entry.position, whenLoaded)
-        : log.load(entry.position, whenLoaded);
-  }
-
   /** Whether a message is there, and can be read without a disk or an archive. */
-  boolean isCached(long sequence) {
-    return !pages.isPagedOut(sequence)
-        && index.get(sequence, entry)
-        && (Catalog.holds(entry.position)
-            ? catalog.isCached(entry.position)
-            : log.isCached(entry.position));
+  public boolean isCached(long sequence) {
+    return index.get(sequence, entry) == Lookup.FOUND && isCachedAt(entry.position);
   }
 
-  private boolean pageIn(long sequence) {
-    try {
-      pages.pageIn(sequence);
-      return true;
-    } catch (IOException e) {
-      return false; // the journal logs the cause, and reports it to the health check
+  private boolean isCachedAt(long position) {
+    return Catalog.holds(position) ? catalog.isCached(position) : log.isCached(position);
+  }
+
+  private boolean load(long position, Waiter waiter) {
+    if (waiter.isWaiting()) {
+      return isCachedAt(position);
     }
+    boolean isLoaded =
+        Catalog.holds(position)
+            ? catalog.load(position, waiter.whenLoaded())
+            : log.load(position, waiter.whenLoaded());
+    if (!isLoaded) {
+      waiter.suspend();
+    }
+    return isLoaded;
+  }
+
+  /** Loads a message for a later read, which also learns if the load has failed. */
+  public Lookup prefetch(long sequence, Waiter waiter) {
+    Lookup result = pages.awaitIfPending(index.get(sequence, entry), entry, waiter);
+    return result == Lookup.FOUND && !load(entry.position, waiter) ? Lookup.PENDING : result;
   }
 
   /** See {@link StoredMessages#read}. */
-  ReadResult read(long sequence, Record into) {
-    ReadResult result = readOwnCopy(sequence, into);
+  ReadResult read(long sequence, Record into, Waiter waiter) {
+    ReadResult result = readOwnCopy(sequence, into, waiter);
     return result == ReadResult.CORRUPT && losses.awaitsRepair() ? ReadResult.FAILED : result;
   }
 
   /** Reads likewise, but reports a damaged copy as corrupt even if a replica may repair it. */
-  public ReadResult readOwnCopy(long sequence, Record into) {
-    if (unindexed != 0 && unindexed == sequence || !pageIn(sequence)) {
-      unindexed = 0;
+  public ReadResult readOwnCopy(long sequence, Record into, Waiter waiter) {
+    if (pages.takeFailure(sequence, waiter)) {
       failed = sequence;
       return ReadResult.FAILED;
     }
-    if (!index.get(sequence, entry)) {
-      return ReadResult.DELETED;
-    }
-    if (Catalog.holds(entry.position)) {
+    return switch (prefetch(sequence, waiter)) {
+      case FOUND -> readAt(sequence, entry.position, into);
+      case ABSENT -> ReadResult.DELETED;
+      case PENDING -> ReadResult.PENDING;
+    };
+  }
+
+  /** Blocks on the local disk unless the message is loaded. */
+  ReadResult readAt(long sequence, long position, Record into) {
+    if (Catalog.holds(position)) {
       // No other replica would do better, so this is neither a loss nor a reason to stop leading.
       failed = failed == sequence ? 0 : failed;
-      return catalog.read(entry.position, into) ? ReadResult.FOUND : ReadResult.FAILED;
+      return catalog.read(position, into) ? ReadResult.FOUND : ReadResult.FAILED;
     }
     try {
-      log.read(entry.position, into);
+      log.read(position, into);
       return ReadResult.FOUND;
     } catch (CorruptRecordException e) {
       if (losses.add(sequence, sequence)) {
@@ -131,111 +122,58 @@ public final class MessageReader {
 
   /** Repeats the last failed read, if there is one; true until it has succeeded. */
   public boolean isFailing() {
-    if (!isRetrying) {
+    if (!retrying.isWaiting()) {
       retry();
     }
     return failed != 0;
   }
 
   private void retry() {
-    isRetrying = failed != 0 && !load(failed, this::retry);
-    if (failed != 0 && !isRetrying && readOwnCopy(failed, record) != ReadResult.FAILED) {
-      failed = 0;
+    if (failed != 0) {
+      ReadResult result = readOwnCopy(failed, record, retrying);
+      failed = result == ReadResult.FAILED || result == ReadResult.PENDING ? failed : 0;
     }
   }
 
-  /** Prepares {@link #time}; see {@link StoredMessages#load}. */
-  public boolean loadTime(long sequence, Runnable whenLoaded) {
-    if (timed != sequence && sequence <= catalog.through()) {
-      return loadArchivedTime(sequence, whenLoaded);
+  /** Looks up the exact time of a message for {@link #time}. It is absent if it cannot be read. */
+  public Lookup loadTime(long sequence, Waiter waiter) {
+    if (timed == sequence) {
+      return Lookup.FOUND;
     }
-    if (timed != sequence && !load(sequence, whenLoaded)) {
-      return false;
+    if (sequence <= catalog.through()) {
+      return loadArchivedTime(sequence, waiter);
     }
-    if (timed != sequence && read(sequence, record) == ReadResult.FOUND) {
+    ReadResult result = read(sequence, record, waiter);
+    if (result == ReadResult.FOUND) {
       timed = sequence;
       time = record.time();
     }
-    return true;
+    return result == ReadResult.PENDING ? Lookup.PENDING : Lookup.of(result == ReadResult.FOUND);
   }
 
   /** Stream info must not wait for an archive, so it makes do with the index. */
-  private boolean loadArchivedTime(long sequence, Runnable whenLoaded) {
-    if (!pages.load(sequence, whenLoaded)) {
-      return false;
-    }
-    if (pageIn(sequence) && index.get(sequence, entry)) {
+  private Lookup loadArchivedTime(long sequence, Waiter waiter) {
+    Lookup result =
+        pages.takeFailure(sequence, waiter) ? Lookup.ABSENT : index.get(sequence, entry);
+    if (result == Lookup.FOUND) {
       timed = sequence;
       time =
           Math.max(
               entry.time(),
               Catalog.holds(entry.position) ? catalog.timeIfFirst(entry.position) : 0);
     }
-    return true;
+    return pages.awaitIfPending(result, entry, waiter);
   }
 
   /** The time of a stored message; only to a millisecond if it would have to wait for a disk. */
   long time(long sequence) {
-    if (timed != sequence && !isTiming) {
-      isTiming = !loadTime(sequence, timeLoaded);
+    if (loadTime(sequence, timing) == Lookup.FOUND) {
+      return time;
     }
-    if (timed != sequence && pages.isPagedOut(sequence)) {
-      return pages.firstTime(sequence);
-    }
-    return timed == sequence || !index.get(sequence, entry) ? time : entry.time();
-  }
-
-  /**
-   * See {@link StoredMessages#firstSince}.
-   *
-   * @param last the last sequence of the stream
-   * @param whenLoaded null to wait for the disk
-   */
-  long firstSince(long since, long last, Runnable whenLoaded) {
-    pages.mayWait(whenLoaded == null);
-    try {
-      return searchSince(since, last, whenLoaded);
-    } catch (PagedOut stopped) {
-      return pages.loadWanted(whenLoaded)
-          ? firstSince(since, last, whenLoaded)
-          : StoredMessages.LOADING;
-    } finally {
-      pages.mayWait(true);
-    }
-  }
-
-  private long searchSince(long since, long last, Runnable whenLoaded) {
-    if (!index.since(since, entry)) {
-      return 0;
-    }
-    if (entry.time() >= since) {
-      return entry.sequence;
-    }
-    // The index knows times to a millisecond, so the messages of that one have to be read.
-    long low = entry.sequence;
-    long found = index.since(since + INDEX_TICK - 1, entry) ? entry.sequence : 0;
-    for (long high = found == 0 ? last : found - 1; low <= high; ) {
-      long middle = low + high >>> 1;
-      long sequence = index.next(middle, entry) ? entry.sequence : Long.MAX_VALUE;
-      if (sequence > high) {
-        high = middle - 1;
-      } else if (whenLoaded != null && !load(sequence, whenLoaded)) {
-        return StoredMessages.LOADING;
-      } else if (isOlder(sequence, since)) {
-        low = sequence + 1;
-      } else {
-        found = sequence;
-        high = middle - 1;
-      }
-    }
-    return found;
-  }
-
-  private boolean isOlder(long sequence, long than) {
-    ReadResult result = read(sequence, record);
-    if (result == ReadResult.FAILED) {
-      throw ReadResult.failure(sequence);
-    }
-    return result == ReadResult.FOUND && record.time() < than;
+    return switch (index.get(sequence, entry)) {
+      case FOUND -> entry.time();
+      case PENDING -> pages.firstTime(sequence);
+      case ABSENT -> time;
+    };
   }
 }

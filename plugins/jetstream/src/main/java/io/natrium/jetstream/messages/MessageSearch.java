@@ -1,12 +1,14 @@
 package io.natrium.jetstream.messages;
 
+import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.IndexPages;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Choice;
 import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.jetstream.index.SubjectIndex;
-import io.natrium.jetstream.index.SubjectSet;
-import java.util.function.LongConsumer;
+import io.natrium.jetstream.index.SubjectScan;
+import java.util.function.IntConsumer;
 
 /**
  * Finds the messages of given subjects. It asks the subject index first, and searches the message
@@ -21,6 +23,11 @@ final class MessageSearch {
   /** Steps for finding the block of a sequence. */
   private static final int LOOKUP = 16;
 
+  /** Steps for comparing a subject with a pattern. */
+  static final int COMPARE = 12;
+
+  private final Totals totals;
+  private final OpenCounts counts = new OpenCounts();
   private final SubjectIndex subjects;
   private final MessageIndex index;
   private final IndexPages pages;
@@ -30,10 +37,11 @@ final class MessageSearch {
   private long steps;
   private int epoch;
 
-  MessageSearch(SubjectIndex subjects, MessageIndex index, IndexPages pages) {
+  MessageSearch(SubjectIndex subjects, IndexPages pages, Totals totals) {
+    this.totals = totals;
     this.pages = pages;
     this.subjects = subjects;
-    this.index = index;
+    index = pages.index();
   }
 
   SubjectIndex subjects() {
@@ -42,6 +50,18 @@ final class MessageSearch {
 
   IndexPages pages() {
     return pages;
+  }
+
+  MessageIndex index() {
+    return index;
+  }
+
+  Totals totals() {
+    return totals;
+  }
+
+  OpenCounts counts() {
+    return counts;
   }
 
   SelectionCache selections() {
@@ -57,159 +77,92 @@ final class MessageSearch {
     steps += more;
   }
 
-  /** Selections of an earlier epoch are wrong. */
+  /** Selections and counts of an earlier epoch are wrong. */
   int epoch() {
     return epoch;
   }
 
-  /** Messages were put between others. */
+  /** Messages were put between others, or all are gone. */
   void invalidate() {
     epoch++;
     selections.clear();
   }
 
-  /** The sequences of a subject in {@link #sequences}, the last first; 0 if they are not known. */
-  private int known(int subject) {
+  /**
+   * Looks up the sequences of a subject, and returns their number; 0 if only a search finds them.
+   */
+  int known(int subject) {
     if (sequences.length == 1 && subjects.count(subject) > 1) {
       sequences = new long[SubjectIndex.MAX_SEQUENCES];
     }
     return subjects.sequences(subject, sequences);
   }
 
-  /** The first message of a subject that has one. */
-  long first(int subject) {
-    long first = seek(subject, 0, Long.MAX_VALUE);
-    subjects.first(subject, first);
-    return first;
+  /** One of the sequences that {@link #known} has looked up, the last first. */
+  long knownSequence(int at) {
+    return sequences[at];
   }
 
-  /** The first message from a sequence on, 0 if there is none. */
-  long next(long from) {
-    return index.next(from);
-  }
-
-  /** The first chosen message from one sequence to another, 0 if there is none. */
-  long next(long from, long to, Choice choice) {
-    return index.next(from, to, choice, entry) ? entry.sequence : 0;
-  }
-
-  /** The first message of a subject from a sequence on, like {@link StoredMessages#seek}. */
-  long seek(int subject, long from, long maxSteps) {
-    long last = subjects.last(subject);
-    if (last == 0 || last < from) {
-      return 0;
-    }
-    for (int at = known(subject) - 1; at >= 0; at--) {
-      if (sequences[at] >= from) {
-        return sequences[at];
-      }
-    }
-    long start = Math.max(from, subjects.first(subject));
-    boolean isFar = (last - start) / SKIPPED_PER_STEP > maxSteps;
-    long to = isFar ? start + maxSteps * SKIPPED_PER_STEP : last;
-    boolean isFound = index.next(start, to, subject, entry);
-    steps += LOOKUP + ((isFound ? entry.sequence : to) - start) / SKIPPED_PER_STEP;
-    return isFound ? entry.sequence : -next(to + 1);
-  }
-
-  /** The last message of a subject before a sequence, 0 if there is none. */
-  long previous(int subject, long before) {
-    long last = subjects.last(subject);
-    if (last < before) {
-      return last;
-    }
-    if (last == before && subjects.beforeLast(subject) != 0) {
-      return subjects.beforeLast(subject);
-    }
-    int known = known(subject);
+  /** The last of so many {@link #known} sequences before another, 0 if there is none. */
+  long knownBefore(int known, long before) {
     for (int at = 0; at < known; at++) {
       if (sequences[at] < before) {
         return sequences[at];
       }
     }
-    long first = subjects.first(subject);
-    return known == 0 && first < before && index.previous(before, first, subject, entry)
-        ? entry.sequence
-        : 0;
+    return 0;
   }
 
-  /** Passes the sequences from one to another that have no message; {@code max} at most. */
-  void gaps(long from, long to, int max, LongConsumer each) {
-    int left = max; // gaps may be of any length
-    for (long expected = from; left > 0 && expected <= to; expected++) {
-      long next = next(expected);
-      for (long end = next == 0 ? to + 1 : next; expected < end && left > 0; expected++, left--) {
-        each.accept(expected);
-      }
-    }
+  /** Visits a slice of subjects, and counts that work. */
+  void advance(SubjectScan scan, long maxSteps, IntConsumer action) {
+    spend(COMPARE * scan.advance(maxSteps / COMPARE, action));
   }
 
-  /** Counts all messages from a sequence on. */
-  long count(long from) {
-    return index.count(from);
+  /**
+   * Looks for the first message of a subject that has one. The subject index keeps the position.
+   */
+  Lookup first(int subject, Cursor into) {
+    Lookup result = seek(subject, into.at(0), Long.MAX_VALUE);
+    subjects.first(subject, into.sequence);
+    return result;
   }
 
-  /** Counts chosen messages from one sequence to another. */
-  long count(long from, long to, Choice choice) {
-    steps += LOOKUP + Math.min(to - from, Integer.MAX_VALUE);
-    return index.count(from, to, choice);
+  /**
+   * Looks for the first chosen message from a cursor to a sequence; moves behind that if there is
+   * none.
+   */
+  Lookup next(Cursor cursor, long to, Choice choice) {
+    Lookup result = index.next(cursor.sequence, to, choice, entry);
+    cursor.at(result == Lookup.ABSENT ? to + 1 : entry.sequence);
+    return result;
   }
 
-  /** Adds up the messages that subjects have from a sequence on. */
-  final class Tally {
+  /** Stops a search that has used up its steps. The cursor skips a gap of any length. */
+  Lookup pause(Cursor cursor) {
+    return index.nextSequence(cursor.sequence, cursor) == Lookup.ABSENT
+        ? Lookup.ABSENT
+        : Lookup.PENDING;
+  }
 
-    private final long from;
-
-    /** The subjects with messages on both sides of the sequence, which only a search can count. */
-    private final SubjectSet split = new SubjectSet(subjects.end());
-
-    private long splitCount;
-    private long splitFirst = Long.MAX_VALUE;
-    private long splitLast;
-    private long counted;
-    private long total;
-
-    Tally(long from) {
-      this.from = from;
+  /** Looks for the first message of a subject from a cursor on, for about so many steps. */
+  Lookup seek(int subject, Cursor cursor, long maxSteps) {
+    long from = cursor.sequence;
+    long last = subjects.last(subject);
+    if (last == 0 || last < from) {
+      return Lookup.ABSENT;
     }
-
-    /** Takes a subject, once. */
-    void add(int subject) {
-      int count = subjects.count(subject);
-      total += count;
-      if (count == 0 || subjects.last(subject) < from) {
-        return;
-      }
-      if (subjects.first(subject) >= from) {
-        counted += count;
-        return;
-      }
-      int known = known(subject);
-      for (int at = 0; at < known && sequences[at] >= from; at++) {
-        counted++;
-      }
-      if (known == 0) {
-        split.add(subject);
-        splitCount += count;
-        splitFirst = Math.min(splitFirst, subjects.first(subject));
-        splitLast = Math.max(splitLast, subjects.last(subject));
+    for (int at = known(subject) - 1; at >= 0; at--) {
+      if (sequences[at] >= from) {
+        cursor.at(sequences[at]);
+        return Lookup.FOUND;
       }
     }
-
-    /** The sum, in a stream that has so many messages; -1 if it takes more than so many steps. */
-    long sum(long streamCount, long maxSteps) {
-      if (splitCount == 0) {
-        return counted;
-      }
-      if (total == streamCount) {
-        return index.count(from);
-      }
-      if (Math.min(from - splitFirst, splitLast - from) > maxSteps) {
-        return -1;
-      }
-      return from - splitFirst < splitLast - from
-          ? counted + splitCount - count(splitFirst, from - 1, split)
-          : counted + count(from, splitLast, split);
-    }
+    long start = Math.max(from, subjects.first(subject));
+    boolean isFar = (last - start) / SKIPPED_PER_STEP > maxSteps;
+    long to = isFar ? start + maxSteps * SKIPPED_PER_STEP : last;
+    Lookup result = index.next(start, to, subject, entry);
+    cursor.at(result == Lookup.ABSENT ? to + 1 : entry.sequence);
+    steps += LOOKUP + (cursor.sequence - start) / SKIPPED_PER_STEP;
+    return result == Lookup.ABSENT ? pause(cursor) : result;
   }
 }

@@ -12,7 +12,7 @@ public final class Ranges {
 
   private int count;
 
-  /** The messages that a stream has. */
+  /** The messages that a stream has, for apply. May wait for the disk. */
   public static Ranges of(StreamMessages messages) {
     Ranges ranges = new Ranges();
     long first = messages.firstSequence();
@@ -20,10 +20,10 @@ public final class Ranges {
       return ranges.add(first, messages.lastSequence());
     }
     MessageIndex index = messages.pages().index();
-    for (long from = index.next(first); from != 0; ) {
+    for (long from = messages.blocking().nextSequence(first); from != 0; ) {
       long to = index.endOfRun(from);
       ranges.add(from, to);
-      from = index.next(to + 1);
+      from = messages.blocking().nextSequence(to + 1);
     }
     return ranges;
   }

@@ -1,20 +1,23 @@
 package io.natrium.jetstream.messages;
 
-import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.SubjectListing;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.shared.log.Record;
 import java.util.List;
-import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * The messages of one stream as its consumers see them. Only messages in effect are visible. Owner:
- * the stream's thread.
+ * The messages of one stream as readers see them. Only messages in effect are visible.
+ *
+ * <p>Nothing here waits for a disk. A method with a {@link Waiter} may be pending; the waiter is
+ * then resumed once, and repeats the call. The kind of waiter says what a read error does. Owner:
+ * the shard.
  */
+@NullMarked
 public interface StoredMessages {
-
-  /** In place of a sequence that is not known until a message is loaded. */
-  long LOADING = -1;
 
   /** Chooses messages by subject. Made once for a consumer, cheap to ask. */
   interface Filter {
@@ -24,16 +27,14 @@ public interface StoredMessages {
   }
 
   /**
-   * Makes a filter.
+   * Makes a filter for a consumer.
    *
    * @param subjects subjects with wildcards, none for all messages
    */
-  Filter filter(List<String> subjects);
+  Filter consumerFilter(List<String> subjects);
 
-  /** Makes a filter likewise, also for messages that consumers are kept from. */
-  default Filter choice(List<String> subjects) {
-    return filter(subjects);
-  }
+  /** Makes a filter that also chooses messages that consumers are kept from. */
+  Filter filter(List<String> subjects);
 
   /** Sequence of the first message; one more than the last if there is none. */
   long firstSequence();
@@ -43,147 +44,86 @@ public interface StoredMessages {
    */
   long lastSequence();
 
-  /** Sequence of the first chosen message from a sequence on; 0 if there is none. */
-  long next(long from, Filter filter);
+  /** Whether a sequence between those two has no message. */
+  boolean hasGaps();
+
+  /** False if a message is known to be gone. Begins no load. */
+  boolean mayContain(long sequence);
+
+  /** Whether a message is there. */
+  Lookup contains(long sequence, Waiter waiter);
 
   /**
-   * Searches like {@link #next}, but stops after about so many {@linkplain #searchSteps steps}.
-   * Unless those are {@link Long#MAX_VALUE}, it also stops where it needs {@link #loadIndex}.
-   *
-   * @return if it has stopped, minus the sequence from which to go on
+   * Moves a cursor to the first chosen message from its position on, whose index entry is then
+   * resident. It is pending after about so many {@linkplain #searchSteps steps}.
    */
-  default long seek(long from, Filter filter, long maxSteps) {
-    return next(from, filter);
-  }
+  Lookup seek(Cursor cursor, Filter filter, long maxSteps, Waiter waiter);
 
-  /**
-   * Loads the index entries for which the last search or count has stopped, if it has.
-   *
-   * @param whenLoaded see {@link #load}
-   * @return true if there is nothing to wait for
-   */
-  default boolean loadIndex(Runnable whenLoaded) {
-    return true;
-  }
+  /** Lets a reader go on in a later round, and returns {@link Lookup#PENDING}. */
+  Lookup defer(Waiter waiter);
 
   /** The work of all searches so far. A step takes a few nanoseconds. */
-  default long searchSteps() {
-    return 0;
-  }
+  long searchSteps();
 
   /** Sequence of the last chosen message; 0 if there is none. */
-  default long last(Filter filter) {
-    long[] lasts = lastPerSubject(firstSequence(), filter);
-    return lasts.length == 0 ? 0 : lasts[lasts.length - 1];
-  }
+  long last(Filter filter);
 
   /** How many subjects have messages. */
   int subjectCount();
 
-  /** Whether a message is there. */
-  boolean contains(long sequence);
-
-  /** Number of chosen messages from a sequence on. */
-  long count(long from, Filter filter);
+  /** Begins to count the chosen messages from a sequence on. */
+  MessageCount count(long from, Filter filter);
 
   /**
-   * Begins to count likewise. The count is finished unless that takes more than so many steps. A
-   * purge makes it wrong.
-   *
-   * @return null if it has stopped for {@link #loadIndex}
+   * Begins to look for the first message that is not older than a time in ns since 1970. If it is
+   * absent, the result is the next sequence of the stream.
    */
-  default @Nullable MessageCount beginCount(long from, Filter filter, long maxSteps) {
-    return MessageCount.of(count(from, filter));
-  }
+  Query<Long> firstSince(long time);
 
   /**
-   * Sequence of the first message that is not older than a time in ns since 1970; 0 if none is.
-   *
-   * @throws ApiException if a message that decides it cannot be read at the moment
+   * Begins to look for the last message of each chosen subject, within some sequences, ascending.
    */
-  long firstSince(long time);
+  Query<long[]> lastPerSubject(long from, long to, Filter filter);
 
-  /**
-   * Like {@link #firstSince(long)}, but never waits for a disk.
-   *
-   * @param whenLoaded see {@link #load}
-   * @return {@link #LOADING} if the caller has to ask again
-   */
-  default long firstSince(long time, Runnable whenLoaded) {
-    return firstSince(time);
-  }
+  /** Finds the same in one piece, which takes as long as the filter has subjects. */
+  long[] lastPerSubjectAtOnce(long from, long to, Filter filter);
 
-  /**
-   * Sequences of the last message of each subject that is chosen, ascending, from a sequence on.
-   */
-  long[] lastPerSubject(long from, Filter filter);
+  /** Passes the sequence and subject of the last message of each subject, borrowed for the call. */
+  void describeLasts(Consumer<Record> each);
 
   /** A snapshot of the subjects that a filter subject chooses. */
   SubjectListing subjects(String filter);
 
-  /**
-   * Passes the sequences between the first and the last message that are gone, ascending: a million
-   * at most, and fewer with a small heap.
-   */
-  void deleted(LongConsumer each);
+  /** Begins to list at most so many deleted sequences between the first and the last message. */
+  Query<long[]> deleted(int max);
 
   /**
-   * Prepares a read. Call it before anything else is asked about the message.
-   *
-   * @param whenLoaded runs once on the owner thread if this returns false, also after a failure.
-   *     The stream may have changed by then, so the caller starts over
-   * @return true if the next read of the message will not wait for a disk, also if it is gone
-   */
-  default boolean load(long sequence, Runnable whenLoaded) {
-    return true;
-  }
-
-  /**
-   * Reads a message. Blocks unless it is {@linkplain #load loaded}.
+   * Reads a message. It reports an error as {@link ReadResult#FAILED} to either kind of waiter.
    *
    * @param into points at it until the next read on this thread
    */
-  ReadResult read(long sequence, Record into);
+  ReadResult read(long sequence, Record into, Waiter waiter);
 
   /**
-   * Reads a message for a request that has no way to wait for it.
-   *
-   * @return false if the message is deleted or lost
-   * @throws ApiException if it cannot be read at the moment
-   */
-  default boolean readOrFail(long sequence, Record into) {
-    ReadResult result = read(sequence, into);
-    if (result == ReadResult.FAILED) {
-      throw ReadResult.failure(sequence);
-    }
-    return result == ReadResult.FOUND;
-  }
-
-  /**
-   * Looks up the subject of a message in the index, without I/O.
+   * Looks up the subject of a message in the index. Begins no load if that is pending.
    *
    * @param into has only the subject and the sequence, until the next call
-   * @return false if the stream does not have the message
    */
-  boolean describe(long sequence, Record into);
-
-  /** Whether {@link #describe} needs no index entries that are paged out. */
-  default boolean isIndexResident(long sequence) {
-    return true;
-  }
+  Lookup describe(long sequence, Record into);
 
   /**
    * Whether this is a damaged replica. A reader must not skip a message then, because the next
    * leader has it.
    */
-  default boolean awaitsRepair() {
-    return false;
-  }
+  boolean awaitsRepair();
+
+  /** Loads what the removal of a message needs. It need not notice that the message is absent. */
+  Lookup prepareRemoval(long sequence, Waiter waiter);
 
   /**
-   * Says that no consumer needs a message any more. A stream with interest or work-queue retention
-   * removes it: at once for its consumers, and in the log with the next batch, for which nothing
-   * waits.
+   * Says that no consumer needs a message any more, after {@link #prepareRemoval}. A stream with
+   * interest or work-queue retention removes it: at once for its consumers, and in the log with the
+   * next batch, for which nothing waits.
    */
   void settled(long sequence);
 }

@@ -1,31 +1,32 @@
 package io.natrium.jetstream.messages;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.index.BlockingIndex;
+import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.IndexPages;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.MessageIndex.Entry;
-import io.natrium.jetstream.index.PagedOut;
 import io.natrium.jetstream.index.SubjectIndex;
-import io.natrium.jetstream.index.SubjectListing;
-import io.natrium.jetstream.index.SubjectPattern;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.SealedChunk;
 import io.natrium.shared.log.chunk.ChunkSubjects;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.subject.Subjects;
 import java.util.List;
-import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
-import org.jspecify.annotations.Nullable;
+import org.jspecify.annotations.NullMarked;
 
-/** The messages of a stream that are in effect. Owner: the shard. */
-public final class StreamMessages implements StoredMessages {
+/**
+ * The applied state of a stream's messages: adds, removes and moves them. Most changes may wait for
+ * an index that is paged out, so only apply and recovery make them. Readers use {@link #queries}.
+ * Owner: the shard.
+ */
+@NullMarked
+public final class StreamMessages {
 
-  private static final int MOST_DELETED =
-      (int) Math.min(1_000_000, Runtime.getRuntime().maxMemory() / 1024);
   private static final int MOST_ERASED_RANGES = 1024;
 
   /** Bytes of a record in memory beyond what the limits count. */
@@ -37,35 +38,28 @@ public final class StreamMessages implements StoredMessages {
   private final SubjectIndex subjects = new SubjectIndex();
   private final MessageIndex index = new MessageIndex();
   private final IndexPages pages = new IndexPages(index, subjects);
-  private final MessageSearch search = new MessageSearch(subjects, index, pages);
-  private final MessageLimits limits = new MessageLimits(this, search);
+  private final BlockingIndex blocking = new BlockingIndex(pages);
+  private final Totals totals = new Totals();
+  private final MessageSearch search = new MessageSearch(subjects, pages, totals);
+  private final RemovalLookup removal = new RemovalLookup(search);
   private final Entry entry = new Entry();
   private final Entry removed = new Entry();
   private final Record told = new Record();
   private final Describer forListener;
-  private final Describer forCallers;
+  private final MessageQueries queries;
   private final LostMessages losses = new LostMessages();
   private final Withheld withheld = new Withheld();
   private final MessageReader reader;
   private final Catalog catalog;
   private final Positions positions;
   private StreamListener listener = StreamListener.NOBODY;
-  private Settlement settlement = sequence -> {};
+
   private Ranges erased = new Ranges();
-  private long count;
-  private long bytes;
-  private long first = 1;
-  private long last;
+
   private long lastTime;
   private long lost;
 
   private boolean isPurging;
-
-  /** Takes messages that no consumer needs any more. */
-  @FunctionalInterface
-  public interface Settlement {
-    void settled(long sequence);
-  }
 
   /** No messages yet. */
   public StreamMessages(RecordLog log, long stream, Storage storage) {
@@ -73,18 +67,26 @@ public final class StreamMessages implements StoredMessages {
     this.stream = stream;
     this.isFile = storage == Storage.FILE;
     forListener = new Describer(stream, subjects);
-    forCallers = new Describer(stream, subjects);
+
     catalog = new Catalog(log, stream);
     positions = new Positions(log, stream, catalog);
-    reader = new MessageReader(log, stream, index, pages, losses, catalog);
+    reader = new MessageReader(log, stream, pages, losses, catalog);
+    queries =
+        new MessageQueries(
+            search, reader, removal, withheld, losses, new Describer(stream, subjects));
   }
 
   public void listener(StreamListener newListener) {
     listener = newListener;
   }
 
-  public void settlement(Settlement newSettlement) {
-    settlement = newSettlement;
+  public MessageQueries queries() {
+    return queries;
+  }
+
+  /** The index for apply and recovery. */
+  public BlockingIndex blocking() {
+    return blocking;
   }
 
   /** The subjects, with those of messages in flight. */
@@ -94,12 +96,12 @@ public final class StreamMessages implements StoredMessages {
 
   /** Number of messages. */
   public long count() {
-    return count;
+    return totals.count;
   }
 
   /** Bytes of all messages as the limits count them. */
   public long bytes() {
-    return bytes;
+    return totals.bytes;
   }
 
   /** Messages that damage has taken. */
@@ -146,7 +148,7 @@ public final class StreamMessages implements StoredMessages {
   /** Notes the messages at damaged positions as lost; false if there are none. */
   public boolean damaged(LongPredicate positions) {
     boolean[] isHit = {false};
-    index.sequencesAt(
+    blocking.sequencesAt(
         positions,
         sequence -> {
           losses.add(sequence, sequence);
@@ -173,27 +175,31 @@ public final class StreamMessages implements StoredMessages {
    */
   public void add(Record record, long position, int subject) {
     long sequence = record.sequence();
-    if (sequence > last + 1) {
-      lost += sequence - last - 1;
-      losses.add(last + 1, sequence - 1);
+    if (sequence > totals.last + 1) {
+      lost += sequence - totals.last - 1;
+      losses.add(totals.last + 1, sequence - 1);
     }
     long size = size(record.message());
     subjects.stored(subject, sequence);
     index.add(sequence, position, subject, (int) size, record.time());
-    if (count++ == 0) {
-      first = sequence;
+    if (totals.count++ == 0) {
+      totals.first = sequence;
     }
-    bytes += size;
-    last = sequence;
+    totals.bytes += size;
+    totals.last = sequence;
     lastTime = record.time();
+    search.counts().changed(sequence, subject, 1);
     if (!withheld.contains(sequence)) {
       listener.onStored(record);
     }
   }
 
-  /** Keeps consumers from a message that is about to be added or restored. */
-  public void withhold(long sequence) {
-    withheld.add(sequence);
+  /** Keeps consumers from a message that is about to be added, or was just restored. */
+  public void withhold(Record record) {
+    Message message = record.message();
+    withheld.add(
+        record.sequence(),
+        subjects.find(message.buffer(), message.subjectOffset(), message.subjectLength()));
   }
 
   /** Whether a consumer will deliver a message. */
@@ -209,15 +215,15 @@ public final class StreamMessages implements StoredMessages {
     long size = size(message);
     subjects.stored(subject, record.sequence());
     index.restore(record.sequence(), position, subject, (int) size, record.time());
-    count++;
-    bytes += size;
+    totals.count++;
+    totals.bytes += size;
   }
 
   /** Takes the messages of a chunk likewise, if {@link #pages} takes it. */
   public void restore(SealedChunk chunk, ChunkSubjects found) {
     pages.restore(chunk, found);
-    count += chunk.live();
-    bytes += IndexPages.size(found.bytes(), chunk.live(), found.withHeaders());
+    totals.count += chunk.live();
+    totals.bytes += IndexPages.size(found.bytes(), chunk.live(), found.withHeaders());
   }
 
   /**
@@ -226,21 +232,22 @@ public final class StreamMessages implements StoredMessages {
    * @param expected how many messages there were
    */
   public void restored(long expected, long newLast, long newLastTime, long formerlyLost) {
-    index.order();
+    blocking.order();
+    removal.forget();
     search.invalidate();
-    lost = formerlyLost + Math.max(0, expected - count);
-    last = newLast;
+    lost = formerlyLost + Math.max(0, expected - totals.count);
+    totals.last = newLast;
     lastTime = newLastTime;
-    first = 0;
+    totals.first = 0;
     advance();
   }
 
   /** Goes on with a later sequence, as if those before it had been there and were removed. */
   public void skipTo(long newLast) {
-    if (newLast > last) {
-      last = newLast;
-      if (count == 0) {
-        first = last + 1;
+    if (newLast > totals.last) {
+      totals.last = newLast;
+      if (totals.count == 0) {
+        totals.first = totals.last + 1;
       }
     }
   }
@@ -252,6 +259,9 @@ public final class StreamMessages implements StoredMessages {
    * @return false if it is not there
    */
   public boolean remove(long sequence, boolean erase) {
+    while (!isDetachable(sequence)) {
+      blocking.pageIn(entry.sequence);
+    }
     long position = detach(sequence);
     if (position < 0) {
       return false;
@@ -268,8 +278,13 @@ public final class StreamMessages implements StoredMessages {
     positions.release(position, 0);
   }
 
+  /** Whether {@link #detach} has the index entries that it needs. */
+  public boolean isDetachable(long sequence) {
+    return !pages.hasPaged() || removal.prepare(sequence, entry) != Lookup.PENDING;
+  }
+
   /**
-   * Removes a message, but not from the log.
+   * Removes a {@linkplain #isDetachable detachable} message, but not from the log. Never waits.
    *
    * @return its position there; -1 if the message is not there
    */
@@ -279,17 +294,19 @@ public final class StreamMessages implements StoredMessages {
     }
     int subject = removed.subject;
     long position = removed.position;
-    count--;
-    bytes -= removed.size;
+    totals.count--;
+    totals.bytes -= removed.size;
     positions.detached(removed);
-    if (subjects.count(subject) > 1 && subjects.last(subject) == sequence) {
-      subjects.last(subject, search.previous(subject, sequence));
+    if (removal.needsPredecessor(removed)) {
+      subjects.last(subject, removal.predecessor(removed));
     }
+    removal.removed(sequence);
+    search.counts().changed(sequence, subject, -1);
     if (listener != StreamListener.NOBODY && !isPurging) {
       forListener.describe(removed, told);
     }
     subjects.removed(subject, sequence);
-    if (sequence == first) {
+    if (sequence == totals.first) {
       advance();
     }
     if (!withheld.remove(sequence) && !isPurging) {
@@ -298,69 +315,97 @@ public final class StreamMessages implements StoredMessages {
     return position;
   }
 
-  @Override
-  public boolean describe(long sequence, Record into) {
-    boolean isThere = index.get(sequence, entry);
-    if (isThere) {
-      forCallers.describe(entry, into);
-    }
-    return isThere;
-  }
-
-  @Override
-  public boolean isIndexResident(long sequence) {
-    return !pages.isPagedOut(sequence);
-  }
-
+  /** Never pending: a paged block knows its first message. */
   private void advance() {
-    long next = count > 0 ? index.next(first) : 0;
-    first = next > 0 ? next : last + 1;
+    boolean hasNext = totals.count > 0 && index.nextSequence(totals.first, entry) == Lookup.FOUND;
+    totals.first = hasNext ? entry.sequence : totals.last + 1;
   }
 
-  /** Removes the first message. */
-  void removeFirst() {
-    remove(first, false);
+  /** Removes the oldest messages while there is more than a limit that is positive. */
+  public void keepWithin(long maxMessages, long maxBytes) {
+    while ((maxMessages > 0 && totals.count > maxMessages)
+        || (maxBytes > 0 && totals.bytes > maxBytes)) {
+      remove(totals.first, false);
+    }
   }
 
-  public MessageLimits limits() {
-    return limits;
+  /** Removes the oldest messages of each subject, so that some are left. */
+  public void keepOfEach(long max) {
+    for (int subject = 0; subject < subjects.end(); subject++) {
+      keep(subject, max);
+    }
+  }
+
+  /** Removes the oldest messages of a subject, so that some are left. */
+  public void keep(int subject, long max) {
+    while (subjects.has(subject) && subjects.count(subject) > max) {
+      switch (search.first(subject, entry)) {
+        case FOUND -> remove(entry.sequence, false);
+        case PENDING -> blocking.pageIn(entry.sequence);
+        case ABSENT -> throw new IllegalStateException("The index lacks subject " + subject);
+      }
+    }
+  }
+
+  /** Clients purge the keys that a wildcard stands for by a message on the subject with it. */
+  public void rollUp(Message message, int subject) {
+    if (Subjects.hasWildcard(message.buffer(), message.subjectOffset(), message.subjectLength())) {
+      purge(List.of(message.subject()), Long.MAX_VALUE, 1);
+    } else {
+      keep(subject, 1);
+    }
   }
 
   /** Removes all messages before a sequence. */
   public void removeBefore(long before) {
-    while (count > 0 && first < before) {
-      removeFirst();
+    while (totals.count > 0 && totals.first < before) {
+      remove(totals.first, false);
     }
   }
 
   /** Removes all messages before a sequence; goes on with that if there is none behind. */
   public long purgeBefore(long before) {
-    long former = count;
+    long former = totals.count;
     isPurging = true;
-    if (before > last) {
+    if (before > totals.last) {
       index.clear(this::release);
+      pages.cleared();
+      search.invalidate();
+      removal.forget();
       subjects.clear();
       withheld.clear();
-      count = 0;
-      bytes = 0;
-      first = last + 1;
+      totals.count = 0;
+      totals.bytes = 0;
+      totals.first = totals.last + 1;
       skipTo(before - 1);
     } else {
       removeBefore(before);
     }
     isPurging = false;
     listener.onPurged();
-    return former - count;
+    return former - totals.count;
   }
 
-  /** Removes chosen messages before a sequence, the oldest first, so that some are left. */
-  public long purge(Filter chosen, long before, long keep) {
-    long most = keep == 0 ? count : count(first, chosen) - keep;
+  /**
+   * Removes the messages of some subjects before a sequence, the oldest first, so that some are
+   * left.
+   */
+  public long purge(List<String> patterns, long before, long keep) {
+    SubjectFilter filter = new SubjectFilter(search, patterns, false);
+    long max = keep == 0 ? totals.count : filter.count() - keep;
     long gone = 0;
     isPurging = true;
-    for (long at = next(first, chosen); at != 0 && at < before && gone < most; gone++) {
-      remove(at, false);
-      at = next(at + 1, chosen);
+    for (Cursor cursor = new Cursor().at(totals.first); gone < max; ) {
+      Lookup next = filter.seek(cursor, Long.MAX_VALUE);
+      if (next == Lookup.ABSENT || cursor.sequence >= before) {
+        break;
+      }
+      if (next == Lookup.PENDING) {
+        blocking.pageIn(cursor.sequence);
+      } else {
+        remove(cursor.sequence++, false);
+        gone++;
+      }
     }
     isPurging = false;
     listener.onPurged();
@@ -369,209 +414,35 @@ public final class StreamMessages implements StoredMessages {
 
   /** Moves a message within the log. */
   public void move(long sequence, long to) {
-    index.move(sequence, to);
+    blocking.move(sequence, to);
   }
 
-  /** Where a message is and how old; false if it is not there. */
-  public boolean find(long sequence, Entry into) {
-    return index.get(sequence, into);
-  }
-
-  /** The first message from a sequence on; false if there is none. */
-  public boolean next(long from, Entry into) {
-    return index.next(from, into);
-  }
-
-  @Override
+  /** Sequence of the first message; one more than the last if there is none. */
   public long firstSequence() {
-    return first;
+    return totals.first;
   }
 
-  @Override
+  /** Sequence of the last message that was stored, whether it is there or not. */
   public long lastSequence() {
-    return last;
+    return totals.last;
   }
 
-  /** Time of the first message in ns since 1970, 0 if there is none. */
-  long firstTime() {
-    return count == 0 ? 0 : reader.time(first);
-  }
-
-  @Override
-  public Filter filter(List<String> patterns) {
-    return new SubjectFilter(search, patterns, true);
-  }
-
-  @Override
-  public Filter choice(List<String> patterns) {
-    return new SubjectFilter(search, patterns, false);
-  }
-
-  @Override
-  public long next(long from, Filter filter) {
-    return seek(from, filter, Long.MAX_VALUE);
-  }
-
-  @Override
-  public long seek(long from, Filter filter, long maxSteps) {
-    SubjectFilter chosen = (SubjectFilter) filter;
-    boolean mayWait = maxSteps == Long.MAX_VALUE;
-    pages.mayWait(mayWait);
-    try {
-      long found = chosen.seek(Math.max(from, first), last, maxSteps);
-      while (chosen.isOfConsumer() && withheld.contains(found)) {
-        found = chosen.seek(found + 1, last, maxSteps);
-      }
-      return found <= 0 || mayWait || pages.isResident(found) ? found : -found;
-    } catch (PagedOut stopped) {
-      return -Math.max(from, stopped.first());
-    } finally {
-      pages.mayWait(true);
-    }
-  }
-
-  @Override
-  public boolean loadIndex(Runnable whenLoaded) {
-    return pages.loadWanted(whenLoaded);
-  }
-
-  @Override
-  public long searchSteps() {
-    return search.steps();
-  }
-
-  @Override
-  public int subjectCount() {
-    return subjects.size();
-  }
-
-  @Override
-  public boolean contains(long sequence) {
-    return pages.isPagedOut(sequence)
-        ? index.next(sequence) == sequence
-        : index.get(sequence, entry);
-  }
-
-  @Override
-  public long count(long from, Filter filter) {
-    SubjectFilter chosen = (SubjectFilter) filter;
-    long all =
-        chosen.isAll()
-            ? from <= first ? count : index.count(from)
-            : chosen.count(from <= first ? 0 : from, last, count);
-    return chosen.isOfConsumer() ? all - withheld.count(from, chosen, search) : all;
-  }
-
-  @Override
-  public @Nullable MessageCount beginCount(long from, Filter filter, long maxSteps) {
-    SubjectFilter chosen = (SubjectFilter) filter;
-    if (!withheld.isEmpty()) {
-      return MessageCount.of(count(from, filter));
-    }
-    pages.mayWait(maxSteps == Long.MAX_VALUE);
-    try {
-      return chosen.isAll() || from <= first
-          ? MessageCount.of(count(from, filter))
-          : chosen.beginCount(from, last, count, maxSteps);
-    } catch (PagedOut stopped) {
-      return null;
-    } finally {
-      pages.mayWait(true);
-    }
-  }
-
-  @Override
-  public long firstSince(long time) {
-    return reader.firstSince(time, last, null);
-  }
-
-  @Override
-  public long firstSince(long time, Runnable whenLoaded) {
-    return reader.firstSince(time, last, whenLoaded);
-  }
-
-  @Override
-  public long[] lastPerSubject(long from, Filter filter) {
-    SubjectFilter chosen = (SubjectFilter) filter;
-    long[] lasts = chosen.lasts(Math.max(from, first), last);
-    return chosen.isOfConsumer() ? withheld.without(lasts) : lasts;
-  }
-
-  /** The last message with a subject that may have wildcards, 0 if there is none. */
-  public long last(String subject) {
-    return last(choice(List.of(subject)));
-  }
-
-  @Override
-  public long last(Filter filter) {
-    SubjectFilter chosen = (SubjectFilter) filter;
-    long found = chosen.last(last);
-    return chosen.isOfConsumer() && withheld.contains(found)
-        ? StoredMessages.super.last(filter)
-        : found;
-  }
-
-  /** Likewise for a subject, but of the messages in flight if there are any. */
-  public long latest(String subject) {
-    return new SubjectFilter(search, List.of(subject), false).latest(last);
-  }
-
-  /** The last message of a literal subject, 0 for none. */
-  public long last(byte[] subject, int offset, int length) {
-    int number = subjects.find(subject, offset, length);
-    return number == SubjectIndex.NONE ? 0 : subjects.last(number);
-  }
-
-  /** Whether a message is there, and can be read without the disk. */
-  public boolean isCached(long sequence) {
-    return reader.isCached(sequence);
-  }
-
-  /** The last message up to a sequence of each chosen subject, ascending; {@code max} at most. */
-  public long[] lasts(List<String> chosen, long upTo, int max) {
-    return new SubjectFilter(search, chosen, false).lastsUpTo(1, Math.min(upTo, last), max);
-  }
-
-  @Override
-  public SubjectListing subjects(String filter) {
-    return subjects.list(new SubjectPattern(filter.getBytes(UTF_8)));
-  }
-
-  @Override
-  public void deleted(LongConsumer each) {
-    long missing = count == 0 ? 0 : last - first + 1 - count;
-    search.gaps(first, last, (int) Math.min(missing, MOST_DELETED), each);
-  }
-
-  @Override
-  public boolean load(long sequence, Runnable whenLoaded) {
-    return reader.load(sequence, whenLoaded);
-  }
-
-  @Override
-  public ReadResult read(long sequence, Record into) {
-    return reader.read(sequence, into);
-  }
-
-  @Override
-  public boolean awaitsRepair() {
-    return losses.awaitsRepair();
-  }
-
-  @Override
-  public void settled(long sequence) {
-    settlement.settled(sequence);
+  /** Reads this server's copy of a message for apply or recovery. Waits for the local disk. */
+  public ReadResult readBlocking(long sequence, Record into) {
+    return blocking.get(sequence, entry)
+        ? reader.readAt(sequence, entry.position, into)
+        : ReadResult.DELETED;
   }
 
   /** Bytes of heap that the messages and their indexes take, roughly. */
   public long memory() {
     long indexes = subjects.memory() + search.selections().memory() + index.bytes();
-    return indexes + (isFile ? catalog.memory() : bytes + count * FRAMED);
+    return indexes + (isFile ? catalog.memory() : totals.bytes + totals.count * FRAMED);
   }
 
   /** Frees the room that is left when all messages are gone. */
   public void trim() {
-    if (count == 0) {
+    if (totals.count == 0) {
       subjects.trim();
       search.selections().clear();
     }
@@ -579,18 +450,18 @@ public final class StreamMessages implements StoredMessages {
 
   /** The messages at this moment. */
   public StreamInfo.State info(int consumers) {
-    long from = count == 0 && last == 0 ? 0 : first;
+    long from = totals.count == 0 && totals.last == 0 ? 0 : totals.first;
     return new StreamInfo.State(
-        count,
-        bytes,
+        totals.count,
+        totals.bytes,
         from,
-        firstTime(),
-        last,
+        totals.count == 0 ? 0 : reader.time(totals.first),
+        totals.last,
         lastTime,
         subjects.size(),
-        count == 0 ? 0 : last - first + 1 - count,
+        totals.gaps(),
         losses.listed(),
         consumers,
-        catalog.status(bytes));
+        catalog.status(totals.bytes));
   }
 }

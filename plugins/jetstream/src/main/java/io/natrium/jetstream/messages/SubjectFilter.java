@@ -1,18 +1,19 @@
 package io.natrium.jetstream.messages;
 
+import static io.natrium.jetstream.messages.MessageSearch.COMPARE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
-import io.natrium.jetstream.index.PagedOut;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.SubjectPattern;
+import io.natrium.jetstream.index.SubjectScan;
 import io.natrium.jetstream.index.SubjectSet;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntConsumer;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +25,6 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
 
   /** So many comparisons cost less than asking what a selection would cost. */
   private static final int MIN_MISSES = 16;
-
-  /** Steps for comparing a subject with a pattern. */
-  private static final int COMPARE = 12;
 
   private static final SubjectPattern EVERYTHING = new SubjectPattern(new byte[] {'>'});
 
@@ -104,7 +102,7 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
   }
 
   /** About how many subjects {@link #forEach} visits. */
-  private long cost() {
+  long cost() {
     long cost = 0;
     for (SubjectPattern pattern : patterns) {
       cost += subjects.cost(pattern);
@@ -113,7 +111,7 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
   }
 
   /** Passes each chosen subject once, also if its only message is in flight. */
-  private void forEach(IntConsumer action) {
+  void forEach(IntConsumer action) {
     SubjectSet seen = patterns.length == 1 || isLiteral ? null : new SubjectSet(subjects.end());
     IntConsumer once =
         subject -> {
@@ -127,59 +125,65 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
     }
   }
 
-  /** See {@link StoredMessages#seek}; {@code last} is the last sequence of the stream. */
-  long seek(long from, long last, long maxSteps) {
+  /**
+   * Looks for the first chosen message from a cursor on. It is pending after about so many steps,
+   * or where entries are paged out.
+   */
+  Lookup seek(Cursor cursor, long maxSteps) {
     if (isAll) {
-      return search.next(from);
+      return search.index().nextSequence(cursor.sequence, cursor);
     }
     if (isLiteral && patterns.length == 1) {
       int subject = subjects.find(patterns[0]);
-      return subject == SubjectIndex.NONE ? 0 : search.seek(subject, from, maxSteps);
+      return subject == SubjectIndex.NONE ? Lookup.ABSENT : search.seek(subject, cursor, maxSteps);
     }
     long start = search.steps();
-    long result = -Math.max(1, from);
-    while (result < 0 && -result <= last) {
+    long last = search.totals().last;
+    Lookup result = Lookup.ABSENT;
+    while (result == Lookup.ABSENT && cursor.sequence <= last) {
       long left = maxSteps - (search.steps() - start);
       if (left <= 0) {
-        return -search.next(-result); // a gap of any length takes one call
+        return search.pause(cursor);
       }
       Selection known = epoch == search.epoch() ? selection : null;
       result =
-          known != null && known.from() <= -result && -result <= known.to()
-              ? skip(known, -result, left)
-              : compare(-result, last, left);
+          known != null && known.from() <= cursor.sequence && cursor.sequence <= known.to()
+              ? skip(known, cursor, left)
+              : compare(cursor, last, left);
     }
-    return Math.max(0, result);
+    return result;
   }
 
-  /** Searches one stretch of a selection. Returns a match, or minus the sequence to go on with. */
-  private long skip(Selection known, long from, long maxSteps) {
-    long start = known.start(from);
+  /** Searches one stretch of a selection, and moves the cursor behind it if it has no match. */
+  private Lookup skip(Selection known, Cursor cursor, long maxSteps) {
+    long start = known.start(cursor.sequence);
     if (start == 0) {
-      return -(known.to() + 1);
+      cursor.at(known.to() + 1);
+      return Lookup.ABSENT;
     }
     long to = start + Math.min(known.end(start) - start, maxSteps);
-    long found = search.next(start, to, known.subjects());
-    search.spend(COMPARE + Math.min((found == 0 ? to : found) - start, Integer.MAX_VALUE));
-    return found == 0 ? -(to + 1) : found;
+    Lookup result = search.next(cursor.at(start), to, known.subjects());
+    search.spend(COMPARE + Math.min(cursor.sequence - start, Integer.MAX_VALUE));
+    return result;
   }
 
   /** Compares the subjects of some messages, or makes a selection. Returns likewise. */
-  private long compare(long from, long last, long maxSteps) {
+  private Lookup compare(Cursor cursor, long last, long maxSteps) {
+    long from = cursor.sequence;
     if (misses >= maxMisses) {
       maxMisses = Math.max(MIN_MISSES, cost());
       if (misses >= maxMisses) {
         select(from, last);
-        return -from;
+        return Lookup.ABSENT;
       }
     }
     long more = Math.min(maxMisses - misses, maxSteps / COMPARE) / patterns.length;
     long to = from + Math.min(last - from, more);
-    long found = search.next(from, to, this);
-    long missed = ((found == 0 ? to + 1 : found) - from) * patterns.length;
+    Lookup result = search.next(cursor, to, this);
+    long missed = (cursor.sequence - from) * patterns.length;
     misses += missed;
     search.spend((missed + 1) * COMPARE);
-    return found == 0 ? -(to + 1) : found;
+    return result;
   }
 
   private void select(long wanted, long last) {
@@ -199,93 +203,37 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
     misses = 0;
   }
 
-  /** Counts chosen messages from a sequence on, in a stream with a last sequence and a count. */
-  long count(long from, long last, long streamCount) {
-    return count(from, last, streamCount, Long.MAX_VALUE);
+  SubjectScan scan() {
+    return new SubjectScan(subjects, patterns);
   }
 
-  /** Begins to count likewise. */
-  MessageCount beginCount(long from, long last, long streamCount, long maxSteps) {
-    try {
-      long count = count(from, last, streamCount, maxSteps);
-      return count >= 0 ? MessageCount.of(count) : beginScan(from);
-    } catch (PagedOut stopped) {
-      return beginScan(from);
-    }
+  /** Whether it can tell quickly that it chooses every message at this moment. */
+  boolean matchesAll() {
+    return isAll || subjects.matchesAll(patterns[0]);
   }
 
-  private MessageCount beginScan(long from) {
-    SubjectSet chosen = new SubjectSet(subjects.end());
-    forEach(
-        subject -> {
-          if (subjects.last(subject) > 0) {
-            chosen.add(subject);
-          }
-        });
-    return new ScanningCount(search, chosen, from);
+  /** Whether comparing so many messages costs less than visiting the matching subjects. */
+  boolean isCheaperToCompare(long messages) {
+    return messages < cost() / patterns.length / 4;
   }
 
-  private long count(long from, long last, long streamCount, long maxSteps) {
-    if (from > last) {
-      return 0;
-    }
-    if (last - from < cost() / patterns.length / 4) {
-      search.spend((last - from) * patterns.length * COMPARE);
-      return search.count(from, last, this);
-    }
-    if (subjects.matchesAll(patterns[0])) {
-      return from == 0 ? streamCount : search.count(from);
-    }
-    MessageSearch.Tally tally = search.new Tally(from);
-    forEach(tally::add);
-    return tally.sum(streamCount, maxSteps);
+  long stepsPerMessage() {
+    return (long) COMPARE * patterns.length;
   }
 
-  /** The last messages of all chosen subjects, from one sequence on, ascending. */
-  long[] lasts(long from, long last) {
-    long start = Math.max(1, from);
-    if (start > last) {
-      return new long[0];
+  /** Counts all chosen messages in one piece, from the subject index alone. */
+  long count() {
+    if (matchesAll()) {
+      return search.totals().count;
     }
-    if (last - start >= Math.min(Integer.MAX_VALUE, Long.SIZE * cost())) {
-      return lastsUpTo(start, last, Integer.MAX_VALUE);
-    }
-    BitSet found = new BitSet((int) (last - start) + 1); // sorts in linear time
-    forEach(
-        subject -> {
-          if (subjects.last(subject) >= start) {
-            found.set((int) (subjects.last(subject) - start));
-          }
-        });
-    long[] lasts = new long[found.cardinality()];
-    for (int i = 0, bit = -1; i < lasts.length; i++) {
-      bit = found.nextSetBit(bit + 1);
-      lasts[i] = start + bit;
-    }
-    return lasts;
-  }
-
-  /**
-   * Of each chosen subject the last message from one sequence to another, ascending. If more than
-   * {@code max} subjects have one, it returns any {@code max} of them.
-   */
-  long[] lastsUpTo(long from, long to, int max) {
-    LongStream.Builder lasts = LongStream.builder();
-    int[] left = {max};
-    forEach(
-        subject -> {
-          long last = left[0] == 0 ? 0 : search.previous(subject, to + 1);
-          if (last >= from) {
-            lasts.add(last);
-            left[0]--;
-          }
-        });
-    return lasts.build().sorted().toArray();
+    long[] sum = {0};
+    forEach(subject -> sum[0] += subjects.count(subject));
+    return sum[0];
   }
 
   /** The last chosen message in a stream with a last sequence, 0 if there is none. */
   long last(long last) {
-    if (!isLiteral && search.next(last, last, this) != 0) {
+    if (!isLiteral && search.next(new Cursor().at(last), last, this) == Lookup.FOUND) {
       return last;
     }
     long[] max = {0};

@@ -2,8 +2,10 @@ package io.natrium.jetstream.objects;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.SubjectPattern;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
 import java.util.ArrayList;
@@ -11,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +92,7 @@ final class Bucket {
 
   /** The last message of any version, in effect or in flight; 0 for none. */
   long lastVersion() {
-    return messages.latest(versionPrefix + ">");
+    return messages.queries().latest(versionPrefix + ">");
   }
 
   boolean isInFlight(String object) {
@@ -143,12 +144,11 @@ final class Bucket {
   /**
    * The history of an object.
    *
-   * @param load whether a message can be read now; begins to load it if not
-   * @return null while it waits for a load
+   * @return null if a read is pending
    * @throws io.natrium.jetstream.config.ApiException if the description cannot be read at the
    *     moment
    */
-  @Nullable History history(String object, LongPredicate load) {
+  @Nullable History history(String object, Waiter waiter) {
     List<Version> versions = versions(object);
     History withoutCurrent = new History(versions, null, null);
     long sequence = last(metaSubject(object));
@@ -156,10 +156,12 @@ final class Bucket {
     if (sequence == 0 || current != null) {
       return new History(versions, current, null);
     }
-    if (!load.test(sequence)) {
+    Record record = new Record();
+    Lookup read = read(sequence, record, waiter);
+    if (read == Lookup.PENDING) {
       return null;
     }
-    History.Copy live = live(sequence);
+    History.Copy live = read == Lookup.FOUND ? live(record) : null;
     if (live == null) {
       return withoutCurrent;
     }
@@ -167,24 +169,22 @@ final class Bucket {
     return new History(versions, current, current == null ? live : null);
   }
 
-  /** The object that a loaded description stands for; null if it has no content. */
-  History.@Nullable Copy live(long sequence) {
-    Record record = new Record();
-    if (!messages.readOrFail(sequence, record)) {
-      return null;
-    }
+  /** The object that a description stands for; null if it has no content. */
+  History.@Nullable Copy live(Record record) {
     String object = objectIn(record.message().subject());
     Description said = Description.parse(record.message().payload());
     return object == null || said == null || !said.hasContent()
         ? null
-        : new History.Copy(said.version(object, sequence, record.time()), said.json());
+        : new History.Copy(said.version(object, record.sequence(), record.time()), said.json());
   }
 
-  /** The description of a version whose message is loaded; null if it or a chunk is gone. */
-  @Nullable Description read(Version version) {
-    Record record = new Record();
-    return isWhole(version) && messages.readOrFail(last(subject(version)), record)
-        ? Description.parse(record.message().payload())
-        : null;
+  /** Reads a message, or throws an {@code ApiException} if that is not possible at the moment. */
+  Lookup read(long sequence, Record into, Waiter waiter) {
+    return messages.queries().read(sequence, into, waiter).orFail(sequence);
+  }
+
+  /** Reads the description of a version likewise. It is absent if a chunk is gone. */
+  Lookup read(Version version, Record into, Waiter waiter) {
+    return isWhole(version) ? read(last(subject(version)), into, waiter) : Lookup.ABSENT;
   }
 }

@@ -3,7 +3,9 @@ package io.natrium.jetstream.objects;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
@@ -78,18 +80,15 @@ final class Puts {
     }
     VersionName name = reserved(token, limit);
     String object = name == null ? token : name.object();
-    History history = log.isBusy(object) ? null : bucket.history(object, publishing.check()::load);
+    History history = log.isBusy(object) ? null : bucket.history(object, waiter());
     if (history == null) {
       return Outcome.WAIT;
     }
     if (name == null) {
-      return put(
-          object,
-          history,
-          said,
-          limit,
-          replacesWithMarker(object, history, said, publish),
-          publish);
+      Lookup replaced = replacedByMarker(object, history, said, publish);
+      return replaced == Lookup.PENDING
+          ? Outcome.WAIT
+          : put(object, history, said, limit, replaced == Lookup.FOUND, publish);
     }
     if (name.kind() == VersionName.Kind.RESTORE) {
       refuse(said.chunks() > 0 || said.isDeleted(), "to restore a version, put an empty object");
@@ -110,15 +109,27 @@ final class Puts {
         : name;
   }
 
-  /** Such a delete has to work in a full bucket, where nothing else can free the chunks. */
-  private boolean replacesWithMarker(
+  private Waiter waiter() {
+    return publishing.check().reads().waiter();
+  }
+
+  /**
+   * Looks for a description that a delete marker of about its size replaces. Such a delete has to
+   * work in a full bucket, where nothing else can free the chunks.
+   */
+  private Lookup replacedByMarker(
       String object, History history, Description said, Publish publish) {
+    if (!said.isDeleted()
+        || !publish.headers().rollsUpSubject()
+        || (history.current() == null && history.unversioned() == null)) {
+      return Lookup.ABSENT;
+    }
     MessageIndex.Entry entry = new MessageIndex.Entry();
-    return said.isDeleted()
-        && publish.headers().rollsUpSubject()
-        && (history.current() != null || history.unversioned() != null)
-        && bucket.messages().find(bucket.last(bucket.metaSubject(object)), entry)
-        && bucket.messages().size(publish.message()) <= (long) entry.size + MARKER_SLACK;
+    Lookup result =
+        bucket.messages().queries().find(bucket.last(bucket.metaSubject(object)), entry, waiter());
+    return result == Lookup.FOUND
+        ? Lookup.of(bucket.messages().size(publish.message()) <= (long) entry.size + MARKER_SLACK)
+        : result;
   }
 
   private Outcome delete(VersionName name, History history, Publish publish) {
@@ -141,10 +152,13 @@ final class Puts {
 
   private Outcome restore(VersionName name, History history, int limit, Publish asked) {
     Version version = history.withNumber(name.number());
-    if (version != null && !publishing.check().load(bucket.last(bucket.subject(version)))) {
+    Record record = new Record();
+    Lookup read = version == null ? Lookup.ABSENT : bucket.read(version, record, waiter());
+    if (read == Lookup.PENDING) {
       return Outcome.WAIT;
     }
-    Description stored = version == null ? null : bucket.read(version);
+    Description stored =
+        read == Lookup.FOUND ? Description.parse(record.message().payload()) : null;
     Description said =
         stored == null
             ? null
@@ -155,7 +169,7 @@ final class Puts {
     Message message = Message.of(bucket.metaSubject(name.object()), null, ROLLUP, said.json());
     PublishHeaders headers = new PublishHeaders().read(message);
     Publish publish = new Publish(message, headers, asked.now(), asked.into(), asked.answer());
-    return publishing.check().loadDisplaced(message, headers)
+    return publishing.check().loadDisplaced(message, headers, true) != Lookup.PENDING
         ? put(name.object(), history, said, limit, true, publish)
         : Outcome.WAIT;
   }

@@ -1,11 +1,11 @@
 package io.natrium.jetstream.objects;
 
 import io.natrium.jetstream.index.SubjectIndex;
+import io.natrium.jetstream.index.Waiter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongPredicate;
 
 /**
  * Removes the versions that no put removes: those beyond a lowered limit, and the one that a rename
@@ -50,13 +50,13 @@ final class Sweep {
   }
 
   /** Does a bounded part of the work. */
-  void step(int limit, LongPredicate load, long now) {
+  void step(int limit, Waiter waiter, long now) {
     if (due.isEmpty()) {
       search(limit);
     }
     long chunks = 0;
     for (String object : due.keySet().stream().limit(OBJECTS_PER_STEP).toList()) {
-      History history = log.isBusy(object) ? null : bucket.history(object, load);
+      History history = log.isBusy(object) ? null : bucket.history(object, waiter);
       if (history == null) {
         return;
       }

@@ -1,9 +1,11 @@
 package io.natrium.jetstream.objects;
 
-import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.shared.log.Record;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,24 +27,28 @@ final class Takeover {
     this.log = log;
   }
 
-  /** Goes on; false while it waits for a load. Its records are in flight when it ends. */
-  boolean run(LongPredicate load, long now) {
+  /** Goes on. Its records are in flight when it ends. */
+  Lookup run(Waiter waiter, long now) {
     long[] sequences = descriptions;
     if (sequences == null) {
-      StreamMessages messages = bucket.messages();
+      StoredMessages messages = bucket.messages().queries();
       lastVersion = bucket.lastVersion();
       sequences =
           lastVersion == 0
               ? new long[0]
-              : messages.lastPerSubject(
-                  lastVersion + 1, messages.choice(List.of(bucket.metaSubject("*"))));
+              : messages.lastPerSubjectAtOnce(
+                  lastVersion + 1,
+                  Long.MAX_VALUE,
+                  messages.filter(List.of(bucket.metaSubject("*"))));
       descriptions = sequences;
     }
     for (; next < sequences.length; next++) {
-      if (!load.test(sequences[next])) {
-        return false;
+      Record record = new Record();
+      Lookup read = bucket.read(sequences[next], record, waiter);
+      if (read == Lookup.PENDING) {
+        return read;
       }
-      History.Copy live = bucket.live(sequences[next]);
+      History.Copy live = read == Lookup.FOUND ? bucket.live(record) : null;
       if (live != null && isRenamed(live.version())) {
         renamed.add(live);
       }
@@ -54,7 +60,7 @@ final class Takeover {
     }
     renamed.clear();
     descriptions = new long[0];
-    return true;
+    return Lookup.FOUND;
   }
 
   private boolean isRenamed(Version live) {

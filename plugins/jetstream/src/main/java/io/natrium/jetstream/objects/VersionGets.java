@@ -1,6 +1,7 @@
 package io.natrium.jetstream.objects;
 
-import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
@@ -13,7 +14,6 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.LongPredicate;
 
 /**
  * Answers a get of the description of {@code NAME@versions} or {@code NAME@version=N}, which is not
@@ -33,27 +33,24 @@ public final class VersionGets {
   /**
    * Makes the last message of a subject that has none.
    *
-   * @return a sequence if {@code into} has the message, 0 if there is none, or {@link
-   *     StoredMessages#LOADING} if {@code whenLoaded} will run
    * @throws io.natrium.jetstream.config.ApiException if a message cannot be read at the moment
    */
-  public static long last(
-      StreamMessages messages, String subject, Runnable whenLoaded, Record into) {
+  public static Lookup last(StreamMessages messages, String subject, Waiter waiter, Record into) {
     int end = subject.startsWith(PREFIX) ? subject.indexOf('.', PREFIX.length()) : -1;
     if (end < 0 || !Subjects.isValidLiteral(subject)) {
-      return 0;
+      return Lookup.ABSENT;
     }
     Bucket bucket = new Bucket(subject.substring(PREFIX.length(), end), messages);
     String token = bucket.objectIn(subject);
     VersionName name = token == null ? null : VersionName.parse(token);
     if (name == null) {
-      return 0;
+      return Lookup.ABSENT;
     }
-    LongPredicate load = sequence -> messages.load(sequence, whenLoaded);
+
     return switch (name.kind()) {
-      case LIST -> list(bucket, name, subject, load, into);
-      case VERSION -> version(bucket, name, subject, load, into);
-      case RESTORE -> 0;
+      case LIST -> list(bucket, name, subject, waiter, into);
+      case VERSION -> version(bucket, name, subject, waiter, into);
+      case RESTORE -> Lookup.ABSENT;
     };
   }
 
@@ -68,32 +65,33 @@ public final class VersionGets {
         : List.of(subject, subject.substring(0, token) + name.object());
   }
 
-  private static long version(
-      Bucket bucket, VersionName name, String subject, LongPredicate load, Record into) {
+  private static Lookup version(
+      Bucket bucket, VersionName name, String subject, Waiter waiter, Record into) {
     Version version =
         new History(bucket.versions(name.object()), null, null).withNumber(name.number());
     if (version == null) {
-      return 0;
+      return Lookup.ABSENT;
     }
-    if (!load.test(bucket.last(bucket.subject(version)))) {
-      return StoredMessages.LOADING;
+    Lookup read = bucket.read(version, into, waiter);
+    if (read != Lookup.FOUND) {
+      return read;
     }
-    Description said = bucket.read(version);
+    Description said = Description.parse(into.message().payload());
     return said == null
-        ? 0
+        ? Lookup.ABSENT
         : answer(version, subject, said.as(bucket.name(), name.text(), version.time()), into);
   }
 
   /** An empty object with a line for each version in its headers, which every client shows. */
-  private static long list(
-      Bucket bucket, VersionName name, String subject, LongPredicate load, Record into) {
-    History history = bucket.history(name.object(), load);
+  private static Lookup list(
+      Bucket bucket, VersionName name, String subject, Waiter waiter, Record into) {
+    History history = bucket.history(name.object(), waiter);
     if (history == null) {
-      return StoredMessages.LOADING;
+      return Lookup.PENDING;
     }
     List<Version> whole = history.versions().stream().filter(bucket::isWhole).toList();
     if (whole.isEmpty()) {
-      return 0;
+      return Lookup.ABSENT;
     }
     List<String> lines = new ArrayList<>();
     for (Version each : whole) {
@@ -111,9 +109,9 @@ public final class VersionGets {
     return answer(newest, subject, out.endObject().bytes(), into);
   }
 
-  private static long answer(Version version, String subject, byte[] json, Record into) {
+  private static Lookup answer(Version version, String subject, byte[] json, Record into) {
     into.set(RecordType.MESSAGE, 0, version.number(), version.time());
     into.with(Message.of(subject, null, null, json));
-    return version.number();
+    return Lookup.FOUND;
   }
 }

@@ -7,12 +7,13 @@ import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.KeptVersions;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.PublishHeader;
 import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
-import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.VersionCounts;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
@@ -38,7 +39,7 @@ final class VersionedBucket {
   private final Runnable wake;
   private final Puts puts;
   private final Sweep sweep;
-  private final MessageLoader loader;
+  private final Waiter waiter;
 
   /** Where subjects have the token that says what they are. */
   private final byte[] prefix;
@@ -56,7 +57,7 @@ final class VersionedBucket {
     this.config = config;
     puts = new Puts(bucket, log, publishing);
     sweep = new Sweep(bucket, log);
-    loader = new MessageLoader(bucket.messages(), wake);
+    waiter = Waiter.retrying(wake);
     prefix = ("$O." + bucket.name() + ".").getBytes(UTF_8);
     takeover = new Takeover(bucket, log);
     configure(config);
@@ -104,7 +105,7 @@ final class VersionedBucket {
       if (token == null) {
         throw ErrorCode.STREAM_STORE_FAILED.exception("only the server stores object versions");
       }
-      return takeover.run(publishing.check()::load, now)
+      return takeover.run(publishing.check().reads().waiter(), now) != Lookup.PENDING
           ? puts.decide(token, limit, new Puts.Publish(message, headers, now, into, answer))
           : Outcome.WAIT;
     } catch (ApiException refusal) {
@@ -144,12 +145,12 @@ final class VersionedBucket {
       return NEVER;
     }
     try {
-      if (takeover.run(loader::load, now)) {
-        sweep.step(limit, loader::load, now);
+      if (takeover.run(waiter, now) != Lookup.PENDING) {
+        sweep.step(limit, waiter, now);
       }
     } catch (ApiException unreadable) { // the log has reported the read
       return now + RETRY_DELAY;
     }
-    return sweep.isDone() || loader.isWaiting() ? NEVER : now + SWEEP_PAUSE;
+    return sweep.isDone() || waiter.isWaiting() ? NEVER : now + SWEEP_PAUSE;
   }
 }

@@ -170,7 +170,7 @@ final class StreamReplica implements ReplicatedState, Replica {
 
   @Override
   public void settle(long sequence) {
-    if (decides() && stream.messages().contains(sequence)) {
+    if (decides() && stream.messages().queries().mayContain(sequence)) {
       settled.add(sequence);
       group.wake();
     }
@@ -368,7 +368,7 @@ final class StreamReplica implements ReplicatedState, Replica {
   @Override
   public void acceptLoss() {
     stream.applied().restored();
-    snapshot.dropCorrupt(true);
+    snapshot.dropAllCorrupt();
     StreamMessages messages = stream.messages();
     messages.restored(0, messages.lastSequence(), messages.lastTime(), 0);
     stream.ids().truncate(messages.lastSequence());

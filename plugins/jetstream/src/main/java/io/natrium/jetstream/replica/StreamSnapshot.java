@@ -2,8 +2,10 @@ package io.natrium.jetstream.replica;
 
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.cold.ChunkObject;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
-import io.natrium.jetstream.messages.MessageLoader;
+import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.MessageQueries;
 import io.natrium.jetstream.messages.Ranges;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StreamMessages;
@@ -36,7 +38,7 @@ final class StreamSnapshot {
   private final RecordLog log;
   private final IdTransfer ids;
   private final ChunkTransfer chunks;
-  private final MessageLoader suspectLoader;
+  private final Waiter suspectWaiter;
   private final Record record = new Record();
   private final MessageIndex.Entry entry = new MessageIndex.Entry();
 
@@ -59,12 +61,12 @@ final class StreamSnapshot {
     messages = stream.messages();
     ids = new IdTransfer(stream.ids());
     chunks = new ChunkTransfer(stream);
-    suspectLoader = new MessageLoader(messages, () -> {}); // the next wish goes on
+    suspectWaiter = Waiter.detached(); // the next wish goes on
   }
 
   /** The sequences that this replica asks for. */
   byte[] wish() {
-    dropCorrupt(false);
+    dropLoadedCorrupt();
     Ranges wanted = missing.without(new Ranges());
     Packed wish = wanted.add(messages.lastSequence() + 1, Long.MAX_VALUE).write();
     ids.wish(wish);
@@ -87,25 +89,40 @@ final class StreamSnapshot {
   }
 
   /**
-   * Removes the lost messages that the index still has, if one more read proves them corrupt.
-   *
-   * @param mayBlock if false it stops at a message that is not loaded; the rest stay suspects
+   * Removes the lost messages that the index still has, if one more read proves them corrupt. Waits
+   * for the disk.
    */
-  void dropCorrupt(boolean mayBlock) {
+  void dropAllCorrupt() {
     Ranges suspects = lost();
     for (int range = 0; range < suspects.count(); range++) {
       long from = suspects.first(range);
-      while (messages.next(from, entry) && entry.sequence <= suspects.last(range)) {
-        long sequence = entry.sequence;
-        if (!mayBlock && !suspectLoader.load(sequence)) {
-          return;
-        }
-        ReadResult read = messages.reader().readOwnCopy(sequence, record);
+      while (messages.blocking().next(from, entry) && entry.sequence <= suspects.last(range)) {
+        ReadResult read = messages.readBlocking(entry.sequence, record);
         if (read == ReadResult.CORRUPT) {
-          messages.remove(sequence, false);
-        } else if (read == ReadResult.FOUND && mayBlock) {
-          // Else the leader replaces it: the intact copy may be only in the cache.
-          messages.losses().remove(sequence);
+          messages.remove(entry.sequence, false);
+        } else if (read == ReadResult.FOUND) {
+          messages.losses().remove(entry.sequence);
+        }
+        from = entry.sequence + 1;
+      }
+    }
+  }
+
+  /**
+   * Likewise, but stops at a message that is not loaded. All others stay suspects for the leader to
+   * replace, because an intact copy may be only in the cache.
+   */
+  private void dropLoadedCorrupt() {
+    MessageQueries queries = messages.queries();
+    Ranges suspects = lost();
+    for (int range = 0; range < suspects.count(); range++) {
+      long from = suspects.first(range);
+      while (!suspectWaiter.isWaiting()
+          && queries.next(from, suspects.last(range), entry, suspectWaiter) == Lookup.FOUND) {
+        long sequence = entry.sequence;
+        if (messages.reader().readOwnCopy(sequence, record, suspectWaiter) == ReadResult.CORRUPT
+            && queries.prepareRemoval(sequence, suspectWaiter) == Lookup.FOUND) {
+          messages.release(messages.detach(sequence));
         }
         from = sequence + 1;
       }
@@ -125,7 +142,7 @@ final class StreamSnapshot {
   }
 
   private void remove(long first, long last, boolean erase) {
-    while (messages.next(first, entry) && entry.sequence <= last) {
+    while (messages.blocking().next(first, entry) && entry.sequence <= last) {
       messages.remove(entry.sequence, erase);
     }
   }
@@ -135,6 +152,9 @@ final class StreamSnapshot {
     WantedMessages wanted = new WantedMessages(messages, wish, full, chunks.wanted(wish));
     return (piece, whenLoaded) -> {
       PieceSource.Outcome outcome = wanted.read(whenLoaded);
+      if (outcome == PieceSource.Outcome.FILLED && wanted.isComplete()) {
+        outcome = wanted.prepareManifest();
+      }
       if (outcome == PieceSource.Outcome.FILLED) {
         fill(piece, wanted, IdTransfer.Wish.read(wish), full);
       }
@@ -149,7 +169,7 @@ final class StreamSnapshot {
     wanted.addTo(piece);
     if (wanted.isComplete() && hasAllIds) {
       chunks.list(piece);
-      piece.add(Ranges.of(messages).write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
+      piece.add(wanted.manifest().write().asPayload(record.set(RecordType.GROUP_DATA, 0, 0, 0)));
       piece.add(
           stream
               .applied()
@@ -182,7 +202,7 @@ final class StreamSnapshot {
   }
 
   private void insert(Record stored, long position) {
-    boolean isKnown = messages.find(stored.sequence(), entry);
+    boolean isKnown = messages.blocking().get(stored.sequence(), entry);
     if (isKnown && Catalog.holds(entry.position)) {
       log.release(position);
     } else if (isKnown) { // the index has the damaged copy

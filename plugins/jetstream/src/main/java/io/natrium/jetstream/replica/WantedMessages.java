@@ -2,7 +2,11 @@ package io.natrium.jetstream.replica;
 
 import io.natrium.jetstream.cold.ArchivedChunk;
 import io.natrium.jetstream.cold.Catalog;
+import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
+import io.natrium.jetstream.index.SequenceRuns;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.Ranges;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StreamMessages;
@@ -26,6 +30,9 @@ final class WantedMessages implements PieceSource {
   /** Null if archived messages are sent like the others. */
   private final ChunkTransfer.Wanted chunks;
 
+  private final SequenceRuns sequences;
+  private Runnable onLoaded = () -> {};
+  private final Waiter waiter = Waiter.failing(() -> onLoaded.run());
   private boolean hasAllChunks = true;
   private int range;
   private long from;
@@ -37,10 +44,12 @@ final class WantedMessages implements PieceSource {
     this.messages = messages;
     this.maxBytes = maxBytes;
     wanted = Ranges.read(sequences);
+    this.sequences = new SequenceRuns(messages.pages());
   }
 
   /** Reads on, from where the last call has stopped. */
   Outcome read(Runnable whenLoaded) {
+    onLoaded = whenLoaded;
     hasAllChunks = false;
     for (ArchivedChunk chunk = nextChunk(); chunk != null; chunk = nextChunk()) {
       if (read.size() >= maxBytes) {
@@ -62,11 +71,11 @@ final class WantedMessages implements PieceSource {
   private Outcome readMessages(Runnable whenLoaded) {
     for (; range < wanted.count(); range++) {
       from = Math.max(from, wanted.first(range));
-      while (messages.next(from, entry) && entry.sequence <= wanted.last(range)) {
+      for (Lookup next = findNext(); next != Lookup.ABSENT; next = findNext()) {
         if (read.size() >= maxBytes) {
           return Outcome.FILLED;
         }
-        if (chunks != null && Catalog.holds(entry.position)) {
+        if (next == Lookup.FOUND && chunks != null && Catalog.holds(entry.position)) {
           ArchivedChunk chunk = messages.catalog().at(entry.position);
           Outcome outcome = chunks.add(chunk, read, whenLoaded);
           if (outcome != Outcome.FILLED) {
@@ -75,10 +84,10 @@ final class WantedMessages implements PieceSource {
           from = entry.sequence + 1;
           continue;
         }
-        if (!messages.load(entry.sequence, whenLoaded)) {
+        ReadResult result = messages.reader().readOwnCopy(entry.sequence, record, waiter);
+        if (result == ReadResult.PENDING) {
           return Outcome.LOADING;
         }
-        ReadResult result = messages.reader().readOwnCopy(entry.sequence, record);
         if (result == ReadResult.FAILED) {
           return Outcome.FAILED;
         }
@@ -89,6 +98,28 @@ final class WantedMessages implements PieceSource {
       }
     }
     return Outcome.FILLED;
+  }
+
+  /** If it is pending, the read of that sequence loads the index, and reports its failure. */
+  private Lookup findNext() {
+    Lookup next = messages.pages().index().next(from, entry);
+    return entry.sequence > wanted.last(range) ? Lookup.ABSENT : next;
+  }
+
+  /** Loads what {@link #manifest} needs. Call it after {@link #read}. */
+  Outcome prepareManifest() {
+    try {
+      return sequences.prepare(waiter) == Lookup.PENDING ? Outcome.LOADING : Outcome.FILLED;
+    } catch (ApiException unreadable) {
+      return Outcome.FAILED; // the log has reported the cause
+    }
+  }
+
+  /** The sequences of all messages of the stream. */
+  Ranges manifest() {
+    Ranges all = new Ranges();
+    sequences.forEach(all::add);
+    return all;
   }
 
   /** Whether no wanted message is left for another piece. */

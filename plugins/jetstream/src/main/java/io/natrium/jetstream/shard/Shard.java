@@ -4,6 +4,7 @@ import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.index.IndexCache;
+import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.ingest.Outbox;
@@ -172,7 +173,9 @@ public final class Shard implements Executor {
     replicas = setting.replicas(this, journal);
     log = replicas == null ? journal : replicas.log();
 
-    table = new StreamTable(log, answers, setting.listener(this), setting.indexCache());
+    table =
+        new StreamTable(
+            log, answers, setting.listener(this), setting.indexCache(), new ReadQueue(this));
     consumers = setting.consumers(this);
     sources = setting.sources(this);
     table.consumers(consumers);

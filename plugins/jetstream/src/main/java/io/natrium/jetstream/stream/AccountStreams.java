@@ -3,6 +3,7 @@ package io.natrium.jetstream.stream;
 import io.natrium.jetstream.config.ConfiguredStreams;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.Preparation;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
@@ -10,7 +11,6 @@ import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -90,7 +90,7 @@ public interface AccountStreams extends ConfiguredStreams {
 
   /** The state of a stream. */
   default CompletionStage<StreamInfo> info(String name) {
-    return info(name, (info, messages) -> info);
+    return info(name, Preparation.NONE, (info, messages) -> info);
   }
 
   /**
@@ -98,7 +98,8 @@ public interface AccountStreams extends ConfiguredStreams {
    *
    * @param body must not block
    */
-  <T> CompletionStage<T> info(String name, BiFunction<StreamInfo, StoredMessages, T> body);
+  <T> CompletionStage<T> info(
+      String name, Preparation preparation, BiFunction<StreamInfo, StoredMessages, T> body);
 
   /** Removes messages and returns how many. */
   CompletionStage<Long> purge(String name, Purge purge);
@@ -136,13 +137,9 @@ public interface AccountStreams extends ConfiguredStreams {
    */
   <T> CompletionStage<T> read(String name, Function<StoredMessages, T> body);
 
-  /**
-   * Like {@link #read(String, Function)}, once the messages that the body needs are loaded.
-   *
-   * @param load works as {@link StoredMessages#load} does
-   */
+  /** Like {@link #read(String, Function)}, right after the lookups that the body needs. */
   <T> CompletionStage<T> read(
-      String name, BiPredicate<StoredMessages, Runnable> load, Function<StoredMessages, T> body);
+      String name, Preparation preparation, Function<StoredMessages, T> body);
 
   /**
    * Like {@link #read}, but does not wait until what was published before is in effect, and also

@@ -101,7 +101,7 @@ public final class AppliedState {
     if (message.headerLength() > 0) {
       expiry.noteLife(stored, headers.read(message));
       if (schedules.withholds(headers)) {
-        messages.withhold(stored.sequence());
+        messages.withhold(stored);
       }
       schedules.add(stored, headers);
     }
@@ -137,7 +137,7 @@ public final class AppliedState {
     long last = subjects.last(subject);
     boolean isWithheld = message.headerLength() > 0 && schedules.withholds(headers.read(message));
     if (isWithheld) {
-      messages.withhold(stored.sequence());
+      messages.withhold(stored);
     }
     messages.add(stored, position, subject);
     if (republisher != null && outbox != null && !isReplaying) {
@@ -149,10 +149,10 @@ public final class AppliedState {
       lastId = new byte[0];
     }
     if (config.maxMsgsPerSubject() > 0) {
-      messages.limits().keep(subject, config.maxMsgsPerSubject());
+      messages.keep(subject, config.maxMsgsPerSubject());
     }
     if (config.discard() == Discard.OLD) {
-      messages.limits().keepWithin(config.maxMsgs(), config.maxBytes());
+      messages.keepWithin(config.maxMsgs(), config.maxBytes());
     }
     expiry.noteAge(stored.time());
     return !isWithheld;
@@ -170,7 +170,7 @@ public final class AppliedState {
     expiry.noteLife(stored, headers);
     if (headers.has(PublishHeader.ROLLUP) && config.allowRollupHdrs() && !config.denyPurge()) {
       if (headers.rollsUpSubject()) {
-        messages.limits().rollUp(stored.message(), subject);
+        messages.rollUp(stored.message(), subject);
       } else {
         messages.removeBefore(stored.sequence());
       }
@@ -212,10 +212,10 @@ public final class AppliedState {
     expiry.configure(config);
     schedules.configure(config);
     if (isTighter && config.maxMsgsPerSubject() > 0) {
-      messages.limits().keepOfEach(config.maxMsgsPerSubject());
+      messages.keepOfEach(config.maxMsgsPerSubject());
     }
     if (config.discard() == Discard.OLD) {
-      messages.limits().keepWithin(config.maxMsgs(), config.maxBytes());
+      messages.keepWithin(config.maxMsgs(), config.maxBytes());
     }
   }
 
@@ -252,7 +252,7 @@ public final class AppliedState {
 
   /** A message has moved within the log. */
   void moved(long sequence, long from, long to) {
-    if (removals.settling().isEmpty() || messages.contains(sequence)) {
+    if (removals.settling().isEmpty() || messages.blocking().contains(sequence)) {
       messages.move(sequence, to);
     } else {
       removals.settling().move(from, to);

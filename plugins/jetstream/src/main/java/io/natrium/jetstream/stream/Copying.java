@@ -2,6 +2,7 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Ingest;
 import io.natrium.jetstream.ingest.PublishCheck;
@@ -85,7 +86,8 @@ public final class Copying implements CopyingStream {
     Message copy = ingest.transform(message);
     headers.read(copy);
     // A restore cannot offer a message again, so its records load what they displace.
-    if (stream.lifecycle().isOpen() && !publishing.check().loadDisplaced(copy, headers)) {
+    if (stream.lifecycle().isOpen()
+        && publishing.check().loadDisplaced(copy, headers, false) == Lookup.PENDING) {
       return result(Outcome.WAIT);
     }
     Outcome outcome = publishing.check().checkCopy(copy, headers, now, answer);
@@ -146,7 +148,7 @@ public final class Copying implements CopyingStream {
       return Copied
           .STORED; // only if the stream was given a duplicate window; it has none by default
     }
-    if (!check.loadDisplaced(copy, headers)) {
+    if (check.loadDisplaced(copy, headers, false) == Lookup.PENDING) {
       return result(Outcome.WAIT);
     }
     Outcome outcome = check.checkSourced(copy, headers, now, answer);

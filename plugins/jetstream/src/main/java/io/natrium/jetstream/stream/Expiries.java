@@ -73,7 +73,7 @@ final class Expiries {
     dead = 0;
     int kept = 0;
     for (int i = 0; i < size; i++) {
-      if (messages.contains(sequences[i])) {
+      if (messages.queries().mayContain(sequences[i])) {
         set(kept++, i);
       }
     }

@@ -5,13 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.DuplicateWindow;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.jetstream.index.SubjectIndex;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
-import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.Removal;
 import io.natrium.jetstream.messages.StreamMessages;
@@ -40,9 +41,6 @@ public final class Expiry {
   /** A little more than that, as the index counts time. */
   private static final long MILLISECOND = 1 << 20;
 
-  /** Messages that are looked at for one record at most. */
-  private static final int EXPIRED_AT_ONCE = RemovalPlan.BATCH;
-
   /** The ns after which a failed read is repeated. */
   private static final long RETRY_DELAY = 1_000_000_000;
 
@@ -59,7 +57,7 @@ public final class Expiry {
   private final Removal removal = new Removal();
   private final Record record = new Record();
   private final Entry entry = new Entry();
-  private final MessageLoader loader;
+  private final Waiter waiter;
   private LongConsumer onDue = time -> {};
 
   /** Messages that stay whatever the age of the stream's messages is. */
@@ -69,6 +67,9 @@ public final class Expiry {
   private final Map<Integer, Integer> leaving = new HashMap<>();
 
   private StreamConfig config;
+
+  /** Messages that are looked at for the next record at most. */
+  private int batch = RemovalPlan.FIRST_BATCH;
 
   /** When the shard looked last. */
   private long looked;
@@ -106,7 +107,7 @@ public final class Expiry {
     this.messages = messages;
     this.publishing = publishing;
     this.ids = ids;
-    loader = new MessageLoader(messages, this::wake);
+    waiter = Waiter.retrying(this::wake);
   }
 
   void onDue(LongConsumer newListener) {
@@ -142,7 +143,7 @@ public final class Expiry {
   /** Adds records of what became too old; gives the time at which to look again. */
   long expire(long now) {
     looked = now;
-    if (ending.length > 0 || loader.isWaiting()) {
+    if (ending.length > 0 || waiter.isWaiting()) {
       return NEVER; // again when those that are ending are gone, or the load has ended
     }
     ids.forgetBefore(window > 0 ? now - window : NEVER);
@@ -151,6 +152,7 @@ public final class Expiry {
     LongStream.Builder expired = LongStream.builder();
     leaving.clear();
     boolean isMore = expireByTime(now, byTtl) | expireByAge(now, byTtl, expired);
+    batch = isMore ? RemovalPlan.batchAfter(batch) : batch;
     byTtl.forEach(expired::add);
     ending = expired.build().sorted().toArray();
     if (ending.length > 0) {
@@ -160,7 +162,7 @@ public final class Expiry {
       }
       log.add(removal.finish(record, number, TICKET, now));
     }
-    if (loader.isWaiting()) {
+    if (waiter.isWaiting()) {
       return NEVER;
     }
     return isMore ? now + 1 : due();
@@ -174,12 +176,13 @@ public final class Expiry {
 
   /** Those that say when. */
   private boolean expireByTime(long now, Set<Long> expired) {
-    int left = EXPIRED_AT_ONCE;
-    while (dueByTtl() <= now && left > 0 && !loader.isWaiting()) {
+    int left = batch;
+    while (dueByTtl() <= now && left > 0 && !waiter.isWaiting()) {
       long sequence = expiries.poll();
-      if (!isResident(sequence)) {
+      if (messages.queries().prepareRemoval(sequence, waiter) == Lookup.PENDING) {
         expiries.add(sequence, now);
-      } else if (!expired.contains(sequence) && messages.find(sequence, entry)) {
+      } else if (!expired.contains(sequence)
+          && messages.queries().find(sequence, entry, waiter) == Lookup.FOUND) {
         if (leave(sequence, entry.subject, now)) {
           expired.add(sequence);
         } else {
@@ -192,7 +195,7 @@ public final class Expiry {
   }
 
   private boolean expireByAge(long now, Set<Long> byTtl, LongStream.Builder expired) {
-    int left = EXPIRED_AT_ONCE;
+    int left = batch;
     aged = Math.max(aged, messages.firstSequence());
     while (maxAge > 0 && left > 0 && findOlder(now - maxAge)) {
       long sequence = entry.sequence;
@@ -209,27 +212,23 @@ public final class Expiry {
     return left == 0;
   }
 
-  private boolean isResident(long sequence) {
-    return messages.pages().isResident(sequence) || loader.loadIndex();
+  /**
+   * Looks the next message up if it is older than a time. The index knows times to a millisecond.
+   */
+  private boolean findOlder(long than) {
+    Lookup next = messages.pages().index().next(aged, entry);
+    return next != Lookup.ABSENT
+        && earliestTime(next) + MILLISECOND <= than
+        && messages.pages().awaitIfPending(next, entry, waiter) == Lookup.FOUND;
   }
 
-  /** Looks the next message up if it is older than a time. */
-  private boolean findOlder(long than) {
-    long paged = messages.pages().nextIfPaged(aged);
-    if (paged != 0
-        && (messages.pages().firstTime(paged) + MILLISECOND > than || !isResident(paged))) {
-      return false;
-    }
-    return messages.next(aged, entry) && isOlder(entry, than);
+  /** The time of {@link #entry}, or of the first message of its chunk if the lookup is pending. */
+  private long earliestTime(Lookup lookup) {
+    return lookup == Lookup.PENDING ? messages.pages().firstTime(entry.sequence) : entry.time();
   }
 
   private long retryTime(long now) {
-    return loader.isWaiting() ? now : now + RETRY_DELAY;
-  }
-
-  /** The index knows times to a millisecond. */
-  private static boolean isOlder(Entry message, long than) {
-    return message.time() + MILLISECOND <= than;
+    return waiter.isWaiting() ? now : now + RETRY_DELAY;
   }
 
   /**
@@ -244,12 +243,10 @@ public final class Expiry {
         || subjects.flights(subject) > 0) {
       return true;
     }
-    if (!loader.load(sequence)) {
-      return false;
-    }
+
     String name = new String(subjects.subject(subject), UTF_8);
-    ReadResult read = messages.read(sequence, record);
-    if (read == ReadResult.FAILED) {
+    ReadResult read = messages.queries().read(sequence, record, waiter);
+    if (read == ReadResult.PENDING || read == ReadResult.FAILED) {
       return false;
     }
     if (read == ReadResult.FOUND && headers.read(record.message()).isMarker()) {
@@ -286,9 +283,9 @@ public final class Expiry {
   long due() {
     long due = dueByTtl();
     long from = Math.max(aged, messages.firstSequence());
-    long paged = maxAge > 0 ? messages.pages().nextIfPaged(from) : 0;
-    if (paged != 0 || maxAge > 0 && messages.next(from, entry)) {
-      long time = paged != 0 ? messages.pages().firstTime(paged) : entry.time();
+    Lookup next = maxAge > 0 ? messages.pages().index().next(from, entry) : Lookup.ABSENT;
+    if (next != Lookup.ABSENT) {
+      long time = earliestTime(next);
       due = Math.min(due, Math.max(retryAt, time + MILLISECOND + maxAge));
     }
     if (ids.count() > 0) {
@@ -347,7 +344,7 @@ public final class Expiry {
     } else if (ttl == PublishHeaders.NEVER) {
       lasting.add(stored.sequence());
       if (lasting.size() > 1_000 + 2 * messages.count()) {
-        lasting.removeIf(sequence -> !messages.contains(sequence));
+        lasting.removeIf(sequence -> !messages.queries().mayContain(sequence));
       }
     }
   }

@@ -1,8 +1,13 @@
 package io.natrium.jetstream.stream;
 
-import io.natrium.jetstream.index.IndexPages;
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.MessageIndex;
+import io.natrium.jetstream.index.ReadQueue;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.Displaced;
 import io.natrium.jetstream.ingest.PublishHeaders;
+import io.natrium.jetstream.messages.MessageQueries;
 import io.natrium.jetstream.messages.Removal;
 import io.natrium.jetstream.messages.StoredMessages.Filter;
 import io.natrium.jetstream.messages.StreamMessages;
@@ -16,27 +21,28 @@ import java.util.List;
  */
 public final class IndexPrefetch {
 
-  /** Steps of one search for the messages of a purge. */
-  private static final long MAX_STEPS = 1 << 20;
-
-  /** After so many loads a message is applied without one: it needs more than the cache holds. */
-  private static final int MAX_LOADS = 100;
-
   private final Stream stream;
   private final StreamMessages messages;
-  private final IndexPages pages;
+  private final MessageQueries queries;
+  private final Displaced displaced;
+  private final MessageIndex.Entry entry = new MessageIndex.Entry();
   private final Removal removal = new Removal();
   private final PublishHeaders headers = new PublishHeaders();
 
   /** Where a record that had to wait goes on, so that its loads end even if they evict others. */
-  private long cursor;
+  private final Cursor cursor = new Cursor();
 
-  private int loads;
+  /** The messages of a purge that the cursor has passed. */
+  private long passed;
+
+  private Runnable onLoaded = () -> {};
+  private final Waiter waiter = Waiter.retrying(() -> onLoaded.run());
 
   public IndexPrefetch(Stream stream) {
     this.stream = stream;
     messages = stream.messages();
-    pages = messages.pages();
+    queries = messages.queries();
+    displaced = new Displaced(messages);
   }
 
   /**
@@ -47,83 +53,80 @@ public final class IndexPrefetch {
    * @return true if there is nothing to wait for
    */
   public boolean load(Record record, long bytesAhead, Runnable whenLoaded) {
-    while (!isResident(record, bytesAhead)) {
-      if (!messages.loadIndex(whenLoaded)) {
-        return false;
-      }
+    onLoaded = whenLoaded;
+    if (load(record, bytesAhead) == Lookup.PENDING) {
+      return false;
     }
-    cursor = 0;
-    loads = 0;
+    cursor.at(0);
+    passed = 0;
+    displaced.restart();
     return true;
   }
 
-  private boolean isResident(Record record, long bytesAhead) {
+  private Lookup load(Record record, long bytesAhead) {
     return switch (record.type()) {
-      case MESSAGE -> areDisplacedResident(record, bytesAhead);
-      case REMOVED -> areRemovedResident(record);
-      case PURGED -> arePurgedResident(PurgeRecord.read(record));
+      case MESSAGE -> loadDisplaced(record, bytesAhead);
+      case REMOVED -> loadRemoved(record);
+      case PURGED -> loadPurged(PurgeRecord.read(record));
       case ARCHIVE ->
           ArchiveRecord.committed(record)
-              .map(chunk -> areResident(chunk.first(), chunk.last()))
-              .orElse(true);
-      default -> true;
+              .map(chunk -> loadRange(chunk.first(), chunk.last()))
+              .orElse(Lookup.ABSENT);
+      default -> Lookup.ABSENT;
     };
   }
 
-  private boolean areDisplacedResident(Record record, long bytesAhead) {
+  private Lookup loadDisplaced(Record record, long bytesAhead) {
     long ahead = Math.max(0, record.sequence() - messages.lastSequence() - 1);
-    boolean areResident =
-        ++loads > MAX_LOADS
-            || Displaced.areResident(
-                messages,
-                ahead,
-                bytesAhead,
-                stream.config(),
-                record.message(),
-                headers.read(record.message()));
+    Lookup result =
+        displaced.load(
+            ahead,
+            bytesAhead,
+            stream.config(),
+            record.message(),
+            headers.read(record.message()),
+            waiter);
     headers.release();
-    return areResident;
+    return result;
   }
 
-  private boolean areRemovedResident(Record record) {
+  private Lookup loadRemoved(Record record) {
     for (removal.read(record); removal.next(); ) {
-      if (!areResident(removal.from(), removal.to())) {
-        return false;
+      long to = removal.to();
+      if (cursor.sequence <= to) {
+        if (loadRange(removal.from(), to - 1) == Lookup.PENDING
+            || queries.prepareRemoval(to, waiter) == Lookup.PENDING) {
+          return Lookup.PENDING;
+        }
+        cursor.at(to + 1);
       }
     }
-    return true;
+    return Lookup.FOUND;
   }
 
-  private boolean areResident(long from, long to) {
-    cursor = Math.max(cursor, from);
-    while (cursor <= Math.min(to, messages.lastSequence())) {
-      if (!pages.isResident(cursor)) {
-        return false;
-      }
-      long next = pages.index().next(cursor);
-      cursor = next == 0 ? Long.MAX_VALUE : Math.max(next, cursor + 1);
+  private Lookup loadRange(long from, long to) {
+    Lookup next = queries.next(Math.max(cursor.sequence, from), to, entry, waiter);
+    while (next == Lookup.FOUND) {
+      cursor.at(entry.sequence + 1);
+      next = queries.next(cursor.sequence, to, entry, waiter);
     }
-    return true;
+    return next;
   }
 
-  private boolean arePurgedResident(Purge purge) {
+  private Lookup loadPurged(Purge purge) {
     boolean isAll = PurgeRecord.isAll(purge.subject());
     long end = purge.before() > 0 ? purge.before() : Long.MAX_VALUE;
     if (isAll && end > messages.lastSequence() && purge.keep() == 0) {
-      return true; // it drops the indexes as a whole
+      return Lookup.ABSENT; // it drops the indexes as a whole
     }
-    Filter filter = messages.choice(isAll ? List.of() : List.of(purge.subject()));
-    long left = purge.keep() == 0 ? Long.MAX_VALUE : messages.count(0, filter) - purge.keep();
-    while (left-- > 0) {
-      long found = messages.seek(cursor, filter, MAX_STEPS);
-      if (found == 0 || Math.abs(found) >= end) {
-        break;
-      }
-      cursor = found < 0 ? -found : found + 1;
-      if (found < 0) {
-        return false;
+    Filter filter = queries.filter(isAll ? List.of() : List.of(purge.subject()));
+    long max = purge.keep() == 0 ? Long.MAX_VALUE : queries.countAtOnce(filter) - purge.keep();
+    for (; passed < max && cursor.sequence < end; passed++, cursor.sequence++) {
+      Lookup next = queries.seek(cursor, filter, ReadQueue.SLICE_STEPS, waiter);
+      if (next != Lookup.FOUND) {
+        return next;
       }
     }
-    return true;
+    return Lookup.FOUND;
   }
 }

@@ -2,8 +2,10 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.jetstream.index.SubjectIndex;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StreamMessages;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -32,7 +34,6 @@ public final class LimitPlan implements RemovalPlan {
 
   private long next;
   private long excess;
-  private boolean lacksIndex;
 
   /** The last message that was published meanwhile, and the bytes of all those. */
   private long newest;
@@ -59,36 +60,29 @@ public final class LimitPlan implements RemovalPlan {
 
   /** Whether the record of the configuration has little to remove. */
   public boolean isQuick() {
+    Waiter waiter = Waiter.detached();
     return excess <= BATCH
         && (excess == 0 || !messages.pages().hasPaged())
-        && collectOldest(sequence -> {}) < BATCH
-        && !lacksIndex;
+        && collectOldest(sequence -> {}, waiter) < BATCH
+        && !waiter.isWaiting();
   }
 
   @Override
-  public boolean next(LongConsumer batch) {
+  public boolean next(LongConsumer batch, Waiter waiter) {
     if (excess > 0 && next <= last) {
-      collectCrowded(batch);
+      collectCrowded(batch, waiter);
       return true;
     }
-    return collectOldest(batch) > 0 || lacksIndex;
+    return collectOldest(batch, waiter) > 0 || waiter.isWaiting();
   }
 
-  /** Whether the first message from a sequence on can be looked up without the disk. */
-  private boolean isResident(long from) {
-    lacksIndex = !messages.pages().isResident(messages.pages().nextIfPaged(from));
-    return !lacksIndex;
-  }
-
-  private void collectCrowded(LongConsumer batch) {
+  private void collectCrowded(LongConsumer batch, Waiter waiter) {
     Map<Integer, Integer> taken = new HashMap<>();
     int left = BATCH;
     for (int visited = 0; visited < MAX_VISITED && left > 0 && excess > 0; visited++) {
-      if (!isResident(next)) {
-        return;
-      }
-      if (!messages.next(next, entry) || entry.sequence > last) {
-        next = last + 1;
+      Lookup found = messages.queries().next(next, last, entry, waiter);
+      if (found != Lookup.FOUND) {
+        next = found == Lookup.ABSENT ? last + 1 : next;
         return;
       }
       next = entry.sequence + 1;
@@ -108,15 +102,18 @@ public final class LimitPlan implements RemovalPlan {
   }
 
   /** Passes the oldest messages that are over the limits of the stream, and counts them. */
-  private int collectOldest(LongConsumer batch) {
-    lacksIndex = false;
+  private int collectOldest(LongConsumer batch, Waiter waiter) {
+
     if (config.discard() != Discard.OLD) {
       return 0;
     }
     // New messages do not count: the limit per subject may make room for them.
-    while (messages.next(newest + 1, entry)) {
+    while (messages.queries().next(newest + 1, Long.MAX_VALUE, entry, waiter) == Lookup.FOUND) {
       newest = entry.sequence;
       newBytes += entry.size;
+    }
+    if (waiter.isWaiting()) {
+      return 0;
     }
     long oldCount = messages.count() - (newest - last);
     long extraMessages = config.maxMsgs() > 0 ? oldCount - config.maxMsgs() : 0;
@@ -125,9 +122,7 @@ public final class LimitPlan implements RemovalPlan {
     for (long from = messages.firstSequence();
         count < BATCH
             && (count < extraMessages || extraBytes > 0)
-            && isResident(from)
-            && messages.next(from, entry)
-            && entry.sequence <= last;
+            && messages.queries().next(from, last, entry, waiter) == Lookup.FOUND;
         from = entry.sequence + 1) {
       batch.accept(entry.sequence);
       extraBytes -= entry.size;

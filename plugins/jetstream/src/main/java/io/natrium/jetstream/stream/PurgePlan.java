@@ -1,5 +1,11 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.ReadQueue;
+import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.MessageCount;
+import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StoredMessages.Filter;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.stream.AccountStreams.Purge;
@@ -13,7 +19,7 @@ import java.util.function.LongConsumer;
 public final class PurgePlan implements RemovalPlan {
 
   /** Steps that the search for one batch may take. */
-  private static final long MAX_STEPS = 1 << 20;
+  private static final long MAX_STEPS = 2 * ReadQueue.SLICE_STEPS;
 
   private final StreamMessages messages;
   private final Purge purge;
@@ -21,7 +27,12 @@ public final class PurgePlan implements RemovalPlan {
   private final long end;
 
   /** No chosen message is left before this one, once the last batch is in effect. */
-  private long next = 1;
+  private final Cursor cursor = new Cursor().at(1);
+
+  private int batchSize = FIRST_BATCH;
+
+  /** While the surplus is being counted: all chosen messages, and those behind the end. */
+  private List<MessageCount> counts = List.of();
 
   /** How many messages could go without touching those to keep, and {@link #gone} at that time. */
   private long surplus;
@@ -34,7 +45,9 @@ public final class PurgePlan implements RemovalPlan {
     this.purge = purge;
     messages = stream.messages();
     filter =
-        messages.choice(PurgeRecord.isAll(purge.subject()) ? List.of() : List.of(purge.subject()));
+        messages
+            .queries()
+            .filter(PurgeRecord.isAll(purge.subject()) ? List.of() : List.of(purge.subject()));
     long behind = stream.lastGiven() + 1;
     end = purge.before() > 0 ? Math.min(purge.before(), behind) : behind;
   }
@@ -48,18 +61,25 @@ public final class PurgePlan implements RemovalPlan {
       return true;
     }
     PurgePlan trial = new PurgePlan(stream, purge);
-    trial.collect(BATCH, sequence -> {});
-    return trial.next >= trial.end;
+    trial.collect(BATCH, sequence -> {}, Waiter.detached());
+    return trial.cursor.sequence >= trial.end;
   }
 
   @Override
-  public boolean next(LongConsumer batch) {
+  public boolean next(LongConsumer batch, Waiter waiter) {
     if (!isStarted) {
       isStarted = true;
       return true; // the result of an empty batch says that the messages in flight are there
     }
-    long max = next >= end ? 0 : Math.min(BATCH, surplus());
-    collect(max, batch);
+    if (cursor.sequence >= end) {
+      return false;
+    }
+    if (surplus() <= 0 && recount(waiter) == Lookup.PENDING) {
+      return true;
+    }
+    long max = Math.min(batchSize, surplus());
+    batchSize = RemovalPlan.batchAfter(batchSize);
+    collect(max, batch, waiter);
     return max > 0;
   }
 
@@ -68,35 +88,46 @@ public final class PurgePlan implements RemovalPlan {
     return messages.lastSequence() - messages.count();
   }
 
-  /** How many messages may go. It recounts only when other removals leave that in doubt. */
+  /** How many messages may go at least. Other removals leave the exact number in doubt. */
   private long surplus() {
-    if (purge.keep() == 0) {
-      return Long.MAX_VALUE;
-    }
-    if (surplus <= gone() - goneBefore) {
-      surplus = messages.count(0, filter) - messages.count(end, filter) - purge.keep();
-      goneBefore = gone();
-    }
-    return surplus - (gone() - goneBefore);
+    return purge.keep() == 0 ? Long.MAX_VALUE : surplus - (gone() - goneBefore);
   }
 
-  private void collect(long max, LongConsumer batch) {
-    long limit = messages.searchSteps() + MAX_STEPS;
-    for (long left = max; left > 0 && next < end && messages.searchSteps() < limit; ) {
-      long found = messages.seek(next, filter, limit - messages.searchSteps());
-      if (found > 0 && found < end) {
-        batch.accept(found);
-        left--;
+  private Lookup recount(Waiter waiter) {
+    if (counts.isEmpty()) {
+      counts = List.of(messages.queries().count(0, filter), messages.queries().count(end, filter));
+    }
+    for (MessageCount count : counts) {
+      if (count.advance(MAX_STEPS, waiter) == Lookup.PENDING) {
+        return Lookup.PENDING;
       }
-      next = found == 0 ? end : Math.min(end, found < 0 ? -found : found + 1);
-      if (found < 0) {
+    }
+    surplus = counts.get(0).value() - counts.get(1).value() - purge.keep();
+    goneBefore = gone();
+    counts.forEach(MessageCount::close);
+    counts = List.of();
+    return Lookup.FOUND;
+  }
+
+  private void collect(long max, LongConsumer batch, Waiter waiter) {
+    StoredMessages queries = messages.queries();
+    long limit = queries.searchSteps() + MAX_STEPS;
+    for (long left = max;
+        left > 0 && cursor.sequence < end && queries.searchSteps() < limit;
+        left--) {
+      Lookup next = queries.seek(cursor, filter, limit - queries.searchSteps(), waiter);
+      if (next == Lookup.ABSENT || cursor.sequence >= end) {
+        cursor.at(end);
+      } else if (next == Lookup.PENDING) {
         return;
+      } else {
+        batch.accept(cursor.sequence++);
       }
     }
   }
 
   /** The purge behind the last batch. It finds no message, and moves the consumers on. */
   public Purge rest() {
-    return new Purge(purge.subject(), next, 0);
+    return new Purge(purge.subject(), cursor.sequence, 0);
   }
 }

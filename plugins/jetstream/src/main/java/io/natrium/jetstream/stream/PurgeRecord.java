@@ -51,8 +51,6 @@ final class PurgeRecord {
       return messages.purgeBefore(before == 0 ? messages.lastSequence() + 1 : before);
     }
     return messages.purge(
-        messages.choice(isAll ? List.of() : List.of(filter)),
-        before == 0 ? Long.MAX_VALUE : before,
-        keep);
+        isAll ? List.of() : List.of(filter), before == 0 ? Long.MAX_VALUE : before, keep);
   }
 }

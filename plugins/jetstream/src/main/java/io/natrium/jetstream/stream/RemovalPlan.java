@@ -1,5 +1,6 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.index.Waiter;
 import java.util.function.LongConsumer;
 
 /**
@@ -11,11 +12,20 @@ public interface RemovalPlan {
   /** Messages in a batch at most. */
   int BATCH = 4096;
 
+  /** Batches begin small and grow, because the first ones may run before their code is compiled. */
+  int FIRST_BATCH = 1024;
+
+  /** The size of the batch after a full one. */
+  static int batchAfter(int size) {
+    return Math.min(BATCH, 2 * size);
+  }
+
   /**
    * Passes the sequences of the next batch, ascending. The batch before it must be in effect. A
-   * batch may be empty while the search goes on, or has stopped for the stream's {@code loadIndex}.
+   * batch may be empty while the search goes on, and the plan goes on only once the waiter is not
+   * waiting.
    *
    * @return false if there are no more, and none were passed
    */
-  boolean next(LongConsumer batch);
+  boolean next(LongConsumer batch, Waiter waiter);
 }

@@ -5,15 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex.Entry;
+import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.SubjectIndex;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.PublishHeader;
 import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.jetstream.ingest.ScheduleCheck;
-import io.natrium.jetstream.messages.MessageLoader;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
@@ -59,7 +62,7 @@ final class Schedules {
   private final StreamMessages messages;
   private final Publishing publishing;
   private final Expiry expiry;
-  private final MessageLoader loader;
+  private final Waiter waiter;
   private final Record record = new Record();
   private final Record found = new Record();
   private final Entry entry = new Entry();
@@ -89,7 +92,7 @@ final class Schedules {
     this.messages = messages;
     this.publishing = publishing;
     this.expiry = expiry;
-    loader = new MessageLoader(messages, expiry::wake);
+    waiter = Waiter.retrying(expiry::wake);
   }
 
   /**
@@ -119,7 +122,7 @@ final class Schedules {
     expiry.want(time);
     queue.tidy(messages);
     if (due.size() > 1_000 + 2 * messages.count()) {
-      due.keySet().removeIf(each -> !messages.contains(each));
+      due.keySet().removeIf(each -> !messages.queries().mayContain(each));
       repeated.keySet().retainAll(due.keySet());
       checked.keySet().retainAll(due.keySet());
     }
@@ -134,7 +137,7 @@ final class Schedules {
     }
     String next = of.text(PublishHeader.SCHEDULE_NEXT);
     if (next.equals(ScheduleCheck.PURGE)) {
-      messages.limits().keep(subject, 0);
+      messages.keep(subject, 0);
       return;
     }
     // A schedule rolls its subject up, so it is the first one where others have sent copies.
@@ -161,14 +164,19 @@ final class Schedules {
 
   /** Adds records of what is due; gives the time at which to look again. */
   long fire(long now) {
-    while (queue.due() <= now && !loader.isWaiting()) {
+    while (queue.due() <= now && !waiter.isWaiting()) {
       long time = queue.due();
       long sequence = queue.poll();
       Long wanted = due.get(sequence);
       if (wanted == null || wanted != time) {
         continue;
       }
-      Standing standing = messages.find(sequence, entry) ? standing(sequence) : Standing.ENDED;
+      Standing standing =
+          switch (messages.queries().find(sequence, entry, waiter)) {
+            case FOUND -> standing(sequence);
+            case ABSENT -> Standing.ENDED;
+            case PENDING -> Standing.UNKNOWN;
+          };
       if (standing == Standing.UNKNOWN) {
         retry(sequence, time, now + RETRY_DELAY);
         continue;
@@ -178,24 +186,23 @@ final class Schedules {
         due.remove(sequence);
         repeated.remove(sequence);
         checked.remove(sequence);
-      } else if (read == ReadResult.FAILED || messages.subjects().flights(entry.subject) > 0) {
+      } else if (read != ReadResult.FOUND || messages.subjects().flights(entry.subject) > 0) {
         // A message in flight replaces the schedule, and must not be removed with it.
         retry(sequence, time, now + SECOND);
       } else {
         fire(sequence, time, now);
       }
     }
-    return loader.isWaiting() ? Stream.NEVER : queue.due();
+    return waiter.isWaiting() ? Stream.NEVER : queue.due();
   }
 
-  /** Reads into {@link #found}. A message that has to be loaded first counts as a failed read. */
   private ReadResult read(long sequence) {
-    return loader.load(sequence) ? messages.read(sequence, found) : ReadResult.FAILED;
+    return messages.queries().read(sequence, found, waiter);
   }
 
   /** Tries a schedule again: when the load that it waits for has ended, or else later. */
   private void retry(long sequence, long time, long later) {
-    if (loader.isWaiting()) {
+    if (waiter.isWaiting()) {
       queue.add(sequence, time);
     } else {
       set(sequence, later);
@@ -213,17 +220,23 @@ final class Schedules {
       return Standing.ACTIVE;
     }
     String subject = new String(messages.subjects().subject(entry.subject), UTF_8);
-    StoredMessages.Filter filter = messages.choice(List.of(subject));
+    StoredMessages.Filter filter = messages.queries().filter(List.of(subject));
+    Cursor cursor = new Cursor();
     for (int left = READS_AT_ONCE; left > 0 && at < last; left--) {
-      long next = messages.next(at + 1, filter);
-      ReadResult read = read(next);
-      if (read == ReadResult.FAILED) {
-        break;
-      }
-      if (next == 0 || read == ReadResult.FOUND && !isCopy(headers.read(found.message()))) {
+      Lookup next =
+          messages.queries().seek(cursor.at(at + 1), filter, ReadQueue.SLICE_STEPS, waiter);
+      if (next == Lookup.ABSENT) {
         return Standing.ENDED;
       }
-      at = next;
+      at = cursor.sequence - 1;
+      ReadResult read = next == Lookup.FOUND ? read(cursor.sequence) : ReadResult.PENDING;
+      if (read == ReadResult.PENDING || read == ReadResult.FAILED) {
+        break;
+      }
+      if (read == ReadResult.FOUND && !isCopy(headers.read(found.message()))) {
+        return Standing.ENDED;
+      }
+      at++;
     }
     checked.put(sequence, at);
     return at < last ? Standing.UNKNOWN : Standing.ACTIVE;
@@ -264,7 +277,7 @@ final class Schedules {
     byte[] ttl = headers.text(PublishHeader.SCHEDULE_TTL).getBytes(UTF_8);
     byte[] rollup = headers.text(PublishHeader.SCHEDULE_ROLLUP).getBytes(UTF_8);
     byte[] scheduler = scheduled.subject().getBytes(UTF_8);
-    long last = source.isEmpty() ? 0 : messages.last(source);
+    long last = source.isEmpty() ? 0 : messages.queries().last(source);
     ReadResult read = last > 0 ? read(last) : ReadResult.FOUND;
     if (read == ReadResult.CORRUPT) {
       read = read(sequence); // as if the source had no message

@@ -87,7 +87,7 @@ public final class Stream implements PublishTarget {
     config = state.config();
     lifecycle = new StreamLifecycle(config, state.stored().reason());
     messages = new StreamMessages(log, number, config.storage());
-    messages.settlement(this::settle);
+    messages.queries().onSettled(this::settle);
 
     storedIds = new StoredIds(number, config.storage(), log, usage);
     DuplicateWindow ids = storedIds.window();

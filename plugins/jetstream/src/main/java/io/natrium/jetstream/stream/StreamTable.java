@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.index.IndexCache;
+import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
@@ -71,6 +72,7 @@ public final class StreamTable implements RecordLog.Applier {
   private final Listener listener;
   private final Record record = new Record();
   private final IndexCache indexCache;
+  private final ReadQueue readQueue;
   private final Map<Long, CompletableFuture<Long>> tickets = new HashMap<>();
   private final List<Done> done = new ArrayList<>();
 
@@ -92,7 +94,13 @@ public final class StreamTable implements RecordLog.Applier {
   /** Why the log stores nothing any more, empty while it does. */
   private volatile String logFailure = "";
 
-  public StreamTable(RecordLog log, Answers answers, Listener listener, IndexCache indexCache) {
+  public StreamTable(
+      RecordLog log,
+      Answers answers,
+      Listener listener,
+      IndexCache indexCache,
+      ReadQueue readQueue) {
+    this.readQueue = readQueue;
     this.indexCache = indexCache;
     this.log = log;
     this.answers = answers;
@@ -221,7 +229,7 @@ public final class StreamTable implements RecordLog.Applier {
     end = Math.max(end, at + 1);
     Stream stream = listener.make(number, state);
     streams[at] = stream;
-    stream.messages().pages().use(indexCache, () -> isPaged(stream));
+    stream.messages().pages().use(indexCache, readQueue, () -> isPaged(stream));
     stream.onSettled(settled::add);
     stream.onDue(time -> listener.alarm(stream, time));
     stream.listener(consumers.add(hosted(stream)));
@@ -240,7 +248,11 @@ public final class StreamTable implements RecordLog.Applier {
 
   private static HostedStream hosted(Stream stream) {
     return new HostedStream(
-        stream.account(), stream.number(), stream.config(), stream.messages(), stream.heap());
+        stream.account(),
+        stream.number(),
+        stream.config(),
+        stream.messages().queries(),
+        stream.heap());
   }
 
   /** Sets a stream up again that has lost its group or has another name. */

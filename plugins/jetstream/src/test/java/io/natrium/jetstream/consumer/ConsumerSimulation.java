@@ -313,7 +313,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
             .filterSubject(FILTERS[random.nextInt(FILTERS.length)])
             .build();
     try {
-      consumers.create(config, AccountConsumers.Action.CREATE, 0, now);
+      consumers.create(config, AccountConsumers.Action.CREATE, 0, new StartTimes(), now);
       note("create ", name, " for ", config.filterSubject(), " ", config.ackPolicy());
       models.put(name, new ModelConsumer(stream, config, stream.firstSequence()));
     } catch (ApiException e) {
@@ -352,7 +352,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
               model.givenUp.clear();
               model.next = first;
               model.number = 0;
-              consumers.reset(each.name(), first, now);
+              consumers.reset(each.name(), first, new StartTimes(), now);
             });
   }
 

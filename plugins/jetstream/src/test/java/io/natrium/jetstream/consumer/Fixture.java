@@ -44,9 +44,10 @@ final class Fixture implements ConsumerEvents {
             : List.of(config.filterSubject());
     FilterGroup group = new FilterGroup(subjects, stream.filter(subjects));
     ConsumerState state =
-        new ConsumerState(config.ackPolicy(), Start.of(config, stream, group.filter(), false));
+        new ConsumerState(
+            config.ackPolicy(), Start.of(config, stream, group.filter(), false, new StartTimes()));
     consumer = new Consumer(context(), "C", config, now, state, group, now);
-    consumer.upcoming().size(); // as whoever creates one is told
+    consumer.upcoming().countAtOnce(); // as whoever creates one is told
     return this;
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.index.Lookup;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
@@ -77,7 +78,7 @@ final class KeyOrderModel {
 
   boolean matches(long sequence) {
     Record record = new Record();
-    return stream.describe(sequence, record)
+    return stream.describe(sequence, record) == Lookup.FOUND
         && stream.filter(StreamConsumers.filters(config)).matches(record);
   }
 

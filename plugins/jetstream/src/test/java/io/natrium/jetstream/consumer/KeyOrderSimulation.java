@@ -82,7 +82,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
             .build();
     note(config.filterSubject(), config.metadata(), config.maxAckPending(), config.maxDeliver());
     model = new KeyOrderModel(stream, config);
-    consumers.create(config, AccountConsumers.Action.CREATE, 0, now);
+    consumers.create(config, AccountConsumers.Action.CREATE, 0, new StartTimes(), now);
     store();
     for (int i = 0; i < steps; i++) {
       step(random.nextInt(100));
@@ -291,7 +291,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     note("update", config.filterSubject(), config.metadata());
     seen.clear();
     model.configure(config, consumer().state().next());
-    consumers.create(config, AccountConsumers.Action.UPDATE, 0, now);
+    consumers.create(config, AccountConsumers.Action.UPDATE, 0, new StartTimes(), now);
     store();
   }
 
@@ -299,7 +299,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     note("reset");
     seen.clear();
     model = new KeyOrderModel(stream, model.config);
-    consumers.reset("C", stream.firstSequence(), now);
+    consumers.reset("C", stream.firstSequence(), new StartTimes(), now);
     store();
   }
 

@@ -103,7 +103,7 @@ final class ModelConsumer {
       assertTrue(config.maxDeliver() < 0 || delivery.count <= config.maxDeliver());
       delivery.until = ackWait(now);
     }
-    assertEquals(stream.count(next, filter), numbers[4], "says how many are left");
+    assertEquals(stream.countAll(next, filter), numbers[4], "says how many are left");
   }
 
   void givenUp(long sequence, long now) {

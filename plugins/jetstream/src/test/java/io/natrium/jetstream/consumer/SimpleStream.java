@@ -2,8 +2,13 @@ package io.natrium.jetstream.consumer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.SubjectListing;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.MessageCount;
+import io.natrium.jetstream.messages.Query;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
@@ -16,12 +21,20 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 
 /** The messages of a stream in a sorted map: slow, and obviously right. */
 final class SimpleStream implements StoredMessages {
 
   /** A message. */
   record Stored(long time, Message message) {}
+
+  private record Finished<T>(T result) implements Query<T> {
+    @Override
+    public Lookup advance(Waiter waiter) {
+      return Lookup.FOUND;
+    }
+  }
 
   final TreeMap<Long, Stored> messages = new TreeMap<>();
   private final Record asked = new Record();
@@ -31,11 +44,11 @@ final class SimpleStream implements StoredMessages {
   long stepsPerMiss;
 
   private long steps;
+  private final ArrayDeque<Runnable> loads = new ArrayDeque<>();
+  private final ReadQueue queue = new ReadQueue(loads::add);
 
   /** Says which messages have to be loaded first. */
   BooleanSupplier isCold = () -> false;
-
-  private final ArrayDeque<Runnable> loads = new ArrayDeque<>();
 
   /** What retention does. */
   LongConsumer settled = messages::remove;
@@ -89,8 +102,7 @@ final class SimpleStream implements StoredMessages {
     return last;
   }
 
-  @Override
-  public long next(long from, Filter filter) {
+  long next(long from, Filter filter) {
     for (Map.Entry<Long, Stored> each : messages.tailMap(from).entrySet()) {
       if (matches(filter, each.getValue())) {
         return each.getKey();
@@ -100,40 +112,89 @@ final class SimpleStream implements StoredMessages {
   }
 
   @Override
-  public long seek(long from, Filter filter, long maxSteps) {
+  public Lookup seek(Cursor cursor, Filter filter, long maxSteps, Waiter waiter) {
     long start = steps;
-    for (Map.Entry<Long, Stored> each : messages.tailMap(from).entrySet()) {
+    for (Map.Entry<Long, Stored> each : messages.tailMap(cursor.sequence).entrySet()) {
+      cursor.at(each.getKey());
       if (steps - start >= maxSteps) {
-        return -each.getKey();
+        return defer(waiter);
       }
       if (matches(filter, each.getValue())) {
-        return each.getKey();
+        return Lookup.FOUND;
       }
       steps += stepsPerMiss;
     }
-    return 0;
+    return Lookup.ABSENT;
+  }
+
+  @Override
+  public Lookup defer(Waiter waiter) {
+    queue.defer(waiter);
+    return Lookup.PENDING;
+  }
+
+  @Override
+  public Filter consumerFilter(List<String> subjects) {
+    return filter(subjects);
+  }
+
+  @Override
+  public boolean hasGaps() {
+    return messages.size() <= last - firstSequence();
+  }
+
+  @Override
+  public boolean mayContain(long sequence) {
+    return contains(sequence);
+  }
+
+  @Override
+  public boolean awaitsRepair() {
+    return false;
+  }
+
+  @Override
+  public Lookup prepareRemoval(long sequence, Waiter waiter) {
+    return Lookup.FOUND;
+  }
+
+  @Override
+  public long last(Filter filter) {
+    return LongStream.of(lastPerSubjectAtOnce(0, last, filter)).max().orElse(0);
+  }
+
+  @Override
+  public void describeLasts(java.util.function.Consumer<Record> each) {
+    for (long sequence : lastPerSubjectAtOnce(0, last, filter(List.of()))) {
+      each.accept(point(sequence, messages.get(sequence), new Record()));
+    }
+  }
+
+  @Override
+  public Query<long[]> lastPerSubject(long from, long to, Filter filter) {
+    return new Finished<>(lastPerSubjectAtOnce(from, to, filter));
   }
 
   /** With a cost for misses, a count is finished only at the third attempt. */
   @Override
-  public MessageCount beginCount(long from, Filter filter, long maxSteps) {
+  public MessageCount count(long from, Filter filter) {
     return new MessageCount() {
-      private long value = count(from, filter);
+
       private int attempts = stepsPerMiss == 0 ? 1 : 3;
 
       @Override
-      public boolean advance(long more) {
-        return --attempts <= 0 || more == Long.MAX_VALUE;
+      public Lookup advance(long more, Waiter waiter) {
+        return --attempts <= 0 || more == Long.MAX_VALUE ? Lookup.FOUND : defer(waiter);
       }
 
       @Override
-      public void removed(long sequence) {
-        value -= sequence >= from ? 1 : 0;
+      public void close() {
+        attempts = 0;
       }
 
       @Override
       public long value() {
-        return value;
+        return countAll(from, filter);
       }
     };
   }
@@ -144,12 +205,15 @@ final class SimpleStream implements StoredMessages {
   }
 
   @Override
-  public boolean contains(long sequence) {
+  public Lookup contains(long sequence, Waiter waiter) {
+    return Lookup.of(contains(sequence));
+  }
+
+  boolean contains(long sequence) {
     return messages.containsKey(sequence);
   }
 
-  @Override
-  public long count(long from, Filter filter) {
+  long countAll(long from, Filter filter) {
     long count = 0;
     for (Stored each : messages.tailMap(from).values()) {
       count += matches(filter, each) ? 1 : 0;
@@ -158,16 +222,17 @@ final class SimpleStream implements StoredMessages {
   }
 
   @Override
-  public long firstSince(long time) {
-    return messages.entrySet().stream()
-        .filter(each -> each.getValue().time() >= time)
-        .findFirst()
-        .map(Map.Entry::getKey)
-        .orElse(0L);
+  public Query<Long> firstSince(long time) {
+    return new Finished<>(
+        messages.entrySet().stream()
+            .filter(each -> each.getValue().time() >= time)
+            .findFirst()
+            .map(Map.Entry::getKey)
+            .orElse(last + 1));
   }
 
   @Override
-  public long[] lastPerSubject(long from, Filter filter) {
+  public long[] lastPerSubjectAtOnce(long from, long to, Filter filter) {
     Map<String, Long> lasts = new TreeMap<>();
     messages.forEach(
         (sequence, stored) -> {
@@ -176,18 +241,13 @@ final class SimpleStream implements StoredMessages {
           }
         });
     return lasts.values().stream()
-        .filter(each -> each >= from)
+        .filter(each -> each >= from && each <= to)
         .mapToLong(x -> x)
         .sorted()
         .toArray();
   }
 
-  @Override
-  public boolean load(long sequence, Runnable whenLoaded) {
-    return !(isCold.getAsBoolean() && loads.add(whenLoaded));
-  }
-
-  /** Ends the oldest load; false if there is none. */
+  /** Ends the oldest load, or the round in which a reader was deferred; false if there is none. */
   boolean endLoad() {
     Runnable whenLoaded = loads.poll();
     if (whenLoaded != null) {
@@ -197,23 +257,30 @@ final class SimpleStream implements StoredMessages {
   }
 
   @Override
-  public ReadResult read(long sequence, Record into) {
+  public ReadResult read(long sequence, Record into, Waiter waiter) {
+    if (!waiter.isWaiting() && isCold.getAsBoolean()) {
+      waiter.suspend();
+      loads.add(waiter.whenLoaded());
+    }
+    return waiter.isWaiting() ? ReadResult.PENDING : read(sequence, into);
+  }
 
-    return describe(sequence, into) ? ReadResult.FOUND : ReadResult.DELETED;
+  ReadResult read(long sequence, Record into) {
+    return describe(sequence, into) == Lookup.FOUND ? ReadResult.FOUND : ReadResult.DELETED;
   }
 
   @Override
-  public boolean describe(long sequence, Record into) {
+  public Lookup describe(long sequence, Record into) {
     Stored stored = messages.get(sequence);
     if (stored != null) {
       point(sequence, stored, into);
     }
-    return stored != null;
+    return Lookup.of(stored != null);
   }
 
   @Override
   public int subjectCount() {
-    return lastPerSubject(0, filter(List.of())).length;
+    return lastPerSubjectAtOnce(0, last, filter(List.of())).length;
   }
 
   @Override
@@ -222,7 +289,7 @@ final class SimpleStream implements StoredMessages {
   }
 
   @Override
-  public void deleted(LongConsumer each) {
+  public Query<long[]> deleted(int max) {
     throw new UnsupportedOperationException();
   }
 

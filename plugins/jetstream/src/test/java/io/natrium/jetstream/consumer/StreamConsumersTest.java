@@ -14,6 +14,8 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.shared.log.Record;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +51,7 @@ class StreamConsumersTest {
             .maxWaiting(512);
     ConsumerConfig wanted = changes.apply(ordinary).build();
     ConsumerConfig complete = ConsumerRules.pause(wanted, wanted.pauseUntil()); // as by the API
-    return consumers.create(complete, action, 3, it.now);
+    return consumers.create(complete, action, 3, new StartTimes(), it.now);
   }
 
   private static int rejected(Runnable request) {
@@ -146,16 +148,16 @@ class StreamConsumersTest {
     publish("a");
     publish("a");
     create("A", Action.ANY, config -> config.durableName("A"));
-    assertEquals(1, consumers.reset("A", 0, it.now).sequence());
-    assertEquals(1, consumers.reset("A", 2, it.now).info().pending());
+    assertEquals(1, consumers.reset("A", 0, new StartTimes(), it.now).sequence());
+    assertEquals(1, consumers.reset("A", 2, new StartTimes(), it.now).info().pending());
     create(
         "B",
         Action.ANY,
         config -> config.deliverPolicy(DeliverPolicy.BY_START_SEQUENCE).optStartSeq(2));
-    assertEquals(10204, rejected(() -> consumers.reset("B", 1, it.now)));
+    assertEquals(10204, rejected(() -> consumers.reset("B", 1, new StartTimes(), it.now)));
     create("C", Action.ANY, config -> config.deliverPolicy(DeliverPolicy.NEW));
-    assertEquals(10204, rejected(() -> consumers.reset("C", 1, it.now)));
-    assertEquals(10014, rejected(() -> consumers.reset("D", 1, it.now)));
+    assertEquals(10204, rejected(() -> consumers.reset("C", 1, new StartTimes(), it.now)));
+    assertEquals(10014, rejected(() -> consumers.reset("D", 1, new StartTimes(), it.now)));
   }
 
   @Test
@@ -276,12 +278,12 @@ class StreamConsumersTest {
     Upcoming upcoming = consumer.consumer().upcoming();
 
     int turns = 0;
-    for (long first = Upcoming.SEARCHING; first != 101; turns++) {
-      assertEquals(Upcoming.SEARCHING, first);
+    for (Lookup first = Lookup.PENDING; first == Lookup.PENDING; turns++) {
       upcoming.beginTurn();
-      first = upcoming.first();
+      first = upcoming.findFirst(Waiter.detached());
       upcoming.endTurn();
     }
+    assertEquals(101, upcoming.first());
     assertTrue(turns >= 9, "turns " + turns);
 
     consumer.consumer().state().passTo(102);
@@ -289,6 +291,7 @@ class StreamConsumersTest {
       publish(i == 70 ? "s.a" : "s.b");
     }
     upcoming.beginTurn();
+    assertEquals(Lookup.FOUND, upcoming.findFirst(Waiter.detached()));
     assertEquals(172, upcoming.first());
     assertEquals(0, upcoming.endTurn());
   }

@@ -10,6 +10,9 @@ import io.natrium.jetstream.consumer.ConsumerRequests;
 import io.natrium.jetstream.consumer.HostedConsumers;
 import io.natrium.jetstream.index.DuplicateWindow;
 import io.natrium.jetstream.index.IndexCache;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.MessageIndex;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.OpenBatches;
 import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.messages.ReadResult;
@@ -267,8 +270,15 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     Record record = new Record();
     for (long next = 1; next <= messages.lastSequence(); next++) {
       long sequence = next;
-      world.await("a load", () -> store.probe.inspect(() -> messages.load(sequence, () -> {})));
-      if (store.probe.inspect(() -> messages.read(sequence, record)) == ReadResult.FOUND) {
+      world.await(
+          "a load",
+          () ->
+              store.probe.inspect(
+                  () ->
+                      !messages.blocking().get(sequence, new MessageIndex.Entry())
+                          || messages.reader().prefetch(sequence, Waiter.detached())
+                              != Lookup.PENDING));
+      if (store.probe.inspect(() -> messages.readBlocking(sequence, record)) == ReadResult.FOUND) {
         all.put(sequence, new String(record.message().payload(), UTF_8));
       }
     }

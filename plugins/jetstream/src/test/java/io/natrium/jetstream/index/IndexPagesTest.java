@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.shared.log.SealedChunk;
 import io.natrium.shared.log.chunk.ChunkDescriptor;
@@ -26,7 +27,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +50,7 @@ class IndexPagesTest {
   private final Map<Long, Long> positions = new HashMap<>();
   private final List<TestChunk> chunks = new ArrayList<>();
   private final List<Runnable> loads = new ArrayList<>();
+  private final BlockingIndex blocking = new BlockingIndex(pages);
   private final Entry entry = new Entry();
   private Random random = new Random(1);
   private long last;
@@ -156,7 +160,7 @@ class IndexPagesTest {
 
   @BeforeEach
   void nameSubjects() {
-    pages.use(new IndexCache(1500, 1500), () -> true);
+    pages.use(new IndexCache(1500, 1500), new ReadQueue(loads::add), () -> true);
     for (int subject = 0; subject < SUBJECTS; subject++) {
       byte[] text = name(subject).getBytes(StandardCharsets.UTF_8);
       assertEquals(subject, subjects.number(text, 0, text.length));
@@ -217,31 +221,41 @@ class IndexPagesTest {
     Optional<Stored> next = model.tailMap(from).values().stream().findFirst();
     MessageIndex.Choice choice = each -> each % 50 == subject % 50;
     switch (random.nextInt(10)) {
-      case 0 -> assertFound(Optional.ofNullable(model.get(from)), index.get(from, entry));
-      case 1 -> assertFound(next, index.next(from, entry));
-      case 2 -> assertEquals(next.map(Stored::sequence).orElse(0L), index.next(from));
+      case 0 ->
+          assertFound(
+              Optional.ofNullable(model.get(from)), finish(from, at -> index.get(at, entry)));
+      case 1 -> assertFound(next, finish(from, at -> index.next(at, entry)));
+      case 2 -> assertEquals(next.map(Stored::sequence).orElse(0L), blocking.nextSequence(from));
       case 3 ->
           assertFound(
               range.stream().filter(each -> each.subject() == subject).findFirst(),
-              index.next(from, to, subject, entry));
+              finish(from, at -> index.next(at, to, subject, entry)));
       case 4 ->
           assertFound(
               range.stream().filter(each -> choice.chooses(each.subject())).findFirst(),
-              index.next(from, to, choice, entry));
+              finish(from, at -> index.next(at, to, choice, entry)));
       case 5 ->
           assertEquals(
               range.stream().filter(each -> choice.chooses(each.subject())).count(),
-              index.count(from, to, choice));
-      case 6 -> assertEquals(model.tailMap(from).size(), index.count(from));
+              count(from, to, choice));
+      case 6 -> {
+        finish(from, at -> index.nextSequence(at, entry));
+        assertEquals(model.tailMap(from).size(), index.count(from));
+      }
       case 7 ->
           assertFound(
               model.headMap(from, false).descendingMap().values().stream()
                   .filter(each -> each.subject() == subject)
                   .findFirst(),
-              index.previous(from, 1, subject, entry));
-      case 8 -> assertFound(next, index.since(from << 20, entry));
+              finish(from - 1, at -> index.previous(at + 1, 1, each -> each == subject, entry)));
+      case 8 ->
+          assertFound(
+              next,
+              finish(0, at -> index.since(from << 20, at, entry))
+                  && blocking.get(entry.sequence, entry));
       default -> {
         for (long sequence = from; sequence < from + subject; sequence++) {
+          blocking.pageIn(sequence);
           boolean isRemoved = index.remove(sequence, entry);
           assertFound(Optional.ofNullable(model.remove(sequence)), isRemoved);
           if (isRemoved) {
@@ -250,6 +264,41 @@ class IndexPagesTest {
         }
       }
     }
+  }
+
+  /** Repeats a lookup from where it has stopped; true if it finds something. */
+  private boolean finish(long from, LongFunction<Lookup> lookup) {
+    Lookup result = lookup.apply(from);
+    while (result == Lookup.PENDING) {
+      load(entry.sequence);
+      result = lookup.apply(entry.sequence);
+    }
+    return result == Lookup.FOUND;
+  }
+
+  private void load(long sequence) {
+    pages.await(sequence, Waiter.detached());
+    finishLoads();
+  }
+
+  private long count(long from, long to, MessageIndex.Choice choice) {
+    Cursor cursor = new Cursor().at(from);
+    long found = index.count(cursor, to, choice);
+    while (cursor.sequence <= to) {
+      load(cursor.sequence);
+      found += index.count(cursor, to, choice);
+    }
+    return found;
+  }
+
+  private List<Long> allSequences() {
+    SequenceRuns runs = new SequenceRuns(pages);
+    while (runs.prepare(Waiter.detached()) == Lookup.PENDING) {
+      finishLoads();
+    }
+    List<Long> all = new ArrayList<>();
+    runs.forEach((first, end) -> LongStream.rangeClosed(first, end).forEach(all::add));
+    return all;
   }
 
   private void finishLoads() {
@@ -272,6 +321,7 @@ class IndexPagesTest {
       }
     }
     assertTrue(pageIns > 50, pageIns + " chunks were paged in");
+    assertEquals(List.copyOf(model.keySet()), allSequences());
     index.clear(this::release);
     assertEquals(0, chunks.stream().mapToInt(TestChunk::live).sum());
   }
@@ -293,58 +343,75 @@ class IndexPagesTest {
     restore(second);
     restore(make(1000, false));
     assertTrue(index.bytes() < 2000, index.bytes() + " bytes");
-    assertEquals(List.of(2999L, 700L), List.of(index.count(1), index.next(700)));
+    assertEquals(List.of(2999L, 700L), List.of(index.count(1), blocking.nextSequence(700)));
     assertEquals(0, pageIns);
 
     positions.put(repaired.sequence(), 7L);
     index.restore(repaired.sequence(), 7, repaired.subject(), size(repaired), repaired.time());
-    index.order();
+    blocking.order();
 
     assertEquals(1, pageIns);
     model
         .values()
-        .forEach(each -> assertFound(Optional.of(each), index.get(each.sequence(), entry)));
+        .forEach(each -> assertFound(Optional.of(each), blocking.get(each.sequence(), entry)));
   }
 
   @Test
-  void reportsAFailedReadToAReaderAndRepeatsItForAChange() throws IOException {
+  void repeatsAFailedReadForAChange() throws IOException {
     restore(make(1000, false));
-    assertFalse(pages.load(5, () -> {}));
-    finishLoads();
-    assertTrue(pages.load(5, () -> {}));
     failures = 2;
-
-    assertThrows(IOException.class, () -> pages.pageIn(5));
-    assertFound(Optional.of(model.get(5L)), index.remove(5, entry));
+    assertFound(Optional.of(model.get(5L)), blocking.get(5, entry));
   }
 
   @Test
-  void stopsALookupThatMayNotWaitAndLoadsWhatItLacks() throws IOException {
+  void resumesAllReadersOnceAfterOneLoad() throws IOException {
     restore(make(1000, false));
     restore(make(1000, false));
-    pages.mayWait(false);
-    assertEquals(1001, assertThrows(PagedOut.class, () -> index.get(1500, entry)).first());
-    int[] wakes = {0};
-    assertFalse(pages.loadWanted(() -> wakes[0]++));
-    assertEquals(List.of(0, 0), List.of(pageIns, wakes[0]));
-    assertTrue(pages.loadWanted(() -> wakes[0]++), "nothing else is wanted");
+    assertEquals(Lookup.PENDING, index.get(1500, entry));
+    List<String> resumed = new ArrayList<>();
+    Waiter request = Waiter.failing(() -> resumed.add("request"));
+    pages.await(1500, request);
+    pages.await(5, request);
+    pages.await(1600, Waiter.retrying(() -> resumed.add("consumer")));
+    assertEquals(List.of(0, 1), List.of(pageIns, loads.size()));
 
     finishLoads();
-    assertEquals(1, wakes[0]);
-    assertFound(Optional.of(model.get(1500L)), index.get(1500, entry));
-    assertFalse(pages.isResident(1000));
-    assertEquals(List.of(700L, 0L), List.of(pages.nextIfPaged(700), pages.nextIfPaged(1001)));
+    assertEquals(List.of("request", "consumer"), resumed);
+    assertFound(Optional.of(model.get(1500L)), index.get(1500, entry) == Lookup.FOUND);
+    assertEquals(Lookup.PENDING, index.get(1000, entry));
   }
 
   @Test
-  void retriesAFailedLoadLater() throws IOException {
-    restore(make(1000, false)).isLoaded = true;
-    failures = 2;
-    assertFalse(pages.isResident(1));
-    int[] wakes = {0};
-    assertFalse(pages.loadWanted(() -> wakes[0]++));
+  void failsARequestAndRetriesForBackgroundWork() throws IOException {
+    restore(make(1000, false));
+    failures = 1;
+    Waiter request = Waiter.failing(() -> {});
+    Waiter consumer = Waiter.detached();
+    pages.await(1, request);
+    pages.await(1, consumer);
     finishLoads();
-    assertEquals(1, wakes[0]);
-    assertTrue(pages.isResident(1));
+    assertThrows(ApiException.class, () -> pages.await(1, request));
+    assertTrue(consumer.isWaiting(), "it pauses before the next attempt");
+
+    finishLoads();
+    assertEquals(Lookup.PENDING, pages.await(1, consumer));
+    finishLoads();
+    assertEquals(Lookup.FOUND, index.get(1, entry));
+  }
+
+  @Test
+  void unpacksInSlicesThatAChangeMayOvertake() throws IOException {
+    restore(make(10_000, false));
+    Waiter reader = Waiter.detached();
+    pages.await(1, reader);
+    finishLoads();
+    assertEquals(Lookup.PENDING, index.get(1, entry));
+
+    assertFound(Optional.of(model.get(9000L)), blocking.get(9000, entry));
+    assertTrue(reader.isWaiting(), "no reader runs within a change");
+    finishLoads();
+    assertFalse(reader.isWaiting());
+    assertEquals(1, pageIns);
+    assertEquals(10_000, index.count(0));
   }
 }

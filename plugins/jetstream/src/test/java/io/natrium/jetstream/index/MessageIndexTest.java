@@ -55,27 +55,29 @@ class MessageIndexTest {
   }
 
   private void compareAt(long at, int subjects) {
-    expect(model.ceilingEntry(at), index.next(at, entry));
-    assertEquals(model.containsKey(at), index.get(at, entry));
+    expect(model.ceilingEntry(at), index.next(at, entry) == Lookup.FOUND);
+    assertEquals(model.containsKey(at), index.get(at, entry) == Lookup.FOUND);
     int subject = random.nextInt(subjects);
-    expect(nextOf(at, subject), index.next(at, Long.MAX_VALUE, subject, entry));
-    expect(nextOf(at, subject), index.next(at, sequence, chosen -> chosen == subject, entry));
+    expect(nextOf(at, subject), index.next(at, Long.MAX_VALUE, subject, entry) == Lookup.FOUND);
+    expect(
+        nextOf(at, subject),
+        index.next(at, sequence, chosen -> chosen == subject, entry) == Lookup.FOUND);
     long to = at + random.nextInt(20_000);
     Map.Entry<Long, Known> next = nextOf(at, subject);
     Map.Entry<Long, Known> within = next == null || next.getKey() > to ? null : next;
     SubjectSet set = new SubjectSet(subjects);
     set.add(subject);
-    expect(within, index.next(at, to, subject, entry));
-    expect(within, index.next(at, to, set, entry));
+    expect(within, index.next(at, to, subject, entry) == Lookup.FOUND);
+    expect(within, index.next(at, to, set, entry) == Lookup.FOUND);
     assertEquals(
         model.subMap(at, to + 1).values().stream().filter(each -> each.subject == subject).count(),
-        index.count(at, to, set));
+        index.count(new Cursor().at(at), to, set));
     expect(
         model.headMap(at, false).descendingMap().entrySet().stream()
             .filter(each -> each.getValue().subject == subject)
             .findFirst()
             .orElse(null),
-        index.previous(at, 0, subject, entry));
+        index.previous(at, 0, set, entry) == Lookup.FOUND);
     assertEquals(model.tailMap(at).size(), index.count(at));
   }
 
@@ -98,12 +100,12 @@ class MessageIndexTest {
     }
     while (!model.isEmpty()) {
       long first = model.firstKey();
-      assertTrue(index.next(0, entry));
+      assertTrue(index.next(0, entry) == Lookup.FOUND);
       assertEquals(first, entry.sequence);
       assertTrue(index.remove(first, entry));
       model.remove(first);
     }
-    assertFalse(index.next(0, entry));
+    assertFalse(index.next(0, entry) == Lookup.FOUND);
     add(3);
     compareAt(sequence, 3);
   }
@@ -114,13 +116,13 @@ class MessageIndexTest {
       add(10);
     }
     for (Map.Entry<Long, Known> each : model.entrySet()) {
-      assertTrue(index.since(each.getValue().time, entry));
+      assertTrue(index.since(each.getValue().time, 0, entry) == Lookup.FOUND);
       assertTrue(entry.time() >>> 20 >= each.getValue().time >>> 20);
       Long before = model.lowerKey(entry.sequence);
       assertTrue(before == null || model.get(before).time >>> 20 < each.getValue().time >>> 20);
     }
-    assertFalse(index.since(time + (1 << 21), entry));
-    assertTrue(index.since(0, entry));
+    assertFalse(index.since(time + (1 << 21), 0, entry) == Lookup.FOUND);
+    assertTrue(index.since(0, 0, entry) == Lookup.FOUND);
     assertEquals(model.firstKey(), entry.sequence);
   }
 
@@ -138,7 +140,7 @@ class MessageIndexTest {
       }
     }
     for (long at : model.keySet()) {
-      expect(model.ceilingEntry(at), index.get(at, entry));
+      expect(model.ceilingEntry(at), index.get(at, entry) == Lookup.FOUND);
     }
   }
 
@@ -158,10 +160,10 @@ class MessageIndexTest {
       Known each = model.get(at);
       restored.restore(at, each.position, each.subject, each.size, each.time);
     }
-    restored.order();
+    restored.order(resident -> {});
     long from = 0;
     for (long at : model.keySet()) {
-      expect(model.ceilingEntry(at), restored.next(from, entry));
+      expect(model.ceilingEntry(at), restored.next(from, entry) == Lookup.FOUND);
       from = at + 1;
     }
     assertEquals(model.size(), restored.count(0));

@@ -6,6 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.SubjectListing;
+import io.natrium.jetstream.index.SubjectPage;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StoredMessages.Filter;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -18,9 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Searches by subject against a sorted map of all messages. */
 class SubjectFilterTest {
@@ -34,6 +42,8 @@ class SubjectFilterTest {
               (proxy, method, arguments) -> null);
 
   private final StreamMessages messages = new StreamMessages(log, 1, Storage.FILE);
+  private final MessageQueries queries = messages.queries();
+  private final Waiter waiter = Waiter.detached();
   private final TreeMap<Long, String> model = new TreeMap<>();
   private final Record record = new Record();
   private Random random;
@@ -96,21 +106,25 @@ class SubjectFilterTest {
     long from = random.nextInt(4) == 0 ? 0 : anySequence();
     List<Long> found = new ArrayList<>();
     int maxSteps = 1 << random.nextInt(16);
-    for (long at = messages.seek(from, filter, maxSteps); at != 0; ) {
-      if (at > 0) {
-        found.add(at);
+    Cursor cursor = new Cursor().at(from);
+    for (Lookup next = Lookup.PENDING; next != Lookup.ABSENT; ) {
+      next = queries.seek(cursor, filter, maxSteps, waiter);
+      if (next == Lookup.FOUND) {
+        found.add(cursor.sequence++);
       }
-      at = messages.seek(at > 0 ? at + 1 : -at, filter, maxSteps);
     }
     String what = patterns + " from " + from;
     assertEquals(List.copyOf(expected.tailMap(from).keySet()), found, what);
-    assertEquals(found.isEmpty() ? 0 : found.get(0), messages.next(from, filter), what);
-    assertEquals(found.size(), messages.count(from, filter), what);
-    assertEquals(expected.isEmpty() ? 0 : expected.lastKey(), messages.last(filter), what);
-    assertArrayEquals(lasts(expected, from), messages.lastPerSubject(from, filter), what);
+    assertEquals(found.isEmpty() ? 0 : found.get(0), Resident.next(queries, from, filter), what);
+    assertEquals(found.size(), Resident.count(queries, from, filter), what);
+    assertEquals(expected.isEmpty() ? 0 : expected.lastKey(), queries.last(filter), what);
+    assertArrayEquals(
+        lasts(expected, from),
+        Resident.finish(queries.lastPerSubject(from, Long.MAX_VALUE, filter)),
+        what);
     assertArrayEquals(
         lasts(expected.headMap(from, true), 0),
-        messages.lasts(patterns, from, Integer.MAX_VALUE),
+        Resident.finish(queries.lastsUpTo(patterns, from, Integer.MAX_VALUE)),
         what);
   }
 
@@ -118,14 +132,13 @@ class SubjectFilterTest {
   private void compareCount(List<String> patterns) {
     TreeMap<Long, String> expected = matching(patterns);
     long from = anySequence();
-    MessageCount count = messages.beginCount(from, messages.filter(patterns), 8);
-    while (!count.advance(100)) {
+    MessageCount count = queries.count(from, queries.filter(patterns));
+    while (count.advance(100, waiter) == Lookup.PENDING) {
       Long gone = expected.ceilingKey(anySequence());
       if (gone != null) {
         expected.remove(gone);
         model.remove(gone);
         messages.remove(gone, false);
-        count.removed(gone);
       }
     }
     assertEquals(expected.tailMap(from).size(), count.value(), patterns + " from " + from);
@@ -137,7 +150,7 @@ class SubjectFilterTest {
     List<Long> own = bySubject.computeIfAbsent(subject, key -> new ArrayList<>());
     own.add(messages.lastSequence());
     if (history > 0) {
-      messages.limits().keep(number, history);
+      messages.keep(number, history);
       own.retainAll(model.keySet());
       while (own.size() > history) {
         model.remove(own.remove(0));
@@ -154,7 +167,7 @@ class SubjectFilterTest {
             .limit(Math.max(0, matching.size() - keep))
             .toList();
     gone.forEach(model::remove);
-    assertEquals(gone.size(), messages.purge(messages.choice(patterns), before, keep));
+    assertEquals(gone.size(), messages.purge(patterns, before, keep));
   }
 
   @ParameterizedTest
@@ -179,10 +192,10 @@ class SubjectFilterTest {
       }
       if (round % 100 == 0) {
         List<String> patterns = patterns(width);
-        compare(patterns, messages.choice(patterns));
+        compare(patterns, queries.filter(patterns));
         compareCount(patterns);
         if (lasting.size() < 4) {
-          lasting.put(patterns, messages.filter(patterns));
+          lasting.put(patterns, queries.consumerFilter(patterns));
         }
       }
       if (round % 400 == 0) {
@@ -199,28 +212,27 @@ class SubjectFilterTest {
     }
     messages.subjects().indexTokens();
     for (int i = 0; i < 4; i++) {
-      messages.last("d.*.none");
+      queries.last("d.*.none");
     }
-    long before = messages.searchSteps();
-    Filter filter = messages.filter(List.of("*.300.*"));
+    long before = queries.searchSteps();
+    Filter filter = queries.consumerFilter(List.of("*.300.*"));
 
-    assertEquals(100, messages.count(1, filter));
-    assertEquals(30_001, messages.next(1, filter));
-    assertEquals(50, messages.count(30_051, filter));
-    assertEquals(0, messages.next(30_101, filter));
-    assertTrue(
-        messages.searchSteps() - before < 3000, "steps " + (messages.searchSteps() - before));
+    assertEquals(100, Resident.count(queries, 1, filter));
+    assertEquals(30_001, Resident.next(queries, 1, filter));
+    assertEquals(50, Resident.count(queries, 30_051, filter));
+    assertEquals(0, Resident.next(queries, 30_101, filter));
+    assertTrue(queries.searchSteps() - before < 3000, "steps " + (queries.searchSteps() - before));
   }
 
   @Test
   void shouldFindTheOldestValueOfAKeyWithoutASearch() {
     messages.subjects().maxPerSubject(3);
     for (int i = 0; i < 6000; i++) {
-      messages.limits().keep(add("k." + i % 1000), 3);
+      messages.keep(add("k." + i % 1000), 3);
     }
 
     assertEquals(3001, messages.firstSequence());
-    assertEquals(0, messages.searchSteps());
+    assertEquals(0, queries.searchSteps());
   }
 
   @Test
@@ -231,26 +243,78 @@ class SubjectFilterTest {
     while (messages.subjects().isIndexingDue()) {
       messages.subjects().indexTokens();
     }
-    Filter filter = messages.filter(List.of("k.>"));
+    Filter filter = queries.consumerFilter(List.of("k.>"));
 
-    assertEquals(40_000, messages.count(1, filter));
-    assertEquals(30_000, messages.count(10_001, filter));
-    assertEquals(0, messages.searchSteps());
+    assertEquals(40_000, Resident.count(queries, 1, filter));
+    assertEquals(30_000, Resident.count(queries, 10_001, filter));
+    assertEquals(0, queries.searchSteps());
     messages.remove(7, false);
     add("other");
-    assertEquals(39_999, messages.count(1, filter));
+    assertEquals(39_999, Resident.count(queries, 1, filter));
   }
 
   @Test
   void shouldSeeMessagesInFlightForAGuardedPublish() {
     int first = add("u.1.name");
     int second = add("u.2.name");
-    assertEquals(List.of(1L, 2L), List.of(messages.latest("u.1.*"), messages.latest("u.>")));
+    assertEquals(List.of(1L, 2L), List.of(queries.latest("u.1.*"), queries.latest("u.>")));
 
     messages.subjects().sent(second, 3);
     messages.subjects().sent(first, 4);
 
-    assertEquals(List.of(3L, 4L), List.of(messages.latest("u.2.*"), messages.latest("*.*.name")));
-    assertEquals(0, messages.latest("u.3.*"));
+    assertEquals(List.of(3L, 4L), List.of(queries.latest("u.2.*"), queries.latest("*.*.name")));
+    assertEquals(0, queries.latest("u.3.*"));
+  }
+
+  /** Subjects come and go between the slices, so that their numbers are used again. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, 30_000, 70_000})
+  void shouldCountExactlyWhileTheStreamChangesBetweenSlices(long from) {
+    random = new Random(from);
+    IntStream.range(0, 90_000).forEach(any -> addAnyKey());
+    List<String> patterns = List.of("k.0.*", "k.1.>", "*.1.*");
+    MessageCount count = queries.count(from, queries.filter(patterns));
+    int slices = 0;
+    for (; count.advance(2000, waiter) == Lookup.PENDING; slices++) {
+      for (int change = 0; change < 1000; change++) {
+        long gone = 1 + random.nextLong(messages.lastSequence());
+        model.remove(gone);
+        messages.remove(gone, false);
+        addAnyKey();
+      }
+    }
+
+    assertTrue(slices >= 2, slices + " slices");
+    assertEquals(matching(patterns).tailMap(from).size(), count.value());
+  }
+
+  private void addAnyKey() {
+    String subject = "k." + random.nextInt(3) + "." + random.nextInt(20_000);
+    add(subject);
+    model.put(messages.lastSequence(), subject);
+  }
+
+  @Test
+  void shouldListManySubjectsAsTheyWereAndFindTheirLastMessagesInSlices() {
+    random = new Random(1);
+    IntStream.range(0, 90_000).forEach(any -> addAnyKey());
+    byte[] inFlight = "k.0.unstored".getBytes(UTF_8);
+    messages.subjects().sent(messages.subjects().number(inFlight, 0, inFlight.length), 90_001);
+    TreeMap<Long, String> expected = matching(List.of("k.0.*"));
+    Query<long[]> lasts =
+        queries.lastPerSubject(0, Long.MAX_VALUE, queries.filter(List.of("k.0.*")));
+    assertEquals(Lookup.PENDING, lasts.advance(waiter));
+    assertArrayEquals(lasts(expected, 0), Resident.finish(lasts));
+
+    SubjectListing listing = queries.subjects("k.0.*");
+    messages.removeBefore(50_000);
+    IntStream.range(0, 10_000).forEach(any -> addAnyKey());
+
+    Map<String, Long> listed = new HashMap<>();
+    SubjectPage.of(listing, 0, 100_000, Long.MAX_VALUE).forEach(listed::put);
+    assertEquals(
+        expected.values().stream()
+            .collect(Collectors.groupingBy(each -> each, Collectors.counting())),
+        listed);
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.SubjectPage;
+import io.natrium.jetstream.messages.Resident;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.stream.AccountStreams;
@@ -205,7 +206,7 @@ class StreamRecoveryTest {
         () -> {
           StreamMessages messages = stream.messages();
           for (int i = 0; i < count; i++) {
-            messages.settled(messages.firstSequence() + i * i % 7);
+            messages.queries().settled(messages.firstSequence() + i * i % 7);
           }
         });
   }
@@ -253,17 +254,20 @@ class StreamRecoveryTest {
         continue;
       }
       StreamMessages messages = stream.messages();
-      messages.read(messages.firstSequence(), record); // the API loads it for its exact time
+      messages.readBlocking(
+          messages.firstSequence(), record); // the API loads it for its exact time
       all.append(stream.info(false, 0, List.of())).append('\n');
-      SubjectPage.of(messages.subjects(">"), 0, 1000, 1 << 20)
+      SubjectPage.of(messages.queries().subjects(">"), 0, 1000, 1 << 20)
           .forEach((subject, count) -> all.append(subject).append('=').append(count).append('\n'));
-      StoredMessages.Filter every = messages.choice(List.of());
-      for (long at = messages.next(0, every); at != 0; at = messages.next(at + 1, every)) {
-        messages.read(at, record);
+      StoredMessages.Filter every = messages.queries().filter(List.of());
+      for (long at = Resident.next(messages.queries(), 0, every);
+          at != 0;
+          at = Resident.next(messages.queries(), at + 1, every)) {
+        messages.readBlocking(at, record);
         Message message = record.message();
         all.append(record.sequence()).append(' ').append(message.subject()).append(' ');
         all.append(record.time()).append(' ').append(message.payloadLength()).append(' ');
-        all.append(messages.last(message.subject())).append('\n');
+        all.append(messages.queries().last(message.subject())).append('\n');
       }
       for (int id = 0; id < 200; id++) {
         byte[] bytes = Integer.toString(id).getBytes(UTF_8);

@@ -3,8 +3,11 @@ package io.natrium.jetstream.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.spi.session.Message;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -79,10 +82,10 @@ class ColdStreamTest {
     Set<String> added = Set.of("O > >");
     SourceRewind rewind = new SourceRewind(it.stream);
     for (int load = 0; load < 3; load++) {
-      assertFalse(rewind.load(added, () -> {}));
+      assertEquals(Lookup.PENDING, rewind.search(added, Waiter.detached()));
       it.log.endLoad();
     }
-    assertTrue(rewind.load(added, () -> {}));
+    assertNotEquals(Lookup.PENDING, rewind.search(added, Waiter.detached()));
     rewind.rewind(added);
     it.log.store();
     assertEquals(30, it.stream.copying().position("O > >").sequence());

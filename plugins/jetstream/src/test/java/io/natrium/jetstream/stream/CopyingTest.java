@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.Resident;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** What copies of other streams, and what is known of these, do to a stream. */
@@ -59,9 +59,8 @@ class CopyingTest {
     it.stream.copying().mirror(Message.of("s.1", null, null, new byte[1]), 1L << 60, 0, it.now);
     it.log.store();
     assertEquals("1 " + (1L << 60), it.messages());
-    AtomicInteger gone = new AtomicInteger();
-    it.stream.messages().deleted(sequence -> gone.incrementAndGet());
-    assertEquals(1_000_000, gone.get());
+    assertEquals(
+        1_000_000, Resident.finish(it.stream.messages().queries().deleted(1_000_000)).length);
   }
 
   @Test

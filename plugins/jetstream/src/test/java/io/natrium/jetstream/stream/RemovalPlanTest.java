@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.stream.AccountStreams.Purge;
 import java.util.Random;
 import java.util.function.IntConsumer;
@@ -32,7 +33,7 @@ class RemovalPlanTest {
 
   private void run(RemovalPlan plan, IntConsumer afterBatch) {
     LongStream.Builder batch = LongStream.builder();
-    for (int round = 0; plan.next(batch); round++) {
+    for (int round = 0; plan.next(batch, Waiter.detached()); round++) {
       long[] sequences = batch.build().toArray();
       assertTrue(sequences.length <= RemovalPlan.BATCH);
       batched.stream.changes().remove(sequences, 0, batched.now);

@@ -43,7 +43,7 @@ class RepublisherTest {
     it.store("s.1");
     it.store("s.2.x");
     assertEquals("3", it.store("s.1", "Nats-Expected-Last-Subject-Sequence", "1"));
-    assertEquals(3, it.stream.messages().last("new.1"));
-    assertEquals(2, it.stream.messages().last("s.2.x"));
+    assertEquals(3, it.stream.messages().queries().last("new.1"));
+    assertEquals(2, it.stream.messages().queries().last("s.2.x"));
   }
 }

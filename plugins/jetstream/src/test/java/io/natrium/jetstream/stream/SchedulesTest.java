@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.natrium.jetstream.config.Retention;
+import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.shared.log.Record;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +26,7 @@ class SchedulesTest {
 
   private static String headers(StreamFixture of, long sequence) {
     Record record = new Record();
-    of.stream.messages().read(sequence, record);
+    of.stream.messages().readBlocking(sequence, record);
     return record.message().subject()
         + new String(record.message().headers(), UTF_8)
             .replace("NATS/1.0\r\n", " ")
@@ -91,7 +92,9 @@ class SchedulesTest {
     it.pass(7 * SECOND);
     Stream restored = it.make(2, StreamState.read(it.stream.applied().state(new Record())));
     Record record = new Record();
-    for (long sequence = 1; it.stream.messages().readOrFail(sequence, record); sequence++) {
+    for (long sequence = 1;
+        it.stream.messages().readBlocking(sequence, record) == ReadResult.FOUND;
+        sequence++) {
       restored.applied().restore(record, 0);
     }
     restored.recovered();

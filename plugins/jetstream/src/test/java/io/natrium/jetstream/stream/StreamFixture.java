@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.IndexCache;
+import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.jetstream.ingest.OpenBatches;
 import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.ingest.StorageUsage;
+import io.natrium.jetstream.messages.Resident;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.RecordLog;
@@ -25,7 +27,8 @@ public final class StreamFixture implements StreamTable.Listener {
 
   public final HeldLog log = new HeldLog();
   public final Answers answers = new Answers();
-  final StreamTable table = new StreamTable(log, answers, this, IndexCache.forHeap(1));
+  final StreamTable table =
+      new StreamTable(log, answers, this, IndexCache.forHeap(1), new ReadQueue(Runnable::run));
   final FakeClient client = new FakeClient();
   long mostBytes = -1;
   final StorageUsage usage = new StorageUsage(null, (kind, copies) -> mostBytes);
@@ -114,8 +117,10 @@ public final class StreamFixture implements StreamTable.Listener {
   String messages() {
     StringBuilder all = new StringBuilder();
     StreamMessages messages = stream.messages();
-    StoredMessages.Filter every = messages.filter(List.of());
-    for (long at = messages.next(0, every); at != 0; at = messages.next(at + 1, every)) {
+    StoredMessages.Filter every = messages.queries().consumerFilter(List.of());
+    for (long at = Resident.next(messages.queries(), 0, every);
+        at != 0;
+        at = Resident.next(messages.queries(), at + 1, every)) {
       all.append(all.length() == 0 ? "" : " ").append(at);
     }
     return all.toString();

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.messages.Resident;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.spi.session.Message;
@@ -169,11 +170,11 @@ class StreamTest {
     for (int i = 0; i < 5; i++) {
       it.store("s.1");
     }
-    it.stream.messages().settled(4);
-    it.stream.messages().settled(2);
+    it.stream.messages().queries().settled(4);
+    it.stream.messages().queries().settled(2);
     assertEquals("1 3 5", it.messages());
     it.stream.writeSettled(it.now);
-    it.stream.messages().settled(3);
+    it.stream.messages().queries().settled(3);
     it.log.reject();
     it.stream.writeSettled(it.now);
     it.log.store();
@@ -189,12 +190,12 @@ class StreamTest {
     }
     on.publish("r", "s.new");
     StreamMessages messages = on.stream.messages();
-    StoredMessages.Filter filter = messages.filter(List.of("s.*"));
+    StoredMessages.Filter filter = messages.queries().consumerFilter(List.of("s.*"));
     for (int i = 1; i <= 10; i++) {
-      assertEquals(i, messages.next(i, filter));
+      assertEquals(i, Resident.next(messages.queries(), i, filter));
     }
     on.log.store();
-    assertEquals(11, messages.next(11, filter));
+    assertEquals(11, Resident.next(messages.queries(), 11, filter));
   }
 
   @Test
@@ -202,7 +203,10 @@ class StreamTest {
     StreamFixture on = new StreamFixture(config -> config);
     on.publish("r", "s.a");
     on.store("s.a");
-    assertEquals(2, on.stream.messages().firstSince(on.stream.messages().lastTime()));
+    assertEquals(
+        2,
+        Resident.finish(
+            on.stream.messages().queries().firstSince(on.stream.messages().lastTime())));
   }
 
   @Test

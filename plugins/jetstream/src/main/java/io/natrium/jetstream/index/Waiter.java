@@ -1,0 +1,103 @@
+package io.natrium.jetstream.index;
+
+import io.natrium.jetstream.config.ApiException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A reader that the {@link ReadQueue} resumes once after a pending lookup. The stream may have
+ * changed by then, so the reader repeats the lookup. Owner: the shard.
+ */
+@NullMarked
+public final class Waiter {
+
+  private enum OnError {
+    FAIL,
+    RETRY
+  }
+
+  private enum State {
+    IDLE,
+    WAITING
+  }
+
+  private final OnError onError;
+  private final Runnable task;
+  private final Runnable whenLoaded = () -> ReadQueue.resume(this);
+  private State state = State.IDLE;
+
+  /** The block whose load has failed, until the reader has learned of that. */
+  private @Nullable PagedBlock unreadable;
+
+  private Waiter(OnError onError, Runnable task) {
+    this.onError = onError;
+    this.task = task;
+  }
+
+  /**
+   * For a request: if an index cannot be read, the repeated lookup throws an {@link ApiException}.
+   */
+  public static Waiter failing(Runnable resume) {
+    return new Waiter(OnError.FAIL, resume);
+  }
+
+  /** For background work: a lookup stays pending until its index can be read. */
+  public static Waiter retrying(Runnable resume) {
+    return new Waiter(OnError.RETRY, resume);
+  }
+
+  /** For a caller that does without a pending answer. The load may help the next one. */
+  public static Waiter detached() {
+    return retrying(() -> {});
+  }
+
+  /** Whether it will be resumed. Further pending lookups then begin no load. */
+  public boolean isWaiting() {
+    return state == State.WAITING;
+  }
+
+  /** The callback for a load. Call {@link #suspend} if the load has taken it. */
+  public Runnable whenLoaded() {
+    return whenLoaded;
+  }
+
+  /** Begins a wait. */
+  public void suspend() {
+    move(State.IDLE, State.WAITING);
+    forgetFailure();
+  }
+
+  /** Keeps a failed load from being reported to the next request that uses this waiter. */
+  public void forgetFailure() {
+    unreadable = null;
+  }
+
+  void resume() {
+    move(State.WAITING, State.IDLE);
+    task.run();
+  }
+
+  private void move(State from, State to) {
+    if (state != from) {
+      throw new IllegalStateException("The reader is already " + state);
+    }
+    state = to;
+  }
+
+  boolean retries() {
+    return onError == OnError.RETRY;
+  }
+
+  void failedAt(PagedBlock block) {
+    unreadable = block;
+  }
+
+  /** Reports once that the load of a block has failed. */
+  boolean takeFailure(PagedBlock block) {
+    boolean hasFailed = state == State.IDLE && block.equals(unreadable);
+    if (hasFailed) {
+      forgetFailure();
+    }
+    return hasFailed;
+  }
+}

@@ -1,0 +1,66 @@
+package io.natrium.jetstream.ingest;
+
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.ReadResult;
+import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.jetstream.messages.StreamMessages;
+import io.natrium.shared.log.Record;
+import io.natrium.spi.session.Message;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The reads that the decision on a publish needs. While one is pending the publish waits, and the
+ * shard offers it again afterwards. Owner: the shard.
+ */
+@NullMarked
+public final class PublishReads {
+
+  /** After so many loads a publish fails: its batch needs more than the cache holds. */
+  private static final int MAX_LOADS = 10_000;
+
+  private final StoredMessages messages;
+  private final InFlight inFlight;
+  private final Displaced displaced;
+  private int loads;
+  private final Waiter failing = Waiter.failing(() -> loads++);
+  private final Waiter retrying = Waiter.retrying(() -> loads++);
+
+  PublishReads(StreamMessages messages, InFlight inFlight) {
+    this.messages = messages.queries();
+    this.inFlight = inFlight;
+    displaced = new Displaced(messages);
+  }
+
+  /** For lookups whose failure rejects the publish. */
+  public Waiter waiter() {
+    return failing;
+  }
+
+  boolean isWaiting() {
+    return failing.isWaiting() || retrying.isWaiting();
+  }
+
+  /** An attempt to decide has ended. */
+  void release() {
+    if (loads > 0 && !isWaiting()) {
+      loads = 0;
+      failing.forgetFailure();
+    }
+  }
+
+  ReadResult read(long sequence, Record into) {
+    return loads >= MAX_LOADS ? ReadResult.FAILED : messages.read(sequence, into, failing);
+  }
+
+  /** See {@link PublishCheck#loadDisplaced}. */
+  Lookup loadDisplaced(
+      StreamConfig config, Message message, PublishHeaders headers, boolean mayFail) {
+    if (loads == 0) {
+      displaced.restart();
+    }
+    return displaced.load(
+        inFlight.count(), inFlight.bytes(), config, message, headers, mayFail ? failing : retrying);
+  }
+}

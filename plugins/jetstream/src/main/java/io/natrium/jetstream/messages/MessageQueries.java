@@ -1,0 +1,287 @@
+package io.natrium.jetstream.messages;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.IndexPages;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.MessageIndex;
+import io.natrium.jetstream.index.MessageIndex.Entry;
+import io.natrium.jetstream.index.SubjectIndex;
+import io.natrium.jetstream.index.SubjectListing;
+import io.natrium.jetstream.index.SubjectPattern;
+import io.natrium.jetstream.index.Waiter;
+import io.natrium.shared.log.Record;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Answers questions about the messages of a stream, and never waits for a disk. Owner: the shard.
+ */
+@NullMarked
+public final class MessageQueries implements StoredMessages {
+
+  private final MessageSearch search;
+  private final Totals totals;
+  private final SubjectIndex subjects;
+  private final MessageIndex index;
+  private final IndexPages pages;
+  private final MessageReader reader;
+  private final RemovalLookup removal;
+  private final Withheld withheld;
+  private final LostMessages losses;
+  private final Describer describer;
+  private final Entry entry = new Entry();
+  private LongConsumer onSettled = sequence -> {};
+
+  MessageQueries(
+      MessageSearch search,
+      MessageReader reader,
+      RemovalLookup removal,
+      Withheld withheld,
+      LostMessages losses,
+      Describer describer) {
+    this.search = search;
+    this.reader = reader;
+    this.removal = removal;
+    this.withheld = withheld;
+    this.losses = losses;
+    this.describer = describer;
+    totals = search.totals();
+    subjects = search.subjects();
+    index = search.index();
+    pages = search.pages();
+  }
+
+  /** Sets who takes the messages that no consumer needs any more. */
+  public void onSettled(LongConsumer listener) {
+    onSettled = listener;
+  }
+
+  @Override
+  public Filter consumerFilter(List<String> patterns) {
+    return new SubjectFilter(search, patterns, true);
+  }
+
+  @Override
+  public Filter filter(List<String> patterns) {
+    return new SubjectFilter(search, patterns, false);
+  }
+
+  @Override
+  public long firstSequence() {
+    return totals.first;
+  }
+
+  @Override
+  public long lastSequence() {
+    return totals.last;
+  }
+
+  @Override
+  public boolean hasGaps() {
+    return totals.gaps() > 0;
+  }
+
+  @Override
+  public boolean mayContain(long sequence) {
+    return presence(sequence) != Lookup.ABSENT;
+  }
+
+  @Override
+  public Lookup contains(long sequence, Waiter waiter) {
+    return pages.awaitIfPending(presence(sequence), entry, waiter);
+  }
+
+  private Lookup presence(long sequence) {
+    Lookup next = index.nextSequence(sequence, entry);
+    return next == Lookup.FOUND ? Lookup.of(entry.sequence == sequence) : next;
+  }
+
+  /** Looks up the index entry of a message. */
+  public Lookup find(long sequence, Entry into, Waiter waiter) {
+    return pages.awaitIfPending(index.get(sequence, into), into, waiter);
+  }
+
+  /** Looks up the index entry of the first message from one sequence to another. */
+  public Lookup next(long from, long to, Entry into, Waiter waiter) {
+    Lookup result = index.next(from, into);
+    return into.sequence > to ? Lookup.ABSENT : pages.awaitIfPending(result, into, waiter);
+  }
+
+  /** Looks up the index entry of the oldest message of a subject. */
+  public Lookup oldest(int subject, Entry into, Waiter waiter) {
+    Lookup result = subjects.has(subject) ? search.first(subject, into) : Lookup.ABSENT;
+    return result == Lookup.FOUND
+        ? find(into.sequence, into, waiter)
+        : pages.awaitIfPending(result, into, waiter);
+  }
+
+  /**
+   * What the oldest message of a subject counts for the limits; 0 unless {@link #oldest} finds it.
+   */
+  public long oldestSize(int subject) {
+    return subjects.has(subject)
+            && search.first(subject, entry) == Lookup.FOUND
+            && index.get(entry.sequence, entry) == Lookup.FOUND
+        ? entry.size
+        : 0;
+  }
+
+  @Override
+  public Lookup seek(Cursor cursor, Filter filter, long maxSteps, Waiter waiter) {
+    SubjectFilter chosen = (SubjectFilter) filter;
+    Lookup result = chosen.seek(cursor.at(Math.max(cursor.sequence, totals.first)), maxSteps);
+    while (result == Lookup.FOUND && chosen.isOfConsumer() && withheld.contains(cursor.sequence)) {
+      result = chosen.seek(cursor.at(cursor.sequence + 1), maxSteps);
+    }
+    return result == Lookup.FOUND && pages.isPagedOut(cursor.sequence)
+        ? pages.await(cursor.sequence, waiter)
+        : pages.awaitIfPending(result, cursor, waiter);
+  }
+
+  @Override
+  public Lookup defer(Waiter waiter) {
+    return pages.defer(waiter);
+  }
+
+  @Override
+  public long searchSteps() {
+    return search.steps();
+  }
+
+  @Override
+  public int subjectCount() {
+    return subjects.size();
+  }
+
+  @Override
+  public MessageCount count(long from, Filter filter) {
+    FilterCount count = new FilterCount(search, (SubjectFilter) filter, withheld, from);
+    search.counts().add(count);
+    return count;
+  }
+
+  /** Counts all messages of a {@link #filter} in one piece, from the subject index alone. */
+  public long countAtOnce(Filter filter) {
+    return ((SubjectFilter) filter).count();
+  }
+
+  @Override
+  public Query<Long> firstSince(long time) {
+    return new TimeSearch(pages, reader, totals, time);
+  }
+
+  @Override
+  public Query<long[]> lastPerSubject(long from, long to, Filter filter) {
+    return beginLasts(from, to, filter);
+  }
+
+  @Override
+  public long[] lastPerSubjectAtOnce(long from, long to, Filter filter) {
+    return beginLasts(from, to, filter).finish();
+  }
+
+  private LastPerSubject beginLasts(long from, long to, Filter filter) {
+    return new LastPerSubject(
+        search,
+        (SubjectFilter) filter,
+        withheld,
+        Math.max(from, totals.first),
+        Math.min(to, totals.last));
+  }
+
+  /**
+   * Begins to look for the last message up to a sequence of at most so many subjects, ascending.
+   */
+  public Query<long[]> lastsUpTo(List<String> patterns, long upTo, int max) {
+    return new LastsUpTo(
+        search, new SubjectFilter(search, patterns, false), Math.min(upTo, totals.last), max);
+  }
+
+  /** The last message with a subject that may have wildcards, 0 if there is none. */
+  public long last(String subject) {
+    return last(filter(List.of(subject)));
+  }
+
+  @Override
+  public long last(Filter filter) {
+    SubjectFilter chosen = (SubjectFilter) filter;
+    long found = chosen.last(totals.last);
+    if (!chosen.isOfConsumer() || !withheld.contains(found)) {
+      return found;
+    }
+    long[] lasts = lastPerSubjectAtOnce(0, found, filter);
+    return lasts.length == 0 ? 0 : lasts[lasts.length - 1];
+  }
+
+  /** The last message of a literal subject, 0 for none. */
+  public long last(byte[] subject, int offset, int length) {
+    int number = subjects.find(subject, offset, length);
+    return number == SubjectIndex.NONE ? 0 : subjects.last(number);
+  }
+
+  /** Like {@link #last(String)}, but of the messages in flight if there are any. */
+  public long latest(String subject) {
+    return new SubjectFilter(search, List.of(subject), false).latest(totals.last);
+  }
+
+  @Override
+  public void describeLasts(Consumer<Record> each) {
+    Record record = new Record();
+    Entry last = new Entry();
+    new SubjectFilter(search, List.of(), false)
+        .forEach(
+            subject -> {
+              last.subject = subject;
+              last.sequence = subjects.last(subject);
+              if (last.sequence != 0) {
+                describer.describe(last, record);
+                each.accept(record);
+              }
+            });
+  }
+
+  @Override
+  public SubjectListing subjects(String filter) {
+    return subjects.list(new SubjectPattern(filter.getBytes(UTF_8)));
+  }
+
+  @Override
+  public Query<long[]> deleted(int max) {
+    return new GapSearch(pages, totals, max);
+  }
+
+  @Override
+  public ReadResult read(long sequence, Record into, Waiter waiter) {
+    return reader.read(sequence, into, waiter);
+  }
+
+  @Override
+  public Lookup describe(long sequence, Record into) {
+    Lookup result = index.get(sequence, entry);
+    if (result == Lookup.FOUND) {
+      describer.describe(entry, into);
+    }
+    return result;
+  }
+
+  @Override
+  public boolean awaitsRepair() {
+    return losses.awaitsRepair();
+  }
+
+  @Override
+  public Lookup prepareRemoval(long sequence, Waiter waiter) {
+    return pages.hasPaged()
+        ? pages.awaitIfPending(removal.prepare(sequence, entry), entry, waiter)
+        : Lookup.FOUND;
+  }
+
+  @Override
+  public void settled(long sequence) {
+    onSettled.accept(sequence);
+  }
+}
