@@ -27,10 +27,10 @@ def single(megabytes):
 class Flooder:
     """A connection that discards what it receives, after counting some words in it."""
 
-    def __init__(self, server, words=(), name=""):
+    def __init__(self, server, words=(), name="", user="app"):
         self.sock = socket.create_connection(("127.0.0.1", server.port))
         self.counts = dict.fromkeys((*words, b"PONG\r\n"), 0)
-        self.send(f'CONNECT {{"user":"app","pass":"p","verbose":false,"headers":true,"name":"{name}"}}\r\n')
+        self.send(f'CONNECT {{"user":"{user}","pass":"p","verbose":false,"headers":true,"name":"{name}"}}\r\n')
         self.reader = threading.Thread(target=self.discard, daemon=True)
         self.reader.start()
 

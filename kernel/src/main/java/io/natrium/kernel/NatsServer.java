@@ -17,6 +17,7 @@ import io.natrium.kernel.plugin.pf4j.JarPluginSource;
 import io.natrium.kernel.plugin.source.PluginSource;
 import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.auth.Grant;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.session.InternalClient;
@@ -250,6 +251,7 @@ public final class NatsServer implements AutoCloseable {
     private boolean listening = true;
     private boolean watchingPlugins;
     private long outboundBudget;
+    private long memoryBudget;
 
     private Builder() {}
 
@@ -348,7 +350,7 @@ public final class NatsServer implements AutoCloseable {
 
     /**
      * Bounds what may wait to be sent to all clients together; over it the clients with most
-     * pending bytes are closed. Half of the memory that the JVM may use, if not set.
+     * pending bytes are closed. Half of the {@linkplain #memoryBudget memory budget}, if not set.
      *
      * @param bytes at least 1 MiB
      */
@@ -357,6 +359,23 @@ public final class NatsServer implements AutoCloseable {
         throw new IllegalArgumentException("an outbound budget is at least 1 MiB, not " + bytes);
       }
       outboundBudget = bytes;
+      return this;
+    }
+
+    /**
+     * Gives the server the limits that it would have alone in a JVM with a max heap of so many
+     * bytes. If it is not set, the servers of a JVM share the whole heap, and leave nothing for the
+     * application.
+     *
+     * @param bytes from 32 MiB to the max heap
+     */
+    public Builder memoryBudget(long bytes) {
+      long heap = MemoryBudget.ofJvm().total();
+      if (bytes < 32 << 20 || bytes > heap) {
+        throw new IllegalArgumentException(
+            "a memory budget is from 32 MiB to the max heap of " + heap + " bytes, not " + bytes);
+      }
+      memoryBudget = bytes;
       return this;
     }
 
@@ -413,7 +432,8 @@ public final class NatsServer implements AutoCloseable {
           sources,
           listening,
           watchingPlugins,
-          outboundBudget);
+          outboundBudget,
+          memoryBudget);
     }
   }
 }

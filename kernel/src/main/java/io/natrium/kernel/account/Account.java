@@ -6,6 +6,9 @@ import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.AccountLimits;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.ReadLimit;
+import io.natrium.spi.memory.HeapCap;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +22,13 @@ public final class Account {
   record Connected(int clients, int leafNodes) {}
 
   private final String name;
-  private final SubscriptionIndex index = new SubscriptionIndex();
+  private final SubscriptionIndex index;
   private final DrainedSubjects drained = new DrainedSubjects();
   private final AtomicInteger connections = new AtomicInteger();
   private final AtomicInteger leafNodes = new AtomicInteger();
   private final Map<String, Connected> elsewhere;
   private final PublishHooks hooks;
-  private final PendingReplies replies = new PendingReplies(index);
+  private final PendingReplies replies;
   private final Traffic past = new Traffic();
   private volatile Instant updated = Instant.now();
   private volatile AccountSpec spec;
@@ -35,12 +38,10 @@ public final class Account {
   private volatile List<StreamImport> streamImports = List.of();
   private final List<Runnable> importers = new CopyOnWriteArrayList<>();
 
-  public Account(String name) {
-    this(name, Map.of(), new PublishHooks());
-  }
-
   /** Makes one whose clients at other servers are counted, by server, in a map. */
-  Account(String name, Map<String, Connected> elsewhere, PublishHooks hooks) {
+  Account(String name, Map<String, Connected> elsewhere, PublishHooks hooks, MemoryBudget memory) {
+    index = new SubscriptionIndex(HeapCap.MATCH_CACHE.of(memory.total()));
+    replies = new PendingReplies(index, memory.meter(HeapShare.SERVICE_REPLIES));
     this.hooks = hooks;
     this.name = name;
     this.elsewhere = elsewhere;

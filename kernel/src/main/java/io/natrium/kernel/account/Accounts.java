@@ -5,6 +5,7 @@ import io.natrium.shared.config.account.ImportCheck;
 import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.auth.Grant;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.subject.TransformException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -49,24 +50,32 @@ public final class Accounts {
   private final Map<String, WeakReference<Account>> removed = new HashMap<>();
 
   private final PublishHooks hooks = new PublishHooks();
-  private final Account global = create(Grant.GLOBAL_ACCOUNT);
+  private final MemoryBudget memory;
+  private final Account global;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
   /** The importing accounts by the exporting one. */
   private final Map<String, Set<String>> importers = new HashMap<>();
 
-  private volatile Account system = create(AccountOptions.DEFAULT_SYSTEM);
+  private volatile Account system;
   private volatile Consumer<String> source = name -> {};
   private volatile String cluster = "";
   private volatile AccountOptions options = AccountOptions.defaults();
 
-  public Accounts() {
+  public Accounts(MemoryBudget memory) {
+    this.memory = memory;
+    global = create(Grant.GLOBAL_ACCOUNT);
+    system = create(AccountOptions.DEFAULT_SYSTEM);
     byName.put(global.name(), global);
     byName.put(system.name(), system);
   }
 
   private Account create(String name) {
-    return new Account(name, connectionsElsewhere(name), hooks);
+    return new Account(name, connectionsElsewhere(name), hooks, memory);
+  }
+
+  public MemoryBudget memory() {
+    return memory;
   }
 
   public PublishHooks hooks() {
@@ -222,6 +231,7 @@ public final class Accounts {
     if (gone != null) {
       removed.values().removeIf(former -> former.refersTo(null));
       removed.put(name, new WeakReference<>(gone));
+      gone.replies().clear();
       noteImports(gone.spec(), false);
       listeners.forEach(listener -> listener.removed(gone));
     }

@@ -6,6 +6,7 @@ import io.natrium.kernel.interest.ByteKey;
 import io.natrium.kernel.interest.SubscriptionEntry;
 import io.natrium.kernel.interest.SubscriptionIndex;
 import io.natrium.spi.account.AccountExport.ResponseType;
+import io.natrium.spi.memory.HeapMeter;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,7 +25,9 @@ import java.util.function.Predicate;
 public final class PendingReplies {
 
   private static final int MOST = 1 << 20;
-  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+  /** Smaller changes are not told to the meter, which all accounts share. */
+  private static final long STEP = 4 << 10;
 
   /** Bytes of heap that a route takes beside the reply subject of the requester. */
   private static final int OVERHEAD = 240;
@@ -66,9 +69,13 @@ public final class PendingReplies {
   private final ConcurrentMap<Inbox, byte[]> byInbox = new ConcurrentHashMap<>();
 
   private final AtomicLong held = new AtomicLong();
+  private final HeapMeter meter;
+  private final long maxBytes;
   private volatile boolean subscribed;
 
-  PendingReplies(SubscriptionIndex index) {
+  PendingReplies(SubscriptionIndex index, HeapMeter meter) {
+    this.meter = meter;
+    maxBytes = meter.max();
     this.index = index;
   }
 
@@ -112,7 +119,9 @@ public final class PendingReplies {
       long threshold,
       Object timing,
       boolean shared) {
-    if (byReply.size() >= MOST || held.get() > MAX_BYTES) {
+    if (byReply.size() >= MOST
+        || held.get() > maxBytes
+        || !HeapMeter.isFair(held.get() & -STEP, Math.max(0, meter.free()))) {
       return null;
     }
     byte[] reply = (prefix + random(RANDOM)).getBytes(US_ASCII);
@@ -125,7 +134,7 @@ public final class PendingReplies {
             timing,
             shared,
             new long[] {System.nanoTime()});
-    held.addAndGet(OVERHEAD + subject.length);
+    count(OVERHEAD + subject.length);
     byReply.put(ByteKey.of(reply, 0, reply.length), route);
     return reply;
   }
@@ -210,7 +219,7 @@ public final class PendingReplies {
   private Route forget(ByteKey reply) {
     Route route = byReply.remove(reply);
     if (route != null) {
-      held.addAndGet(-OVERHEAD - route.subject().length);
+      count(-OVERHEAD - route.subject().length);
     }
     return route;
   }
@@ -232,5 +241,19 @@ public final class PendingReplies {
           }
         });
     byInbox.values().removeIf(reply -> find(reply, 0, reply.length) == null);
+  }
+
+  private void count(long more) {
+    long now = held.addAndGet(more);
+    long steps = (now & -STEP) - (now - more & -STEP);
+    if (steps != 0) {
+      meter.add(steps);
+    }
+  }
+
+  /** Forgets all, since nothing expires in an account that is removed. */
+  void clear() {
+    byReply.keySet().forEach(this::forget);
+    byInbox.clear();
   }
 }

@@ -16,7 +16,7 @@ final class Banner {
 
   private Banner() {}
 
-  static void log(ServerIdentity server, long outboundBudget) {
+  static void log(ServerIdentity server, long heap, long outboundBudget) {
     LOG.info("Starting nats-server");
     LOG.info("  Version:  {}", Version.LEVEL);
     LOG.info("  Natrium:  {}", server.build());
@@ -24,9 +24,7 @@ final class Banner {
     LOG.info("  Java:     {}", Runtime.version());
     LOG.info("  Name:     {}", server.name());
     LOG.info("  ID:       {}", server.id());
-    LOG.info(
-        "  Heap:     {} MB for connections, subscriptions and streams in memory",
-        Runtime.getRuntime().maxMemory() / MIB);
+    LOG.info("  Heap:     {} MB for connections, subscriptions and streams in memory", heap / MIB);
     LOG.info("  Buffers:  {} MB for pending messages of all connections", outboundBudget / MIB);
     logDescriptors();
   }

@@ -44,6 +44,7 @@ import io.natrium.spi.account.ConfiguredUsers;
 import io.natrium.spi.config.Problem;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.SystemEvents;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.FeatureFlags;
@@ -92,20 +93,20 @@ public final class Conductor {
   private final ServerSetup setup;
   private final ConductorThread thread = new ConductorThread("natrium-conductor");
   private final Configuration configuration;
-  private final Accounts accounts = new Accounts();
+  private final MemoryBudget memory;
+  private final Accounts accounts;
   private final AuthCoordinator auth = new AuthCoordinator(() -> this.current.loginLimit());
-  private final Connections connections = new Connections();
+  private final Connections connections;
   private final AtomicBoolean isAdvertised = new AtomicBoolean();
   private final PendingLogins pendingLogins = new PendingLogins();
   private final Traffic traffic = new Traffic();
   private final TransportRegistry transports = new TransportRegistry();
   private final ProtocolRegistry protocols = new ProtocolRegistry();
   private final MonitorRegistry monitoring = new MonitorRegistry();
-  private final InterceptorRegistry interceptors = new InterceptorRegistry(accounts);
-  private final AccountControl accountControl =
-      new AccountControl(accounts, auth, connections, traffic, thread::execute);
+  private final InterceptorRegistry interceptors;
+  private final AccountControl accountControl;
   private final BlockPool blocks;
-  private final LoopContexts loops = new LoopContexts(traffic);
+  private final LoopContexts loops;
   private final PluginHost plugins;
   private final KernelPort system;
   private final Advertisements advertisements = new Advertisements(this::advertise);
@@ -123,6 +124,12 @@ public final class Conductor {
 
   public Conductor(ServerSetup setup) {
     this.setup = setup;
+    memory = setup.openMemoryBudget();
+    accounts = new Accounts(memory);
+    connections = new Connections(memory);
+    interceptors = new InterceptorRegistry(accounts);
+    accountControl = new AccountControl(accounts, auth, connections, traffic, thread::execute);
+    loops = new LoopContexts(traffic, memory.total());
     this.configuration =
         new Configuration(
             setup.origin(),
@@ -132,7 +139,7 @@ public final class Conductor {
             accountControl.section(),
             this::faultOf);
     // The direct memory of the JVM is as large as the heap by default.
-    long heap = Runtime.getRuntime().maxMemory();
+    long heap = memory.total();
     this.blocks = new BlockPool(setup.outboundBudget() > 0 ? setup.outboundBudget() : heap / 2);
     SessionEnvironment environment =
         new SessionEnvironment(
@@ -141,7 +148,7 @@ public final class Conductor {
             auth,
             connections,
             pendingLogins,
-            new InputBudget(heap),
+            new InputBudget(memory),
             blocks,
             traffic,
             loops,
@@ -164,6 +171,7 @@ public final class Conductor {
             monitoring,
             new HostControl(plugins, setup.directories(), setup.watchingPlugins()));
     protocols.register(protocol);
+    monitoring.describe("memory_budget", memory::describe);
     plugins.offer(ConfiguredUsers.class, accountControl);
     plugins.offer(AccountChanges.class, accountControl);
     plugins.offer(
@@ -311,7 +319,7 @@ public final class Conductor {
   }
 
   private void logBeginning() {
-    Banner.log(current.identity(), blocks.budget());
+    Banner.log(current.identity(), memory.total(), blocks.budget());
     LoadedConfig config = configuration.current();
     if (config.origin() instanceof ConfigOrigin.File file) {
       LOG.info("Using configuration file: {} ({})", file.path(), config.digest());
@@ -334,7 +342,8 @@ public final class Conductor {
             interceptors,
             monitoring,
             monitoring.forThirdParties(),
-            new LeavingSessions(connections));
+            new LeavingSessions(connections),
+            memory);
     refuseFailed(plugins.startAll(services));
     if (!system.isObserved()) {
       LOG.warn(
@@ -521,6 +530,7 @@ public final class Conductor {
     if (wasServing) {
       LOG.info("Server Exiting..");
     }
+    memory.close();
     closed.countDown();
   }
 

@@ -4,6 +4,7 @@ import io.natrium.kernel.config.ConfigOrigin;
 import io.natrium.kernel.config.Overlay;
 import io.natrium.kernel.options.ServerOptions;
 import io.natrium.kernel.plugin.source.PluginSource;
+import io.natrium.spi.memory.MemoryBudget;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,8 @@ import java.util.Optional;
  * @param overlay values of the command line
  * @param options given in Java, in place of those of the configuration
  * @param listening false for a server without client listener
- * @param outboundBudget bytes pending for all clients together, 0 for half of the JVM's memory
+ * @param outboundBudget bytes pending for all clients together, 0 for half of the memory budget
+ * @param memoryBudget bytes of heap, 0 to share the whole heap with the other servers of the JVM
  */
 public record ServerSetup(
     ConfigOrigin origin,
@@ -23,10 +25,15 @@ public record ServerSetup(
     List<PluginSource> sources,
     boolean listening,
     boolean watchingPlugins,
-    long outboundBudget) {
+    long outboundBudget,
+    long memoryBudget) {
 
   public ServerSetup {
     sources = List.copyOf(sources);
+  }
+
+  MemoryBudget openMemoryBudget() {
+    return memoryBudget > 0 ? MemoryBudget.of(memoryBudget) : MemoryBudget.ofJvm();
   }
 
   List<Path> directories() {

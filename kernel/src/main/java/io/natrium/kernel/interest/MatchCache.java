@@ -17,13 +17,6 @@ import java.util.function.Predicate;
  */
 public final class MatchCache {
 
-  /** Bounded by the heap, since each result takes some kilobytes of it. */
-  private static final int LARGEST =
-      (int)
-          Math.min(
-              1 << 18,
-              Math.max(1 << 13, Long.highestOneBit(Runtime.getRuntime().maxMemory() >>> 14)));
-
   private static final int LARGEST_OF_REPLIES = 1 << 11;
   private static final int LATEST = 1 << 6;
   private static final MatchResult NOBODY = MatchResult.only(null);
@@ -48,7 +41,8 @@ public final class MatchCache {
   public MatchCache(SubscriptionIndex index, LinkRole from) {
     this.index = index;
     this.from = from;
-    this.subjects = new MatchTable(index, LARGEST);
+    long results = Long.highestOneBit(index.cacheBytes >>> 8);
+    this.subjects = new MatchTable(index, (int) Math.min(1 << 18, Math.max(1 << 13, results)));
     this.replies = new MatchTable(index, LARGEST_OF_REPLIES);
   }
 

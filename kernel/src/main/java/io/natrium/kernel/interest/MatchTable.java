@@ -19,9 +19,6 @@ final class MatchTable {
   /** Places that one {@link #sweep} looks at: a fraction of a millisecond. */
   private static final int SWEPT_AT_ONCE = 1 << 13;
 
-  /** Clients choose the length of subjects and the number of receivers, so a count is no bound. */
-  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 64;
-
   private final SubscriptionIndex index;
   private final int largest;
   private MatchResult[] results = new MatchResult[SMALLEST];
@@ -53,7 +50,8 @@ final class MatchTable {
   }
 
   void put(MatchResult result) {
-    if (bytes > MAX_BYTES) {
+    // Clients choose the length of subjects and the number of receivers, so a count is no bound.
+    if (bytes > index.cacheBytes) {
       Arrays.fill(results, null);
       move(SMALLEST);
     }

@@ -1,15 +1,15 @@
 package io.natrium.kernel.interest;
 
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.subject.Subjects;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The heap that the subscriptions of all clients and links take: a quarter at most. A connection
- * may have seven times what is still free, so the largest are stopped first. Thread: any.
+ * The heap that the subscriptions of all clients and links take. The largest holders are stopped
+ * first. Thread: any.
  */
 public final class SubscriptionBudget {
-
-  private static final int TIMES_FREE = 7;
 
   /** Bytes that each connection may have in any case, such as for its inboxes. */
   private static final int GUARANTEED = 4 << 10;
@@ -20,12 +20,10 @@ public final class SubscriptionBudget {
   /** Bytes of the node that each token of a subject with wildcards takes in the index. */
   private static final int TOKEN = 220;
 
-  private final long limit;
-  private final AtomicLong used = new AtomicLong();
+  private final HeapMeter meter;
 
-  /** Makes the budget for a heap of so many bytes. */
-  public SubscriptionBudget(long heap) {
-    limit = heap / 4;
+  public SubscriptionBudget(MemoryBudget memory) {
+    meter = memory.meter(HeapShare.SUBSCRIPTIONS);
   }
 
   /** The part of one connection. Owner: its loop. */
@@ -37,7 +35,7 @@ public final class SubscriptionBudget {
     /** Whether there is room for one more subscription; the queue group is null for none. */
     public boolean admits(byte[] subject, byte[] queue) {
       long more = weight(subject, queue, null);
-      return bytes + more <= Math.max(GUARANTEED, TIMES_FREE * (limit - used.get() - more));
+      return bytes + more <= GUARANTEED || HeapMeter.isFair(bytes + more, meter.free() - more);
     }
 
     /** Counts a subscription, if there is one. */
@@ -64,7 +62,7 @@ public final class SubscriptionBudget {
     private void change(long more) {
       if (more != 0 && !isClosed) {
         bytes += more;
-        used.addAndGet(more);
+        meter.add(more);
       }
     }
   }

@@ -55,6 +55,13 @@ public final class SubscriptionIndex {
   private InterestObserver observer = (entry, members) -> {};
   private final SubjectWatches watches = new SubjectWatches();
 
+  /** Bytes of each cache of its matches. */
+  final long cacheBytes;
+
+  public SubscriptionIndex(long cacheBytes) {
+    this.cacheBytes = cacheBytes;
+  }
+
   /** Shows an observer all subscriptions, then each change. */
   public synchronized void observe(InterestObserver newObserver) {
     observer = newObserver;

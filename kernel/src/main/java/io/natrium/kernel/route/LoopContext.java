@@ -14,13 +14,14 @@ import java.util.function.Predicate;
 public final class LoopContext {
 
   private final FanOut fanOut;
-  private final SpareArrays spares = new SpareArrays();
+  private final SpareArrays spares;
   private final Map<Account, MatchCache> caches = new IdentityHashMap<>();
   private final Map<LinkRole, Map<Account, MatchCache>> linkCaches = new EnumMap<>(LinkRole.class);
   private volatile boolean remembersMuch;
   private volatile Predicate<Account> asked;
 
-  public LoopContext(Traffic traffic) {
+  public LoopContext(Traffic traffic, long heap) {
+    spares = new SpareArrays(heap);
     fanOut = new FanOut(traffic, this);
   }
 

@@ -19,20 +19,22 @@ public final class LoopContexts {
   private static final Logger LOG = LoggerFactory.getLogger(LoopContexts.class);
 
   private final Traffic traffic;
+  private final long heap;
   private final Map<IoLoop, LoopContext> byLoop = new WeakHashMap<>();
   private final Set<LoopContext> inside = Collections.newSetFromMap(new WeakHashMap<>());
 
-  public LoopContexts(Traffic traffic) {
+  public LoopContexts(Traffic traffic, long heap) {
+    this.heap = heap;
     this.traffic = traffic;
   }
 
   public synchronized LoopContext of(IoLoop loop) {
-    return byLoop.computeIfAbsent(loop, key -> new LoopContext(traffic));
+    return byLoop.computeIfAbsent(loop, key -> new LoopContext(traffic, heap));
   }
 
   /** A context for a publisher inside the server, which has no loop. */
   public synchronized LoopContext inside() {
-    LoopContext context = new LoopContext(traffic);
+    LoopContext context = new LoopContext(traffic, heap);
     inside.add(context);
     return context;
   }

@@ -1,5 +1,7 @@
 package io.natrium.kernel.route;
 
+import io.natrium.spi.memory.HeapCap;
+
 /** A few arrays that the connections of a loop share for unfinished frames. Owned by the loop. */
 public final class SpareArrays {
 
@@ -10,11 +12,15 @@ public final class SpareArrays {
   private static final int LARGEST = (1 << 20) + (1 << 16);
 
   /** The bound of one loop; a small heap has no memory to spare. */
-  private static final long MOST_BYTES = Math.max(1 << 18, Runtime.getRuntime().maxMemory() >> 7);
+  private final long maxBytes;
 
   private final byte[][] kept = new byte[MOST][];
   private int count;
   private long bytes;
+
+  SpareArrays(long heap) {
+    maxBytes = Math.max(1 << 18, HeapCap.SPARE_ARRAYS.of(heap));
+  }
 
   /** Takes an array within the two lengths, with any content; null if there is none. */
   public byte[] take(int least, int most) {
@@ -35,7 +41,7 @@ public final class SpareArrays {
     if (count < MOST
         && array.length >= SMALLEST
         && array.length <= LARGEST
-        && bytes + array.length <= MOST_BYTES) {
+        && bytes + array.length <= maxBytes) {
       bytes += array.length;
       kept[count++] = array;
     }

@@ -60,7 +60,7 @@ public final class ServiceBinder {
 
   public ServiceBinder(Accounts accounts, Traffic traffic) {
     this.accounts = accounts;
-    this.context = new LoopContext(traffic);
+    this.context = new LoopContext(traffic, accounts.memory().total());
   }
 
   /** Adds a service that accounts use without importing it, from the next binding on. */

@@ -2,6 +2,10 @@ package io.natrium.kernel.session;
 
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.interest.SubscriptionBudget;
+import io.natrium.spi.memory.HeapCap;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.CloseReason;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,8 +27,8 @@ public final class Connections {
 
   private static final long WORTH_SHEDDING = 1 << 16;
 
-  /** Connections with their first subscriptions take about a third of this. */
-  private static final long HEAP_PER_CONNECTION = 16 << 10;
+  /** What a connection takes beside its subscriptions, roughly. */
+  private static final long HEAP_PER_CONNECTION = 6 << 10;
 
   private final ConcurrentMap<Long, Session> byId = new ConcurrentHashMap<>();
   private final ConcurrentMap<Account, Set<Session>> byAccount = new ConcurrentHashMap<>();
@@ -35,9 +39,15 @@ public final class Connections {
   private final LongAdder slowConsumers = new LongAdder();
   private final LongAdder staleConnections = new LongAdder();
   private final AtomicBoolean shedding = new AtomicBoolean();
-  private final long heap = Runtime.getRuntime().maxMemory();
-  private final ClosedConnections closed = new ClosedConnections(heap / 32);
-  private final SubscriptionBudget subscriptions = new SubscriptionBudget(heap);
+  private final HeapMeter heap;
+  private final ClosedConnections closed;
+  private final SubscriptionBudget subscriptions;
+
+  public Connections(MemoryBudget memory) {
+    heap = memory.meter(HeapShare.CONNECTIONS);
+    closed = new ClosedConnections(HeapCap.CLOSED_CONNECTIONS.of(memory.total()));
+    subscriptions = new SubscriptionBudget(memory);
+  }
 
   /** The heap for the subscriptions of all connections and links. */
   public SubscriptionBudget subscriptions() {
@@ -52,7 +62,7 @@ public final class Connections {
   /** Adds a session; false if the server is full. */
   boolean enter(Session session, int most) {
     total.increment();
-    if (most < 0 || open.incrementAndGet() > Math.min(most, heap / HEAP_PER_CONNECTION)) {
+    if (most < 0 || open.incrementAndGet() > most || !heap.tryAdd(HEAP_PER_CONNECTION)) {
       if (most >= 0) {
         open.decrementAndGet();
       }
@@ -73,6 +83,7 @@ public final class Connections {
     }
     if (byId.remove(session.id(), session)) {
       open.decrementAndGet();
+      heap.add(-HEAP_PER_CONNECTION);
     }
     switch (reason) {
       case SLOW_CONSUMER_PENDING_BYTES, SLOW_CONSUMER_WRITE_DEADLINE -> slowConsumers.increment();

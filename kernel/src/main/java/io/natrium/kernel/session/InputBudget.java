@@ -1,5 +1,9 @@
 package io.natrium.kernel.session;
 
+import io.natrium.spi.memory.HeapCap;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,8 +30,6 @@ public final class InputBudget {
   /** The largest message that takes what it needs without waiting. */
   static final int SMALL = 1 << 16;
 
-  private static final int PARTS = 4;
-
   /**
    * While a message waits the budget is checked every 50 ms. After a longer pause the whole process
    * may have stopped, for which no client is to blame.
@@ -36,7 +38,7 @@ public final class InputBudget {
 
   private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private final long budget;
+  private final HeapMeter meter;
   private final long largest;
   private final AtomicLong large = new AtomicLong();
   private final AtomicLong small = new AtomicLong();
@@ -49,10 +51,9 @@ public final class InputBudget {
   private boolean lastsTurn;
   private long steadyFrom;
 
-  /** Makes a budget of a quarter of the heap. */
-  public InputBudget(long heap) {
-    this.budget = heap / PARTS;
-    this.largest = heap / (PARTS - 1);
+  public InputBudget(MemoryBudget memory) {
+    meter = memory.meter(HeapShare.INPUT);
+    largest = HeapCap.CLIENT_MESSAGE.of(memory.total());
   }
 
   /** True if the heap is large enough for a message at all. */
@@ -65,7 +66,8 @@ public final class InputBudget {
     if (waiting.get() > 0) {
       return false;
     }
-    if (large.addAndGet(bytes) <= budget / 2) {
+    if (large.addAndGet(bytes) <= meter.limit() / 2) {
+      meter.add(bytes);
       return true;
     }
     large.addAndGet(-bytes);
@@ -74,10 +76,12 @@ public final class InputBudget {
 
   /** Takes room for a large message in any case. */
   void force(long bytes) {
+    meter.add(bytes);
     large.addAndGet(bytes);
   }
 
   void free(long bytes) {
+    meter.add(-bytes);
     large.addAndGet(-bytes);
     if (waiting.get() > 0) {
       look();
@@ -86,15 +90,18 @@ public final class InputBudget {
 
   /** Adds the bytes of small messages; negative to remove them. */
   void useSmall(long more) {
+    meter.add(more);
     long now = small.addAndGet(more);
-    if (more > 0 && now > budget / 2 && (now > budget || System.nanoTime() - lookedAt > PAUSE)) {
+    if (more > 0
+        && now > meter.limit() / 2
+        && (now > meter.limit() || System.nanoTime() - lookedAt > PAUSE)) {
       look();
     }
   }
 
   /** True if small messages use so much that there must not be more. */
   boolean isOver() {
-    return small.get() > budget + budget / 2;
+    return small.get() > meter.limit() + meter.limit() / 2;
   }
 
   void enter(InputShare share) {
@@ -130,7 +137,7 @@ public final class InputBudget {
     List<InputShare> oldest = new ArrayList<>();
     Deque<InputShare> waiters = new ArrayDeque<>();
     long lacking = 0;
-    long excess = small.get() - budget / 2;
+    long excess = small.get() - meter.limit() / 2;
     boolean active = false;
     for (InputShare share : shares) {
       if (!share.isGivenUp()) {
@@ -157,7 +164,8 @@ public final class InputBudget {
           lacking -= share.bytes();
           share.giveUp();
         }
-      } else if (excess > budget / 2 || (excess > 0 && !waits && share.stands(now, steadyFrom))) {
+      } else if (excess > meter.limit() / 2
+          || (excess > 0 && !waits && share.stands(now, steadyFrom))) {
         excess -= share.bytes();
         share.giveUp();
       }
@@ -172,7 +180,7 @@ public final class InputBudget {
     boolean goesOn = active;
     while (!waiters.isEmpty()) {
       InputShare next = lastsTurn ? waiters.pollLast() : waiters.pollFirst();
-      if (goesOn && large.get() + next.wanted() > budget / 2) {
+      if (goesOn && large.get() + next.wanted() > meter.limit() / 2) {
         waiters.add(next);
         break;
       }

@@ -4,6 +4,7 @@ import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.StreamImport;
 import io.natrium.kernel.interest.SubscriptionBudget;
 import io.natrium.kernel.interest.SubscriptionEntry;
+import io.natrium.spi.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -19,7 +20,7 @@ public final class Shadows {
 
   /** Makes the shadows of a client inside the server, for which there is always room. */
   Shadows() {
-    this(new SubscriptionBudget(0).share());
+    this(new SubscriptionBudget(MemoryBudget.of(0)).share());
   }
 
   /** Makes the shadows of a connection, which count in its share of the heap. */

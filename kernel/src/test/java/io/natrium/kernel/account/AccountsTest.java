@@ -9,6 +9,7 @@ import io.natrium.spi.account.AccountExport.Access;
 import io.natrium.spi.account.AccountImport;
 import io.natrium.spi.account.AccountLimits;
 import io.natrium.spi.account.AccountSpec;
+import io.natrium.spi.memory.MemoryBudget;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class AccountsTest {
 
-  private final Accounts accounts = new Accounts();
+  private final Accounts accounts = new Accounts(MemoryBudget.of(1 << 30));
 
   private static AccountOptions withShop() {
     Map<String, AccountSpec> specs = new LinkedHashMap<>(AccountOptions.defaults().accounts());
@@ -81,7 +82,7 @@ class AccountsTest {
 
   @Test
   void shouldCountClientsElsewhereBeforeAnAccountComes() {
-    Accounts accounts = new Accounts();
+    Accounts accounts = new Accounts(MemoryBudget.of(1 << 30));
     accounts.connectedElsewhere("A", "one", 3, 0);
     accounts.connectedElsewhere("A", "two", 4, 1);
     accounts.put(

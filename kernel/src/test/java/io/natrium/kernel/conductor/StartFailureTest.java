@@ -45,6 +45,7 @@ class StartFailureTest {
                 List.of(source),
                 false,
                 false,
+                0,
                 0));
     assertSame(source.failure, assertThrows(Error.class, conductor::start));
     assertEquals(ServerState.CLOSED, conductor.state());

@@ -14,6 +14,7 @@ import io.natrium.spi.Registration;
 import io.natrium.spi.intercept.Interception;
 import io.natrium.spi.intercept.InterceptorSpec;
 import io.natrium.spi.intercept.MessageInterceptor;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.transport.IoLoop;
 import java.time.Duration;
@@ -32,7 +33,7 @@ class InterceptorRegistryTest {
   private static final MessageInterceptor REFUSING =
       message -> CompletableFuture.completedFuture(new Interception.Reject("no"));
 
-  private final Accounts accounts = new Accounts();
+  private final Accounts accounts = new Accounts(MemoryBudget.of(1 << 30));
   private final InterceptorRegistry registry = new InterceptorRegistry(accounts);
   private final FakeLoop loop = new FakeLoop();
   private final MatchCache cache = new MatchCache(accounts.global().index());

@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.kernel.outbound.BlockPool;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.spi.link.LinkRole;
+import io.natrium.spi.memory.HeapCap;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,7 +26,8 @@ class MatchCacheTest {
 
   private static final int STEPS = 60_000;
 
-  private final SubscriptionIndex index = new SubscriptionIndex();
+  private final SubscriptionIndex index =
+      new SubscriptionIndex(HeapCap.MATCH_CACHE.of(MemoryBudget.ofJvm().total()));
   private final MatchCache cache = new MatchCache(index);
   private final OutboundBuffer outbound = new OutboundBuffer(new BlockPool(1 << 20), 1 << 20);
   private final Random random = new Random(20261125);

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.natrium.kernel.outbound.BlockPool;
 import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.spi.memory.HeapCap;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.subject.Subjects;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,8 @@ class SubjectWatchTest {
       List.of("a.b", "a.c", "a.b.c", "a.*", "a.>", "*.b", "*.*", ">", "a.*.c", "ab", "a", "b.>");
   private static final List<String> SUBJECTS = List.of("a", "ab", "a.b", "a.c", "a.b.c", "b.b");
 
-  private final SubscriptionIndex index = new SubscriptionIndex();
+  private final SubscriptionIndex index =
+      new SubscriptionIndex(HeapCap.MATCH_CACHE.of(MemoryBudget.ofJvm().total()));
   private final OutboundBuffer outbound = new OutboundBuffer(new BlockPool(0), Long.MAX_VALUE);
   private final Random random = new Random(20261217);
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.memory.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
 class SubscriptionBudgetTest {
@@ -11,7 +12,7 @@ class SubscriptionBudgetTest {
   private static final byte[] DEEP = ("a.".repeat(2000) + "*").getBytes(UTF_8);
   private static final byte[] INBOX = "_INBOX.abcdefghijklmnopqrstuv.*".getBytes(UTF_8);
 
-  private final SubscriptionBudget budget = new SubscriptionBudget(128 << 20);
+  private final SubscriptionBudget budget = new SubscriptionBudget(MemoryBudget.of(128 << 20));
 
   private static int fill(SubscriptionBudget.Share share, byte[] subject) {
     int count = 0;

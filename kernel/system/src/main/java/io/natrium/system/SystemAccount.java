@@ -63,7 +63,13 @@ final class SystemAccount implements ServerObserver {
     provideDocuments(context.monitoring(), parts, stats, accounts);
     events = new AccountEvents(port, header, accounts, thread);
     services =
-        new SystemServices(port, context.monitoring(), header, thread, executors.pool("reload", 1));
+        new SystemServices(
+            port,
+            context.monitoring(),
+            header,
+            thread,
+            executors.pool("reload", 1),
+            context.memory().total());
     services.serveServer(stats);
     services.serveAccounts(accounts, events);
     services.serveCounts();

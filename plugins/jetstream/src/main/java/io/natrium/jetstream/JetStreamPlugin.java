@@ -190,7 +190,7 @@ public final class JetStreamPlugin implements ServerPlugin {
     if (options.enabled() && running == null && !isEnding) {
       store = directory();
       journals = chosenJournals().orElseThrow(() -> new IOException(missingJournal()));
-      MachineLimits bounded = new MachineLimits(() -> options, store);
+      MachineLimits bounded = new MachineLimits(() -> options, store, context.memory().total());
       running =
           new RunningJetStream(
               context,

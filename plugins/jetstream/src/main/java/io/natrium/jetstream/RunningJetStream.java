@@ -22,6 +22,8 @@ import io.natrium.shared.log.journal.JournalMeter;
 import io.natrium.spi.Registration;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.link.LeaderHandover;
+import io.natrium.spi.memory.HeapCap;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginContext;
@@ -48,6 +50,7 @@ final class RunningJetStream {
   /** Backups and restores of streams at the same time; others wait. */
   private static final int BACKUPS = 4;
 
+  private final MemoryBudget memory;
   private final StreamHost streams;
   private final JetStreamApi api;
   private final Optional<JetStreamCluster> cluster;
@@ -71,6 +74,7 @@ final class RunningJetStream {
       Archives archives,
       KernelServices kernel)
       throws IOException {
+    memory = context.memory().scope();
     EntitledAccounts entitled = new EntitledAccounts(context.accounts());
     ConsumerDirectory consumers = new ConsumerDirectory();
     boolean longAcks = kernel.flags().isSet("js_ack_fc_v2");
@@ -80,6 +84,7 @@ final class RunningJetStream {
             directory,
             context.sessions(),
             context.executors(),
+            memory,
             archives,
             entitled::limits,
             shard ->
@@ -106,6 +111,7 @@ final class RunningJetStream {
       streams.takeOver(kernel.handover());
     } catch (IOException | RuntimeException e) {
       services.forEach(Registration::close);
+      memory.close();
       throw e;
     }
     LOG.info("JetStream keeps streams in {}", directory);
@@ -128,6 +134,7 @@ final class RunningJetStream {
             context.server(),
             context.sessions(),
             context.executors().pool("api", 1),
+            memory,
             new BackupWorkers(context.executors().pool("backup", BACKUPS), directory.getParent()),
             options,
             accounts,
@@ -206,6 +213,7 @@ final class RunningJetStream {
         .whenComplete(
             (ended, failure) -> {
               api.close();
+              memory.close();
               cluster.ifPresent(JetStreamCluster::close);
             });
   }
@@ -222,14 +230,14 @@ final class RunningJetStream {
   }
 
   private void warnOfSmallHeap(long maxMemory) {
-    long heap = Runtime.getRuntime().maxMemory();
-    if (maxMemory > heap / 2) {
+    long heap = memory.total();
+    if (maxMemory > HeapCap.MEMORY_STREAMS.of(heap)) {
       LOG.warn(
           "max_memory_store is {} MB, but with a heap of {} MB, memory streams get at most {} MB;"
               + " raise -Xmx in conf/jvm.options",
           maxMemory >> 20,
           heap >> 20,
-          Math.min(heap / 2, streams.heap().limit()) >> 20);
+          Math.min(HeapCap.MEMORY_STREAMS.of(heap), streams.heap().limit()) >> 20);
     }
   }
 }

@@ -40,9 +40,8 @@ final class Documents {
 
   private static final Pattern HEALTH_STATUS = Pattern.compile(",\"status_code\":(\\d{3})");
 
-  /** Characters of one document, and of all that peers have not taken yet. */
-  static final int LARGEST =
-      (int) Math.max(4 << 20, Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 32));
+  /** Characters of one document. */
+  private final int maxLength;
 
   private final Monitoring documents;
   private final Map<String, AtomicLong> requests = new ConcurrentSkipListMap<>();
@@ -50,7 +49,8 @@ final class Documents {
   private volatile boolean started;
   private String lastTrouble = ""; // the thread for health
 
-  Documents(Monitoring documents) {
+  Documents(Monitoring documents, int maxLength) {
+    this.maxLength = maxLength;
     this.documents = documents;
   }
 
@@ -83,7 +83,7 @@ final class Documents {
 
   /** The text of a document, empty if there is none of that name. */
   String write(String name, MonitorRequest request) {
-    JsonOut out = new JsonOut(LARGEST);
+    JsonOut out = new JsonOut(maxLength);
     documents.byName(name).ifPresent(document -> document.answer(request, out));
     return out.isEmpty() ? "" : out.text();
   }
@@ -116,7 +116,7 @@ final class Documents {
     }
     count('/' + name);
     try {
-      JsonOut out = new JsonOut(LARGEST);
+      JsonOut out = new JsonOut(maxLength);
       MonitorRequest wanted = Parameters.read(name, request.query());
       document.get().answer(path.equals(READINESS) ? wanted.with("details", true) : wanted, out);
       return out.isEmpty()

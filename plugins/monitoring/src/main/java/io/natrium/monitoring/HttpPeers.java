@@ -17,6 +17,13 @@ final class HttpPeers {
   /** Bytes of the answer that each is being sent; the least recently active first. */
   private final Map<Channel, Integer> answers = new LinkedHashMap<>(16, 0.75f, true);
 
+  /** Characters of all documents that peers have not taken yet. */
+  private final int maxHeld;
+
+  HttpPeers(int maxHeld) {
+    this.maxHeld = maxHeld;
+  }
+
   /** Notes that a peer has connected, asked, or taken a part of an answer of some bytes. */
   void active(Channel peer, int answerBytes) {
     surplus(peer, answerBytes).forEach(Channel::close);
@@ -28,7 +35,7 @@ final class HttpPeers {
     List<Channel> surplus = new ArrayList<>();
     for (Map.Entry<Channel, Integer> other : answers.entrySet()) {
       boolean tooMany = answers.size() - surplus.size() > MOST;
-      if (tooMany || (held > Documents.LARGEST && other.getValue() > 0)) {
+      if (tooMany || (held > maxHeld && other.getValue() > 0)) {
         surplus.add(other.getKey());
         held -= other.getValue();
       }

@@ -3,6 +3,7 @@ package io.natrium.monitoring;
 import io.natrium.spi.auth.LoginThrottle;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.ConfigHandle;
@@ -58,7 +59,9 @@ public final class MonitoringPlugin implements ServerPlugin {
     String host = wanted.host().isEmpty() ? server.listenHost() : wanted.host();
     checkEnvironment();
     NettyTransport tcp = tcp(context);
-    Documents documents = new Documents(context.monitoring());
+    long heap = context.memory().total();
+    int maxDocument = (int) HeapCap.DOCUMENT.of(heap);
+    Documents documents = new Documents(context.monitoring(), maxDocument);
     ClientAccess clients = new ClientAccess(options::get, () -> profile);
     Site site =
         new Site(
@@ -70,6 +73,7 @@ public final class MonitoringPlugin implements ServerPlugin {
                 context.executors().pool("login", 1)),
             clients,
             documents,
+            HeapCap.METRICS.of(heap),
             tcp.loops(),
             context.executors());
     try {
@@ -80,7 +84,7 @@ public final class MonitoringPlugin implements ServerPlugin {
               Math.max(0, wanted.port()),
               new HttpListener.Certificates(
                   wanted.encrypted() ? this::tls : Optional::empty, wanted.certificates()),
-              new HttpListener.Service(site, context.protocols(), new HttpPeers()));
+              new HttpListener.Service(site, context.protocols(), new HttpPeers(maxDocument)));
     } catch (IOException e) {
       throw new IOException("can't listen to the monitor port: " + e.getMessage(), e);
     }

@@ -39,6 +39,7 @@ final class Site {
   private final Executor forDocuments;
   private final ClientAccess clients;
   private final Documents documents;
+  private final long maxMetrics;
   private final Dashboard dashboard = new Dashboard();
   private final Loops loops;
   private MetricsPage metrics; // made when the first asks, since it takes a while
@@ -49,6 +50,7 @@ final class Site {
       LoginCheck login,
       ClientAccess clients,
       Documents documents,
+      long maxMetrics,
       Loops loops,
       PluginExecutors threads) {
     this.root = Path.of("/", basePath).normalize().toString().replace('\\', '/');
@@ -59,6 +61,7 @@ final class Site {
     this.forDocuments = threads.serial("documents");
     this.clients = clients;
     this.documents = documents;
+    this.maxMetrics = maxMetrics;
     this.loops = loops;
   }
 
@@ -124,7 +127,7 @@ final class Site {
   private Answer metrics(Request request) {
     documents.count('/' + METRICS);
     if (metrics == null) {
-      metrics = new MetricsPage(documents::write, documents::metrics, loops::all);
+      metrics = new MetricsPage(maxMetrics, documents::write, documents::metrics, loops::all);
     }
     MetricsPage.Text text =
         metrics.write(Parameters.read(METRICS, request.query()), request.header("Accept"));

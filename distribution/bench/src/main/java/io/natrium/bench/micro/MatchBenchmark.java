@@ -9,6 +9,8 @@ import io.natrium.kernel.interest.SubscriptionIndex;
 import io.natrium.kernel.interest.SubscriptionOwner;
 import io.natrium.kernel.outbound.BlockPool;
 import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.spi.memory.HeapCap;
+import io.natrium.spi.memory.MemoryBudget;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -43,7 +45,8 @@ public class MatchBenchmark {
   @Param({"1000", "1000000"})
   public int subscriptions;
 
-  private final SubscriptionIndex index = new SubscriptionIndex();
+  private final SubscriptionIndex index =
+      new SubscriptionIndex(HeapCap.MATCH_CACHE.of(MemoryBudget.ofJvm().total()));
   private final MatchCache cache = new MatchCache(index);
   private final SplittableRandom random = new SplittableRandom(1);
   private final OutboundBuffer outbound = new OutboundBuffer(new BlockPool(1 << 26), 1 << 26);

@@ -4,6 +4,7 @@ import io.natrium.kernel.auth.AuthenticatorSlots;
 import io.natrium.kernel.intercept.InterceptorSlots;
 import io.natrium.kernel.link.ServerLinks;
 import io.natrium.spi.account.Accounts;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.protocol.Protocols;
@@ -25,7 +26,8 @@ public record KernelServices(
     InterceptorSlots interceptors,
     Monitoring monitoring,
     Monitoring thirdPartyMonitoring,
-    Departures departures) {
+    Departures departures,
+    MemoryBudget memory) {
 
   /** Natrium's own plugins are told by their package, which also holds on a class path. */
   Monitoring monitoringFor(Class<?> plugin) {

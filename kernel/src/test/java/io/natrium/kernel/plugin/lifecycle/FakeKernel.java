@@ -15,6 +15,7 @@ import io.natrium.spi.account.Accounts;
 import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.intercept.InterceptorSpec;
 import io.natrium.spi.intercept.MessageInterceptor;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.session.ClientSession;
 import io.natrium.spi.session.InternalClient;
@@ -66,7 +67,8 @@ public final class FakeKernel implements Sessions, InterceptorSlots {
         this,
         monitoring,
         monitoring.forThirdParties(),
-        Departures.NONE);
+        Departures.NONE,
+        MemoryBudget.of(1 << 30));
   }
 
   @Override

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.monitor.MonitorEndpoint;
 import io.natrium.spi.monitor.MonitorRequest;
@@ -52,8 +53,7 @@ public final class SystemServices implements AutoCloseable {
   private static final String ACCOUNT = "$SYS.REQ.ACCOUNT.";
 
   /** Characters of a document. Every user may ask for some, with any {@code limit}. */
-  private static final int LARGEST =
-      (int) Math.max(4 << 20, Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 32));
+  private final int maxDocument;
 
   /** The id of the requester, in a header that only servers set. */
   private static final Pattern REQUESTER =
@@ -86,7 +86,9 @@ public final class SystemServices implements AutoCloseable {
       Monitoring documents,
       ServerHeader header,
       SystemThread executor,
-      ExecutorService reloads) {
+      ExecutorService reloads,
+      long heap) {
+    maxDocument = (int) HeapCap.DOCUMENT.of(heap);
     this.port = port;
     this.client = port.client();
     this.header = header;
@@ -131,8 +133,8 @@ public final class SystemServices implements AutoCloseable {
   }
 
   /** Writes the field {@code data}, which is null for a bad request. */
-  private static boolean data(JsonOut out, Predicate<JsonOut> content) {
-    JsonOut data = new JsonOut(LARGEST);
+  private boolean data(JsonOut out, Predicate<JsonOut> content) {
+    JsonOut data = new JsonOut(maxDocument);
     try {
       if (!content.test(data)) {
         return false;
@@ -256,8 +258,7 @@ public final class SystemServices implements AutoCloseable {
         ACCOUNT + "*.CONNS", message -> events.tellConnections(account(message), message.reply()));
   }
 
-  private static boolean statistics(
-      AccountsDocument accounts, MonitorRequest request, JsonOut out) {
+  private boolean statistics(AccountsDocument accounts, MonitorRequest request, JsonOut out) {
     return data(out, data -> accounts.statistics(request, data) || request.flag("include_unused"));
   }
 

@@ -13,6 +13,7 @@ import io.natrium.shared.link.OtherServers;
 import io.natrium.shared.link.config.PingRule;
 import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.link.Links;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.transport.StreamChannel;
@@ -216,6 +217,11 @@ public final class ClusterMesh implements Mesh {
   @Override
   public Links links() {
     return context.links();
+  }
+
+  @Override
+  public MemoryBudget memory() {
+    return context.memory();
   }
 
   @Override

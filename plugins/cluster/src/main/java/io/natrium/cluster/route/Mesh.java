@@ -3,6 +3,7 @@ package io.natrium.cluster.route;
 import io.natrium.cluster.config.ClusterOptions;
 import io.natrium.shared.link.config.PingRule;
 import io.natrium.spi.link.Links;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.transport.StreamChannel;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -36,6 +37,8 @@ public interface Mesh {
   ClusterOptions options();
 
   Links links();
+
+  MemoryBudget memory();
 
   ClusterName clusterName();
 

@@ -59,7 +59,7 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
    * @param target where it leads, null if the other server has opened it
    */
   public RouteConnection(Mesh mesh, RouteTarget target) {
-    super("Route");
+    super("Route", mesh.memory());
     this.mesh = mesh;
     this.target = target;
   }

@@ -35,7 +35,7 @@ public abstract sealed class GatewayConnection extends LinkConnection
   private volatile boolean appliesReadLimits;
 
   GatewayConnection(Supercluster supercluster) {
-    super("Gateway");
+    super("Gateway", supercluster.memory());
     this.supercluster = supercluster;
   }
 

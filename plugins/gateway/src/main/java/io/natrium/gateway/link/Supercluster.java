@@ -9,6 +9,7 @@ import io.natrium.spi.auth.PasswordCheck;
 import io.natrium.spi.config.HostPort;
 import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.link.Links;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerProfile;
 import io.natrium.spi.plugin.ServerReady;
@@ -153,6 +154,10 @@ public final class Supercluster {
 
   Links links() {
     return context.links();
+  }
+
+  MemoryBudget memory() {
+    return context.memory();
   }
 
   DialThread thread() {

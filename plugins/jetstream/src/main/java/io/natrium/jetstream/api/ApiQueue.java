@@ -3,6 +3,9 @@ package io.natrium.jetstream.api;
 import io.natrium.jetstream.api.Endpoint.Lane;
 import io.natrium.spi.Registration;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -41,19 +44,19 @@ final class ApiQueue {
 
   private final Executor executor;
   private final long maxAtATime;
-  private final long maxBytes;
+
   private final Map<Lane, Deque<Request>> waiting = new EnumMap<>(Lane.class);
   private final Map<Object, Share> shares = new HashMap<>();
   private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
   private int busy;
 
   /** Bytes of the requests that have no answer yet. */
-  private long bytes;
+  private final HeapMeter heap;
 
-  /** Makes a queue whose requests begin on an executor, for a heap of so many bytes. */
-  ApiQueue(Executor executor, long heap) {
-    maxAtATime = Math.max(16, Math.min(256, heap >> 22)); // each may hold a long answer
-    maxBytes = heap / 32;
+  /** Makes a queue whose requests begin on an executor. */
+  ApiQueue(Executor executor, MemoryBudget memory) {
+    maxAtATime = Math.max(16, Math.min(256, memory.total() >> 22)); // each may hold a long answer
+    heap = memory.meter(HeapShare.API_REQUESTS);
     this.executor = executor;
     for (Lane lane : Lane.values()) {
       waiting.put(lane, new ArrayDeque<>());
@@ -78,14 +81,14 @@ final class ApiQueue {
   int add(Object stream, Lane lane, int limit, int length, Supplier<CompletionStage<?>> answer) {
     long size = 2L * length + OVERHEAD;
     synchronized (waiting) {
-      if (bytes > 0 && bytes + 2 * size > maxBytes) {
+      if (heap.used() > 0 && 2 * size > heap.free()) {
         return 1;
       }
       Deque<Request> queue = waiting.get(lane);
       Share share = shares.computeIfAbsent(stream, Share::new);
       share.open++;
       queue.add(new Request(size, share, answer));
-      bytes += size;
+      heap.add(size);
       if (queue.size() >= limit) {
         int dropped = queue.size();
         queue.forEach(this::forget);
@@ -107,7 +110,7 @@ final class ApiQueue {
   /** Completes when all requests have their answers. Call it once, when no more are added. */
   CompletableFuture<Void> whenIdle() {
     synchronized (waiting) {
-      if (bytes > 0) {
+      if (heap.used() > 0) {
         idle = new CompletableFuture<>();
       }
       return idle;
@@ -159,7 +162,7 @@ final class ApiQueue {
   }
 
   private void forget(Request request) {
-    bytes -= request.bytes();
+    heap.add(-request.bytes());
     if (--request.share().open == 0) {
       shares.remove(request.share().key);
     }
@@ -171,7 +174,7 @@ final class ApiQueue {
       busy--;
       request.share().busy--;
       forget(request);
-      reached = bytes == 0 ? idle : null;
+      reached = heap.used() == 0 ? idle : null;
     }
     if (reached == null) {
       next();

@@ -6,6 +6,7 @@ import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.backup.RestoreSession;
 import io.natrium.jetstream.backup.StreamBackup;
 import io.natrium.jetstream.backup.StreamRestore;
+import io.natrium.jetstream.blocks.PartLimit;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
@@ -19,6 +20,9 @@ import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.subject.Subjects;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +30,6 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -44,11 +47,17 @@ final class BackupEndpoints {
   private final RestoredStreams restores;
 
   /** Bytes of backups that may wait to be restored. */
-  private final Semaphore room =
-      new Semaphore((int) Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 8));
+  private final HeapMeter room;
+
+  private final PartLimit parts;
 
   BackupEndpoints(
-      StreamInfoJson json, Function<ApiCall, StreamRules> rules, BackupWorkers workers) {
+      StreamInfoJson json,
+      Function<ApiCall, StreamRules> rules,
+      BackupWorkers workers,
+      MemoryBudget memory) {
+    room = memory.meter(HeapShare.RESTORES);
+    parts = PartLimit.forHeap(memory.total());
     this.json = json;
     this.rules = rules;
     this.workers = workers;
@@ -210,7 +219,7 @@ final class BackupEndpoints {
 
     // the blocks of a tar also have deleted messages
     long spooled = 2 * Math.min(bytes, Long.MAX_VALUE / 4) + (16 << 20);
-    return new StreamRestore.Bounds(workers.folder(), spooled);
+    return new StreamRestore.Bounds(workers.folder(), spooled, parts);
   }
 
   /** The lower of two limits, of which only positive ones count. */

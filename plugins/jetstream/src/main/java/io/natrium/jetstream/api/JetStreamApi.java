@@ -13,6 +13,8 @@ import io.natrium.spi.Registration;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.link.Advertisement;
+import io.natrium.spi.memory.HeapCap;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerIdentity;
@@ -57,6 +59,7 @@ public final class JetStreamApi {
   private final Sessions sessions;
   private final ExecutorService executor;
   private final BackupWorkers backups;
+  private final MemoryBudget memory;
   private final Supplier<JetStreamOptions> options;
   private final ApiAccounts accounts;
   private final Map<Address, String> troubled;
@@ -85,6 +88,7 @@ public final class JetStreamApi {
       ServerIdentity server,
       Sessions sessions,
       ExecutorService executor,
+      MemoryBudget memory,
       BackupWorkers backups,
       Supplier<JetStreamOptions> options,
       Hosted hosted,
@@ -96,9 +100,10 @@ public final class JetStreamApi {
     this.sessions = sessions;
     this.executor = executor;
     this.backups = backups;
+    this.memory = memory;
     this.options = options;
     this.accounts = new ApiAccounts(hosted::served);
-    this.queue = new ApiQueue(executor, Runtime.getRuntime().maxMemory());
+    this.queue = new ApiQueue(executor, memory);
     executor.execute(() -> {}); // starts its thread, for which the loop of a request must not wait
     List<Endpoint> all = new ArrayList<>(AccountEndpoints.all());
     StreamInfoJson streams = new StreamInfoJson(server, options.get().domain(), groups);
@@ -106,9 +111,10 @@ public final class JetStreamApi {
         new StreamEndpoints(
             streams,
             cluster.isEmpty() ? Optional.of(accounts) : Optional.empty(),
-            hosted.archiving());
+            hosted.archiving(),
+            HeapCap.LISTING.of(memory.total()));
     all.addAll(ofStreams.all());
-    all.addAll(new BackupEndpoints(streams, ofStreams::rules, backups).all());
+    all.addAll(new BackupEndpoints(streams, ofStreams::rules, backups, memory).all());
     all.addAll(MessageEndpoints.all());
     all.addAll(new ConsumerEndpoints(new ConsumerInfoJson(server, options, groups)).all());
     LocalResponder alone =

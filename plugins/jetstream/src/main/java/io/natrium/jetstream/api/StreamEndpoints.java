@@ -37,11 +37,7 @@ final class StreamEndpoints {
   private static final int SUBJECTS = 100_000;
 
   /** How long a page of subjects may be. It is on the heap several times while it is sent. */
-  private static final long SUBJECT_BYTES =
-      Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 128);
-
-  /** How many deleted sequences are told at most. */
-  private static final int MAX_DELETED = (int) Math.min(1_000_000, SUBJECT_BYTES / 8);
+  private final long maxListing;
 
   private final Listings listings = new Listings();
   private final StreamInfoJson json;
@@ -49,7 +45,11 @@ final class StreamEndpoints {
   private final Optional<ToLongFunction<Storage>> reserved;
 
   StreamEndpoints(
-      StreamInfoJson json, Optional<ToLongFunction<Storage>> reserved, Archiving archiving) {
+      StreamInfoJson json,
+      Optional<ToLongFunction<Storage>> reserved,
+      Archiving archiving,
+      long maxListing) {
+    this.maxListing = maxListing;
     this.archiving = archiving;
     this.json = json;
     this.reserved = reserved;
@@ -256,7 +256,7 @@ final class StreamEndpoints {
     }
 
     /** Takes a snapshot on the shard. The thread that writes the answer sorts it. */
-    Supplier<SubjectPage> page(StoredMessages messages) {
+    Supplier<SubjectPage> page(StoredMessages messages, long maxListing) {
       if (subjects.isEmpty()) {
         return () -> SubjectPage.EMPTY;
       }
@@ -267,7 +267,7 @@ final class StreamEndpoints {
           int shared = subjects.endsWith(".>") ? subjects.split("[*>]", 2)[0].length() : 0;
           listing.retainContaining(search, shared);
         }
-        return SubjectPage.of(listing, offset, limit, SUBJECT_BYTES);
+        return SubjectPage.of(listing, offset, limit, maxListing);
       };
     }
   }
@@ -278,13 +278,14 @@ final class StreamEndpoints {
   }
 
   private CompletionStage<Consumer<JsonOut>> info(ApiCall call, Question question) {
-    DeletedDetails deleted = new DeletedDetails(MAX_DELETED);
+    DeletedDetails deleted = new DeletedDetails((int) Math.min(1_000_000, maxListing / Long.BYTES));
     return call.served()
         .streams()
         .info(
             call.stream(),
             question.deleted() ? deleted : Preparation.NONE,
-            (info, messages) -> answer(call, info, question.page(messages), deleted.sequences()));
+            (info, messages) ->
+                answer(call, info, question.page(messages, maxListing), deleted.sequences()));
   }
 
   private Consumer<JsonOut> answer(

@@ -10,6 +10,7 @@ import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ChunkCompression;
 import io.natrium.jetstream.stream.ArchiveRecord;
 import io.natrium.shared.log.chunk.ChunkDescriptor;
+import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.store.Archive;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -30,9 +31,6 @@ final class Uploads {
   private static final long SECOND = 1_000_000_000;
   private static final long MAX_BACKOFF = 8 * SECOND;
   private static final int RANDOM_ID_BITS = 24;
-
-  /** A few uploads and their copies have to fit into the heap. */
-  private static final long MAX_CHUNK = Runtime.getRuntime().maxMemory() / 40;
 
   private enum Purpose {
     NEW,
@@ -189,8 +187,13 @@ final class Uploads {
         .filter(name -> archiver.server.isCounted(archiver.stream, name));
   }
 
-  private static long chunkSize(Archive archive) {
-    return Math.min(MAX_CHUNK, archive.chunkSize());
+  /** A few uploads and their copies have to fit into the heap. */
+  private long maxChunk() {
+    return HeapCap.ARCHIVE_CHUNK.of(archiver.shard.heapSize());
+  }
+
+  private long chunkSize(Archive archive) {
+    return Math.min(maxChunk(), archive.chunkSize());
   }
 
   private boolean isWorthIt(Archive archive) {
@@ -237,13 +240,13 @@ final class Uploads {
     toRewrite = null;
     rewrittenId = chunk.object().id();
     ChunkDescriptor range = chunk.descriptor();
-    Extent extent = new Extent(range.first(), range.last() + 1, 0, MAX_CHUNK);
+    Extent extent = new Extent(range.first(), range.last() + 1, 0, maxChunk());
     return new Upload(chunk.object().archive(), Purpose.REWRITE, extent);
   }
 
   /** A slow stream takes its last chunks along while those are not much larger than the new one. */
   private Upload next(String archive) {
-    long size = archiver.server.buckets().find(archive).map(Uploads::chunkSize).orElse(MAX_CHUNK);
+    long size = archiver.server.buckets().find(archive).map(this::chunkSize).orElse(maxChunk());
     long from = firstFree();
     long bytes = backlog.bytes();
     long count = backlog.count();

@@ -2,7 +2,7 @@ package io.natrium.jetstream.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.jetstream.blocks.StreamFiles;
+import io.natrium.jetstream.blocks.PartLimit;
 import io.natrium.shared.log.Packed;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
@@ -61,14 +61,13 @@ record ArchiveEntry(long time, long sequence, Message message) {
   }
 
   /** Reads the next entry. */
-  static ArchiveEntry read(InputStream in) throws IOException {
+  static ArchiveEntry read(InputStream in, PartLimit limit) throws IOException {
     int name = length(in, MOST_NAME);
     long time = number(in);
     long sequence = number(in);
     int headers = length(in, MOST_BYTES);
     int payload = length(in, MOST_BYTES - headers);
-    Message message =
-        new Message().wrap(bytes(in, StreamFiles.bounded((long) name + headers + payload)));
+    Message message = new Message().wrap(bytes(in, limit.check((long) name + headers + payload)));
     message.subject(0, name).headers(name, headers).payload(name + headers, payload);
     return new ArchiveEntry(time >>> 1 ^ -(time & 1), sequence, message);
   }

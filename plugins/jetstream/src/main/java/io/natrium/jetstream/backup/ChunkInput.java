@@ -1,5 +1,6 @@
 package io.natrium.jetstream.backup;
 
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.Subscription;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -21,7 +21,7 @@ final class ChunkInput extends InputStream {
 
   private final InternalClient client;
   private final Subscription subscription;
-  private final Semaphore room;
+  private final HeapMeter room;
   private final BlockingQueue<Message> chunks = new LinkedBlockingQueue<>();
   private volatile boolean isOver;
   private Message chunk;
@@ -36,7 +36,7 @@ final class ChunkInput extends InputStream {
    * @param room bytes that may wait here and elsewhere; a client that sends more without waiting
    *     for answers is cut off
    */
-  ChunkInput(InternalClient client, String subject, Semaphore room) {
+  ChunkInput(InternalClient client, String subject, HeapMeter room) {
     this.client = client;
     this.room = room;
     subscription = client.subscribe(subject, null, this::add);
@@ -44,7 +44,7 @@ final class ChunkInput extends InputStream {
 
   /** On the threads of publishers. */
   private synchronized void add(Message message) {
-    if (!isOver && room.tryAcquire(size(message))) {
+    if (!isOver && room.tryAdd(size(message))) {
       chunks.add(message.copy());
     } else {
       isOver = true;
@@ -93,7 +93,7 @@ final class ChunkInput extends InputStream {
       if (chunk == null) {
         throw new IOException("no chunk came for " + PATIENCE_SECONDS + " s");
       }
-      room.release(size(chunk));
+      room.add(-size(chunk));
       if (isOver) {
         throw new IOException("more chunks came than can wait; wait for the answer to each");
       }
@@ -130,7 +130,7 @@ final class ChunkInput extends InputStream {
       do {
         answer(result);
         chunk = chunks.poll();
-        room.release(chunk == null ? 0 : size(chunk));
+        room.add(chunk == null ? 0 : -size(chunk));
       } while (chunk != null);
     } finally {
       close();
@@ -142,7 +142,7 @@ final class ChunkInput extends InputStream {
     client.unsubscribe(subscription);
     isOver = true;
     for (Message left = chunks.poll(); left != null; left = chunks.poll()) {
-      room.release(size(left));
+      room.add(-size(left));
     }
   }
 }

@@ -1,10 +1,10 @@
 package io.natrium.jetstream.backup;
 
 import io.natrium.jetstream.messages.StreamInfo;
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.InternalClient;
 import java.io.IOException;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -20,7 +20,7 @@ public final class RestoreSession {
    * @param room bytes that may wait in all sessions
    */
   public RestoreSession(
-      InternalClient client, String subject, Semaphore room, StreamRestore restore) {
+      InternalClient client, String subject, HeapMeter room, StreamRestore restore) {
     this.chunks = new ChunkInput(client, subject, room);
     this.restore = restore;
   }

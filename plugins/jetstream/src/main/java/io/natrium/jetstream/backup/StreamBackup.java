@@ -2,6 +2,7 @@ package io.natrium.jetstream.backup;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.natrium.jetstream.blocks.PartLimit;
 import io.natrium.jetstream.blocks.StreamFilesWriter;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.consumer.ConsumerSnapshot;
@@ -150,7 +151,7 @@ public final class StreamBackup {
         entries -> {
           InputStream in = new ByteArrayInputStream(entries.bytes(), 0, entries.position());
           while (in.available() > 0) {
-            ArchiveEntry entry = ArchiveEntry.read(in);
+            ArchiveEntry entry = ArchiveEntry.read(in, PartLimit.NONE);
             files.message(entry.sequence(), entry.time(), entry.message());
           }
         });

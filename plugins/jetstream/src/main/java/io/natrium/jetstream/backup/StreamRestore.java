@@ -3,6 +3,7 @@ package io.natrium.jetstream.backup;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.natrium.jetstream.blocks.MessageTarget;
+import io.natrium.jetstream.blocks.PartLimit;
 import io.natrium.jetstream.blocks.StreamFiles;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ErrorCode;
@@ -36,7 +37,7 @@ public final class StreamRestore {
    * @param folder for a temporary file
    * @param bytes of that file
    */
-  public record Bounds(Path folder, long bytes) {}
+  public record Bounds(Path folder, long bytes, PartLimit parts) {}
 
   /** Bytes of messages that are stored at a time. */
   private static final int PIECE = 2 << 20;
@@ -97,7 +98,7 @@ public final class StreamRestore {
   }
 
   private void readArchive(InputStream in) throws IOException {
-    ArchiveEntry entry = ArchiveEntry.read(in);
+    ArchiveEntry entry = ArchiveEntry.read(in, bounds.parts());
     if (!entry.name().equals("state.json")) {
       throw new IOException("the backup does not begin with the state of the stream");
     }
@@ -105,13 +106,15 @@ public final class StreamRestore {
     List<ConsumerSnapshot> found = new ArrayList<>();
     long bytes = 0;
     for (long left = state.number("consumer_count"); left > 0; left--) {
-      entry = ArchiveEntry.read(in);
+      entry = ArchiveEntry.read(in, bounds.parts());
       bytes += entry.message().buffer().length + OVERHEAD;
-      StreamFiles.bounded(4 * bytes);
+      bounds.parts().check(4 * bytes);
       found.add(ConsumerDocument.read(entry));
     }
     List<ConsumerSnapshot> checked = check(found);
-    for (entry = ArchiveEntry.read(in); !entry.isEnd(); entry = ArchiveEntry.read(in)) {
+    for (entry = ArchiveEntry.read(in, bounds.parts());
+        !entry.isEnd();
+        entry = ArchiveEntry.read(in, bounds.parts())) {
       add(entry);
     }
     finish(state.number("last_seq"), checked);
@@ -120,19 +123,21 @@ public final class StreamRestore {
   private void readTar(InputStream in) throws IOException {
     StreamFiles files =
         new StreamFiles(
+            bounds.parts(),
             what -> {
               throw new IOException(what);
             });
     try (Spool spool = new Spool(bounds.folder())) {
       spool.fill(in, bounds.bytes());
-      Tar.read(spool.read(), files::survey);
+      Tar.read(spool.read(), bounds.parts(), files::survey);
       if (!files.config().name().equals(config.name())) {
         throw new IOException("stream names do not match");
       }
       List<ConsumerSnapshot> checked = check(files.consumers());
       MessageTarget target =
           (sequence, time, message) -> add(new ArchiveEntry(time, sequence, message.copy()));
-      Tar.read(spool.read(), (name, content) -> files.messages(name, content, target));
+      Tar.read(
+          spool.read(), bounds.parts(), (name, content) -> files.messages(name, content, target));
       finish(files.lastSequence(), checked);
     }
   }

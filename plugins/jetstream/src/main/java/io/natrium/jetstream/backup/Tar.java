@@ -3,7 +3,7 @@ package io.natrium.jetstream.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.blocks.FileTarget;
-import io.natrium.jetstream.blocks.StreamFiles;
+import io.natrium.jetstream.blocks.PartLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,7 +32,7 @@ final class Tar {
   private Tar() {}
 
   /** Reads an archive up to its end. */
-  static void read(InputStream in, FileTarget target) throws IOException {
+  static void read(InputStream in, PartLimit limit, FileTarget target) throws IOException {
     String longName = "";
     for (byte[] head = ArchiveEntry.bytes(in, BLOCK);
         head[0] != 0;
@@ -41,7 +41,7 @@ final class Tar {
       if (!text(head, MAGIC_AT, 5).equals("ustar") || !size.matches("[0-7]+")) {
         throw new IOException("this is no backup of a stream, or it is damaged");
       }
-      byte[] content = ArchiveEntry.bytes(in, StreamFiles.bounded(Long.parseLong(size, 8)));
+      byte[] content = ArchiveEntry.bytes(in, limit.check(Long.parseLong(size, 8)));
       ArchiveEntry.bytes(in, padding(content));
       if (head[TYPE_AT] == EXTENSION && content.length <= LONGEST_EXTENSION) {
         Matcher path = PATH.matcher(new String(content, UTF_8));

@@ -38,8 +38,8 @@ final class BlockReader {
   private int at;
   private int end;
 
-  BlockReader(String stream, long number, byte[] content) throws IOException {
-    block = ByteBuffer.wrap(expand(content)).order(ByteOrder.LITTLE_ENDIAN);
+  BlockReader(String stream, long number, byte[] content, PartLimit limit) throws IOException {
+    block = ByteBuffer.wrap(expand(content, limit)).order(ByteOrder.LITTLE_ENDIAN);
     hash = hash(stream, number);
   }
 
@@ -48,14 +48,14 @@ final class BlockReader {
   }
 
   /** A compressed block has its plain length, a stream of S2, and its last checksum as it is. */
-  private static byte[] expand(byte[] content) throws IOException {
+  private static byte[] expand(byte[] content, PartLimit limit) throws IOException {
     if (content.length < HEAD
         || ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN).getInt() != COMPRESSED) {
       return content;
     }
     int checksum = content.length - Long.BYTES;
     Packed head = new Packed(content, Integer.BYTES, checksum - Integer.BYTES);
-    int length = StreamFiles.bounded(head.get());
+    int length = limit.check(head.get());
     InputStream body =
         new ByteArrayInputStream(content, head.position(), checksum - head.position());
     try {

@@ -22,8 +22,10 @@ final class Deletions {
   private static final int WORDS = 32;
   private static final int PAGE = WORDS * Long.SIZE;
 
-  /** About an eighth of the heap. */
-  private static final long MOST_PAGES = Runtime.getRuntime().maxMemory() / 3000;
+  /** Bytes of heap that a page takes, roughly. */
+  private static final int PAGE_BYTES = 375;
+
+  private final long maxPages;
 
   private final Map<Long, BitSet> pages = new HashMap<>();
 
@@ -36,6 +38,10 @@ final class Deletions {
   private long first;
   private long messages;
 
+  Deletions(PartLimit limit) {
+    maxPages = limit.maxBytes() / PAGE_BYTES;
+  }
+
   void add(long sequence) throws IOException {
     page(sequence).set((int) (sequence % PAGE));
   }
@@ -46,7 +52,7 @@ final class Deletions {
   }
 
   private void requireRoom() throws IOException {
-    if (pages.size() + blocks.size() > MOST_PAGES) {
+    if (pages.size() + blocks.size() > maxPages) {
       throw new IOException("the heap has no room for the deletions of the stream");
     }
   }

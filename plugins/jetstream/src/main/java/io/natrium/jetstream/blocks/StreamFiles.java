@@ -41,13 +41,13 @@ public final class StreamFiles {
 
   private static final Pattern BLOCK = Pattern.compile("msgs/(\\d{1,10})\\.blk");
   private static final Pattern CONSUMER = Pattern.compile("obs/([^/]+)/(meta\\.inf|o\\.dat)");
-  private static final long LARGEST = Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
 
   /** How many times larger a consumer is on the heap than in its files, at most. */
   private static final int EXPANSION = 20;
 
   private final Damage damage;
-  private final Deletions deletions = new Deletions();
+  private final Deletions deletions;
+  private final PartLimit limit;
   private final Map<String, JsonFields> consumers = new TreeMap<>();
   private final Map<String, byte[]> states = new HashMap<>();
   private long consumerBytes;
@@ -57,20 +57,10 @@ public final class StreamFiles {
   private long last;
 
   /** Begins the first pass. */
-  public StreamFiles(Damage damage) {
+  public StreamFiles(PartLimit limit, Damage damage) {
+    this.limit = limit;
+    deletions = new Deletions(limit);
     this.damage = damage;
-  }
-
-  /**
-   * Checks the size of something that is to be read onto the heap.
-   *
-   * @throws IOException if it is too large
-   */
-  public static int bounded(long size) throws IOException {
-    if (size < 0 || size > LARGEST) {
-      throw new IOException("a part of the stream needs " + size + " bytes, too many for the heap");
-    }
-    return (int) size;
   }
 
   /** The number of a block, -1 for the name of another file. */
@@ -102,8 +92,8 @@ public final class StreamFiles {
     }
   }
 
-  private static JsonFields json(byte[] content) throws IOException {
-    bounded((long) EXPANSION * content.length);
+  private JsonFields json(byte[] content) throws IOException {
+    limit.check((long) EXPANSION * content.length);
     return new JsonFields(JsonObject.read(new String(content, UTF_8)));
   }
 
@@ -112,7 +102,7 @@ public final class StreamFiles {
   }
 
   private void surveyBlock(String name, byte[] content) throws IOException {
-    BlockReader block = new BlockReader(config().name(), blockNumber(name), content);
+    BlockReader block = new BlockReader(config().name(), blockNumber(name), content, limit);
     while (block.next()) {
       if (block.isTombstone() && block.isSound()) {
         deletions.add(block.sequence());
@@ -123,7 +113,7 @@ public final class StreamFiles {
   private void surveyConsumer(Matcher name, byte[] content) throws IOException {
     if (name.matches()) {
       consumerBytes += content.length + name.end();
-      bounded(EXPANSION * consumerBytes);
+      limit.check(EXPANSION * consumerBytes);
       if (name.group(2).equals(META)) {
         try {
           consumers.put(name.group(1), json(content));
@@ -141,7 +131,7 @@ public final class StreamFiles {
     if (blockNumber(name) < 0) {
       return;
     }
-    BlockReader block = new BlockReader(config().name(), blockNumber(name), content);
+    BlockReader block = new BlockReader(config().name(), blockNumber(name), content, limit);
     while (block.next()) {
       long sequence = block.sequence();
       if (!block.isSound()) {

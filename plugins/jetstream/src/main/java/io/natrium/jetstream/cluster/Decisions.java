@@ -93,7 +93,7 @@ final class Decisions {
       case CANCEL -> change.put(PeerPlanner.cancel(supported(id)));
       case EVACUATE_SERVER -> peers.evacuate(peer, change);
       case REMOVE_SERVER -> peers.remove(peer, change);
-      case RECORD_DURABLES -> DurableRecorder.plan(node.state(), arguments, change);
+      case RECORD_DURABLES -> DurableRecorder.plan(node, arguments, change);
       case PURGE_ACCOUNT -> {
         node.state().streams(id.account()).forEach(stream -> change.delete(stream.id()));
         yield change;

@@ -9,6 +9,7 @@ import io.natrium.jetstream.meta.MetaState;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.memory.HeapCap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,9 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class DurableRecorder {
   private static final Logger LOG = LoggerFactory.getLogger(DurableRecorder.class);
-
-  /** Every server keeps the catalog on its heap and writes it with each checkpoint. */
-  private static final long MAX_BYTES = Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
 
   private static final int MAX_REQUEST_BYTES = 256 << 10;
   private static final int MAX_REQUEST_NAMES = 1_000;
@@ -149,7 +147,7 @@ public final class DurableRecorder {
 
   private void warnIfFull(Assignment stream, boolean changed) {
     if (!changed
-        && node.state().durableBytes() + MAX_REQUEST_BYTES > budget(stream)
+        && node.state().durableBytes() + MAX_REQUEST_BYTES > budget(stream, node.heap())
         && nextWarning.isOver()) {
       nextWarning = Deadline.in(Duration.ofMinutes(1));
       LOG.warn(
@@ -159,13 +157,16 @@ public final class DurableRecorder {
   }
 
   /** Streams on several disks leave most of the room to those that one failure can empty. */
-  private static long budget(Assignment stream) {
+  private static long budget(Assignment stream, long heap) {
+    // Every server keeps the catalog on its heap and writes it with each checkpoint.
+    long maxBytes = HeapCap.CONSUMER_CATALOG.of(heap);
     StreamConfig config = stream.config();
-    return config.storage() == Storage.FILE && config.numReplicas() > 1 ? MAX_BYTES / 4 : MAX_BYTES;
+    return config.storage() == Storage.FILE && config.numReplicas() > 1 ? maxBytes / 4 : maxBytes;
   }
 
   /** Decides on a request at the meta leader. What does not fit is left out. */
-  static MetaChange plan(MetaState state, JsonObject arguments, MetaChange change) {
+  static MetaChange plan(Node node, JsonObject arguments, MetaChange change) {
+    MetaState state = node.state();
     Optional<Assignment> stream =
         state.stream(StreamId.read(arguments))
             .filter(each -> each.created() == arguments.number("created"));
@@ -176,7 +177,7 @@ public final class DurableRecorder {
     Map<String, DurableConsumer> recorded = state.durables(id);
     List<String> removed = new ArrayList<>(arguments.texts("removed"));
     List<DurableConsumer> put = new ArrayList<>();
-    long room = budget(stream.get()) - state.durableBytes();
+    long room = budget(stream.get(), node.heap()) - state.durableBytes();
     for (JsonObject fields : arguments.objects("put")) {
       DurableConsumer durable = DurableConsumer.read(fields);
       DurableConsumer former = recorded.get(durable.name());

@@ -112,6 +112,7 @@ public final class JetStreamCluster {
     node =
         new Node(
             options,
+            context.memory().total(),
             control,
             peers,
             calls,

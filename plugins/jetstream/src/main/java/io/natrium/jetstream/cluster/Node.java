@@ -23,10 +23,12 @@ import java.util.function.Supplier;
  * What the parts of clustered JetStream on one server share. Immutable; each part names its thread.
  *
  * @param options in force
+ * @param heap bytes of the server's memory budget
  * @param local gives the streams and consumers that an account has on this server
  */
 record Node(
     Supplier<JetStreamOptions> options,
+    long heap,
     ControlThread control,
     Peers peers,
     PeerCalls calls,

@@ -7,6 +7,7 @@ import io.natrium.shared.log.chunk.ChunkMessage;
 import io.natrium.shared.log.chunk.CorruptChunkException;
 import io.natrium.shared.log.chunk.MessageBlock;
 import io.natrium.shared.log.chunk.Spans;
+import io.natrium.spi.memory.HeapCap;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -108,10 +109,10 @@ public final class ColdReads {
   private boolean isTidyScheduled;
 
   /** Makes the cache of one of so many shards. */
-  public ColdReads(Buckets buckets, Executor shard, int shards) {
+  public ColdReads(Buckets buckets, Executor shard, int shards, long heap) {
     this.buckets = buckets;
     this.shard = shard;
-    long all = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 12);
+    long all = HeapCap.ARCHIVE_CACHE.of(heap);
     capacity = Math.max(4L * Spans.BYTES, all / shards);
     arrays = new ArrayPool(capacity / 4);
     run = (int) Math.max(1, Math.min(MAX_RUN, capacity / 10 / Spans.BYTES));

@@ -20,17 +20,10 @@ final class HeldSends {
     /** Bytes that a copy takes beside its array. */
     private static final int OVERHEAD = 96;
 
-    /** Bytes for all file shards together, or for one memory shard. */
-    static final long LIMIT = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 64);
-
     private final long limit;
     private final ArrayDeque<Send> spare = new ArrayDeque<>();
     private long spareBytes;
     private long heldBytes;
-
-    Pool() {
-      this(LIMIT);
-    }
 
     Pool(long limit) {
       this.limit = limit;

@@ -11,6 +11,7 @@ import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordType;
+import io.natrium.spi.memory.HeapCap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,7 +66,8 @@ public final class HostedConsumers implements ShardConsumers {
     this.directory = directory;
     this.domain = domain;
     this.longAcks = longAcks;
-    heldSends = new HeldSends.Pool(HeldSends.Pool.LIMIT / shard.fileShards());
+    heldSends =
+        new HeldSends.Pool(HeapCap.HELD_DELIVERIES.of(shard.heapSize()) / shard.fileShards());
     log = new ConsumerLog(shard.log());
   }
 

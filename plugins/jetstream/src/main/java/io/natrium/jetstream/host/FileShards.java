@@ -7,6 +7,7 @@ import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.files.StoreShards;
+import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.plugin.PluginExecutors;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
@@ -46,9 +47,6 @@ final class FileShards {
   private static final int META = -1;
 
   private static final long MIN_SEGMENT = 2 << 20;
-
-  /** Bytes of the block caches of all shards. */
-  private static final long CACHE_SIZE = Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   /** Reads that may wait for the disk at the same time. A thread begins when it is first needed. */
   private static final int READERS = 8;
@@ -303,8 +301,8 @@ final class FileShards {
                   chunks,
                   limit,
                   readers,
-                  CACHE_SIZE * segmentSize / whole,
-                  Runtime.getRuntime().maxMemory()),
+                  HeapCap.BLOCK_CACHE.of(settings.memory().total()) * segmentSize / whole,
+                  settings.memory().total()),
               owner,
               workers);
       journals = null;

@@ -12,6 +12,7 @@ import io.natrium.jetstream.stream.StreamState;
 import io.natrium.jetstream.stream.StreamTable;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.memory.MemoryLog;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import java.io.IOException;
 import java.util.concurrent.Executor;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 record ShardSettings(
     Supplier<JetStreamOptions> options,
+    MemoryBudget memory,
     AccountClients clients,
     Function<String, LocalStreams> accounts,
     OpenBatches batches,
@@ -98,6 +100,11 @@ record ShardSettings(
     }
 
     @Override
+    public MemoryBudget memory() {
+      return memory;
+    }
+
+    @Override
     public InternalClient client(String account) {
       return clients.open(account);
     }
@@ -111,7 +118,7 @@ record ShardSettings(
     public @Nullable ShardReplicas replicas(Shard shard, RecordLog journal) {
       return replicas == null
           ? null
-          : replicas.of(shard, journal, options.get().cluster().limits(groupHosts));
+          : replicas.of(shard, journal, options.get().cluster().limits(groupHosts, memory.total()));
     }
 
     @Override

@@ -19,6 +19,8 @@ import io.natrium.shared.log.journal.FileJournals;
 import io.natrium.shared.log.memory.MemoryLog;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.shared.raft.UncleanElection;
+import io.natrium.spi.memory.HeapCap;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.plugin.Handover;
@@ -72,6 +74,7 @@ public final class StreamHost implements HealthCheck {
   private final Path directory;
   private final AccountClients clients;
   private final PluginExecutors executors;
+  private final long heapSize;
   private final Function<String, Optional<AccountLimits>> limits;
 
   /** Null unless the server is in a cluster. */
@@ -121,6 +124,7 @@ public final class StreamHost implements HealthCheck {
       Path directory,
       Sessions sessions,
       PluginExecutors executors,
+      MemoryBudget budget,
       Archives archives,
       Function<String, Optional<AccountLimits>> limits,
       Function<Shard, ShardConsumers> consumers,
@@ -130,10 +134,11 @@ public final class StreamHost implements HealthCheck {
     clients =
         new AccountClients(sessions, account -> !isPaused && limits.apply(account).isPresent());
     this.executors = executors;
+    heapSize = budget.total();
     this.limits = limits;
     watchdogs = executors.pool("watchdog", 1);
-    usage = new StorageUsage(null, (kind, copies) -> limit(kind));
-    OpenBatches batches = new OpenBatches(() -> options.get().limits().batches());
+    usage = new StorageUsage(budget, (kind, copies) -> limit(kind));
+    OpenBatches batches = new OpenBatches(() -> options.get().limits().batches(), budget);
     archiving =
         new Archiving(
             archives,
@@ -143,7 +148,8 @@ public final class StreamHost implements HealthCheck {
             directory,
             Archiving.SECURE_RANDOM);
     settings =
-        new ShardSettings(options, clients, this::local, batches, archiving, consumers, sources);
+        new ShardSettings(
+            options, budget, clients, this::local, batches, archiving, consumers, sources);
   }
 
   /** What keeps old messages in archives. */
@@ -257,7 +263,7 @@ public final class StreamHost implements HealthCheck {
     for (int at = 0; at < memory.length; at++) {
       List<ByteBuffer> blocks = handover.exchange(LEFT + at, List.of());
       if (!blocks.isEmpty()) {
-        openMemory(at, new MemoryLog(Runtime.getRuntime().maxMemory(), blocks));
+        openMemory(at, new MemoryLog(heapSize, blocks));
       }
     }
   }
@@ -337,7 +343,7 @@ public final class StreamHost implements HealthCheck {
     if (kind == Storage.FILE) {
       return configured;
     }
-    long room = Runtime.getRuntime().maxMemory() / 2;
+    long room = HeapCap.MEMORY_STREAMS.of(heapSize);
     return configured < 0 ? room : Math.min(configured, room);
   }
 
@@ -394,7 +400,7 @@ public final class StreamHost implements HealthCheck {
       }
       int at = Math.floorMod(31 * account.hashCode() + config.name().hashCode(), memory.length);
       if (memory[at] == null) {
-        openMemory(at, new MemoryLog(Runtime.getRuntime().maxMemory()));
+        openMemory(at, new MemoryLog(heapSize));
       }
       return memory[at];
     } catch (IOException e) {

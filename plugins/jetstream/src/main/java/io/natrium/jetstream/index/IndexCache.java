@@ -1,6 +1,7 @@
 package io.natrium.jetstream.index;
 
 import io.natrium.shared.log.SealedChunk;
+import io.natrium.spi.memory.HeapCap;
 import java.util.ArrayDeque;
 
 /**
@@ -56,9 +57,10 @@ public final class IndexCache {
   }
 
   /** One of some caches that together take about 5 % of the heap, at 8 bytes a message. */
-  public static IndexCache forHeap(int caches) {
-    long heap = Runtime.getRuntime().maxMemory();
-    return new IndexCache(Math.min(heap / 1024, MAX_FRESH) / caches, heap / 192 / caches);
+  public static IndexCache forHeap(long heap, int caches) {
+    return new IndexCache(
+        Math.min(heap / 1024, MAX_FRESH) / caches,
+        HeapCap.INDEX_CACHE.of(heap) / Long.BYTES / caches);
   }
 
   /** Whether a start should read no more entries. */

@@ -3,7 +3,10 @@ package io.natrium.jetstream.ingest;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.spi.json.JsonOut;
-import java.util.concurrent.atomic.AtomicLong;
+import io.natrium.spi.memory.HeapCap;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 
 /**
  * The heap that streams and consumers keep: messages in memory, indexes, subjects, message ids,
@@ -34,9 +37,6 @@ public final class HeapBudget {
   /** Holders tell smaller changes later, so that a message touches nothing that shards share. */
   private static final long STEP = 4 << 10;
 
-  /** Heap for the server itself and for messages in flight, before the budget takes its part. */
-  private static final long RESERVED = 48 << 20;
-
   /** Consumers up to this size may use the room of new consumers. It fits the default limits. */
   private static final long SMALL_CONSUMER = 256 << 10;
 
@@ -46,29 +46,34 @@ public final class HeapBudget {
   /** Bytes of a token of a subject in an index. */
   private static final int TOKEN = 200;
 
-  private final long heap;
-  private final long limit;
-  private final AtomicLong used = new AtomicLong();
+  private final HeapMeter meter;
+  private final long max;
+  private final long maxInMemory;
+  private final long maxReplicated;
 
-  /** Makes the budget for a heap of so many bytes. */
-  public HeapBudget(long heap) {
-    this.heap = heap;
-    limit = Math.max(heap / 8 * 3, (heap - RESERVED) / 8 * 5);
+  public HeapBudget(MemoryBudget memory) {
+    meter = memory.meter(HeapShare.STREAMS);
+    max = meter.max();
+    maxInMemory = HeapCap.MEMORY_STREAMS.of(memory.total());
+    maxReplicated = Math.max(max / 4 * 5, maxInMemory / 8 * 9);
   }
 
-  /** Bytes that streams and consumers may take together. */
+  /**
+   * Bytes that streams and consumers may take together; less while the rest of the server uses
+   * much.
+   */
   public long limit() {
-    return limit;
+    return meter.limit();
   }
 
   /** Bytes that they take. */
   public long used() {
-    return used.get();
+    return meter.used();
   }
 
   /** Writes both numbers, for monitoring. */
   public void describe(JsonOut out) {
-    out.beginObject().name("used").value(used()).name("limit").value(limit).endObject();
+    out.beginObject().name("used").value(used()).name("limit").value(limit()).endObject();
   }
 
   /**
@@ -79,7 +84,7 @@ public final class HeapBudget {
   public long follow(long counted, long bytes) {
     long change = bytes - bytes % STEP - counted;
     if (change != 0) {
-      used.addAndGet(change);
+      meter.add(change);
     }
     return counted + change;
   }
@@ -91,25 +96,24 @@ public final class HeapBudget {
    * @param more bytes on top of these
    */
   boolean admits(Claim claim, Storage kind, long own, long more) {
-    return fits(claim, kind == Storage.MEMORY ? Math.min(limit, heap / 2) : limit, own, more);
+    return fits(
+        claim, kind == Storage.MEMORY ? Math.min(limit(), maxInMemory) : limit(), own, more);
   }
 
   /** Whether a consumer may grow, likewise. */
   public boolean admitsConsumer(long own, long more) {
     return own + more <= SMALL_CONSUMER
         ? hasRoomForConfig(more)
-        : fits(Claim.CONSUMER, limit, own, more);
+        : fits(Claim.CONSUMER, limit(), own, more);
   }
 
   /** Whether a new consumer may list the last message of each subject, also of a full stream. */
   public boolean admitsWatcher(long bytes) {
-    return bytes <= SMALL_CONSUMER
-        ? hasRoomForConfig(bytes)
-        : used.get() + bytes <= limit / 32 * 31;
+    return bytes <= SMALL_CONSUMER ? hasRoomForConfig(bytes) : used() + bytes <= limit() / 32 * 31;
   }
 
-  private boolean fits(Claim claim, long max, long own, long more) {
-    return own + more <= claim.timesFree * (max - used.get() - more);
+  private boolean fits(Claim claim, long limit, long own, long more) {
+    return own + more <= claim.timesFree * (limit - used() - more);
   }
 
   /**
@@ -117,7 +121,7 @@ public final class HeapBudget {
    * heap, so this only keeps a server with less room from ending.
    */
   boolean admitsReplicated(long own) {
-    return own < limit / 16 || used.get() <= Math.max(limit / 4 * 5, heap / 16 * 9);
+    return own < max / 16 || used() <= maxReplicated - (max - limit());
   }
 
   /** Bytes that a configuration takes, roughly. */
@@ -132,7 +136,7 @@ public final class HeapBudget {
 
   /** Counts bytes that come, or go if the number is negative. */
   public void add(long bytes) {
-    used.addAndGet(bytes);
+    meter.add(bytes);
   }
 
   /**
@@ -144,6 +148,6 @@ public final class HeapBudget {
   }
 
   private boolean hasRoomForConfig(long bytes) {
-    return used.get() + bytes <= limit / 10 * 11;
+    return used() + bytes <= limit() + max / 10;
   }
 }

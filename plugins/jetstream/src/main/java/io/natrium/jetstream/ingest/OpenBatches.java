@@ -1,29 +1,23 @@
 package io.natrium.jetstream.ingest;
 
 import io.natrium.jetstream.config.BatchLimits;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** How many batches of all streams are open, and how much they hold. Thread: any. */
 public final class OpenBatches {
 
-  /** Part of the heap that messages may take while they wait for the end of their batch. */
-  private static final int PART = 8;
-
   private final Supplier<BatchLimits> limits;
-  private final long mostBytes;
+  private final HeapMeter heap;
   private final AtomicInteger atomic = new AtomicInteger();
   private final AtomicInteger fast = new AtomicInteger();
-  private final AtomicLong bytes = new AtomicLong();
 
-  public OpenBatches(Supplier<BatchLimits> limits) {
-    this(limits, Runtime.getRuntime().maxMemory() / PART);
-  }
-
-  public OpenBatches(Supplier<BatchLimits> limits, long mostBytes) {
+  public OpenBatches(Supplier<BatchLimits> limits, MemoryBudget memory) {
     this.limits = limits;
-    this.mostBytes = mostBytes;
+    heap = memory.meter(HeapShare.BATCHES);
   }
 
   /** The limits in force. */
@@ -47,16 +41,12 @@ public final class OpenBatches {
   /** An atomic batch has ended, whose messages had some bytes. */
   void closeAtomic(long held) {
     atomic.decrementAndGet();
-    bytes.addAndGet(-held);
+    heap.add(-held);
   }
 
   /** Counts bytes that an atomic batch holds; false if there is no room for them. */
   public boolean hold(long more) {
-    if (bytes.addAndGet(more) <= mostBytes) {
-      return true;
-    }
-    bytes.addAndGet(-more);
-    return false;
+    return heap.tryAdd(more);
   }
 
   /** Counts one more fast batch; false if there are too many. */

@@ -5,6 +5,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrphanConfig;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.spi.memory.MemoryBudget;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Supplier;
@@ -41,10 +42,18 @@ public final class StorageUsage {
   private volatile Billing billing = Billing.TOTAL;
   private volatile long checked;
 
+  /** The usage of all accounts. */
+  public StorageUsage(MemoryBudget memory, ToLongBiFunction<Storage, Integer> limits) {
+    server = null;
+    this.limits = limits;
+    billings = () -> Billing.TOTAL;
+    heap = new HeapBudget(memory);
+  }
+
   /**
-   * Nothing is in use.
+   * The usage of one account.
    *
-   * @param server the usage of all accounts, null for that itself
+   * @param server the usage of all accounts
    * @param limits most bytes of a kind for a stream with a number of replicas, -1 for any number;
    *     asked four times a second
    */
@@ -57,7 +66,7 @@ public final class StorageUsage {
     this.billings = billings;
     this.server = server;
     this.limits = limits;
-    heap = server == null ? new HeapBudget(Runtime.getRuntime().maxMemory()) : server.heap;
+    heap = server.heap;
   }
 
   /** The heap of all accounts. */

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.migration;
 
+import io.natrium.jetstream.blocks.PartLimit;
 import io.natrium.jetstream.blocks.StreamFiles;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.ConsumerSnapshot;
@@ -8,6 +9,7 @@ import io.natrium.jetstream.stream.NewStream;
 import io.natrium.jetstream.stream.SourcePosition;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.tool.NewStore;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,6 +28,7 @@ final class StreamImport {
   private final StreamFolder folder;
   private final Map<String, Path> paths;
   private final StreamFiles.Damage damage;
+  private final PartLimit limit = PartLimit.forHeap(MemoryBudget.ofJvm().total());
   private final StreamFiles files;
   private NewStream stream;
 
@@ -36,7 +39,7 @@ final class StreamImport {
     this.folder = folder;
     this.damage = damage;
     paths = folder.files();
-    files = new StreamFiles(damage);
+    files = new StreamFiles(limit, damage);
   }
 
   /** The first step. False if the stream has to be left out. */
@@ -97,7 +100,7 @@ final class StreamImport {
 
   private byte[] content(String name) throws IOException {
     Path file = paths.get(name);
-    StreamFiles.bounded(Files.size(file));
+    limit.check(Files.size(file));
     return Files.readAllBytes(file);
   }
 

@@ -54,8 +54,8 @@ public record ClusterSettings(
   }
 
   /** The limits for the Raft groups of one shard, of so many that share the heap. */
-  public GroupHost.Limits limits(int shards) {
-    return GroupHost.Limits.of(maxCatchup, maxPending, metaCompact, metaCompactSize, shards);
+  public GroupHost.Limits limits(int shards, long heap) {
+    return GroupHost.Limits.of(maxCatchup, maxPending, metaCompact, metaCompactSize, shards, heap);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.options;
 
+import io.natrium.spi.memory.HeapCap;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -12,7 +13,7 @@ import java.util.function.Supplier;
 public final class MachineLimits implements Supplier<JetStreamOptions> {
 
   private final Supplier<JetStreamOptions> configured;
-  private final long memory = Runtime.getRuntime().maxMemory() / 2;
+  private final long memory;
   private final long storage;
 
   /**
@@ -20,7 +21,8 @@ public final class MachineLimits implements Supplier<JetStreamOptions> {
    *
    * @param directory of the store, which need not exist
    */
-  public MachineLimits(Supplier<JetStreamOptions> configured, Path directory) {
+  public MachineLimits(Supplier<JetStreamOptions> configured, Path directory, long heap) {
+    memory = HeapCap.MEMORY_STREAMS.of(heap);
     this.configured = configured;
     File present = directory.toAbsolutePath().toFile();
     while (!present.exists() && present.getParentFile() != null) {

@@ -2,6 +2,7 @@ package io.natrium.jetstream.shard;
 
 import io.natrium.jetstream.ingest.Parcel;
 import io.natrium.jetstream.ingest.Receiver;
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import java.util.ArrayDeque;
@@ -86,10 +87,14 @@ final class Inbox {
   /** Bytes of heap that a message takes in a parcel beside its parts. */
   static final int OVERHEAD = 48;
 
-  /** One receiver may have so many times the room that is left, so the others always have some. */
-  private static final int TIMES_FREE = 7;
+  /** Bytes that may wait however little the memory budget has left. */
+  private static final long MIN_ROOM = 1 << 20;
+
+  /** Smaller changes are not told to the meter, which all shards share. */
+  private static final long STEP = 64 << 10;
 
   private final ShardLimits limits;
+  private final HeapMeter meter;
 
   /** Bytes that may wait before the publishers of the longest queues do. */
   private final long pauseBytes;
@@ -99,13 +104,15 @@ final class Inbox {
   private volatile boolean hasArrivals;
   private volatile long waiting;
   private int filledMailboxes;
+  private long metered;
 
   // The sums of all mailboxes.
   private long heap;
   private long takenHeap;
   private long refused;
 
-  Inbox(ShardLimits limits) {
+  Inbox(ShardLimits limits, HeapMeter meter) {
+    this.meter = meter;
     this.limits = limits;
     pauseBytes = Math.min(8 << 20, limits.inbox() / 4);
     pool = new ParcelPool(2 * pauseBytes + (1 << 20));
@@ -141,7 +148,7 @@ final class Inbox {
       reserve(box, length).add(entrance.receiver, message);
       countHeap(box, length + OVERHEAD);
     } else if (message.replyLength() > 0
-        && refused + box.refused / TIMES_FREE < limits.refusals()) {
+        && HeapMeter.isFair(box.refused, limits.refusals() - refused)) {
       box.refused += message.replyLength() + OVERHEAD;
       refused += message.replyLength() + OVERHEAD;
       reserve(box, message.replyLength()).refuse(entrance.receiver, message);
@@ -162,7 +169,8 @@ final class Inbox {
       return length <= limits.message();
     }
     long free = limits.inbox() - heap - Math.max(0, takenHeap - limits.inbox());
-    return entrance.bytes <= TIMES_FREE * (free - length);
+    free = Math.min(free, Math.max(meter.free(), MIN_ROOM - heap));
+    return HeapMeter.isFair(entrance.bytes, free - length);
   }
 
   private Parcel reserve(Mailbox box, int length) {
@@ -187,6 +195,15 @@ final class Inbox {
   private void countHeap(Mailbox box, long more) {
     box.heap += more;
     heap += more;
+    meter();
+  }
+
+  private void meter() {
+    long bytes = heap + takenHeap & -STEP;
+    if (bytes != metered) {
+      meter.add(bytes - metered);
+      metered = bytes;
+    }
   }
 
   private void announce(StreamQueue queue) {
@@ -244,10 +261,8 @@ final class Inbox {
     waiting -= box.bytes;
     heap -= box.heap;
     refused -= box.refused;
-    box.takenHeap =
-        Math.min(
-            limits.inbox(),
-            box.heap + box.refused); // one large message must not shut all others out
+    // Capped, so that one large message does not shut all others out.
+    box.takenHeap = Math.min(limits.inbox(), box.heap + box.refused);
     takenHeap += box.takenHeap;
     box.first = null;
     box.last = null;
@@ -270,6 +285,7 @@ final class Inbox {
     Mailbox box = queue.mailbox();
     takenHeap -= box.takenHeap;
     box.takenHeap = 0;
+    meter();
     box.isAnnounced = false;
     if (box.first != null) {
       announce(queue);

@@ -2,6 +2,7 @@ package io.natrium.jetstream.shard;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.Message;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -62,10 +63,12 @@ public final class Parking {
   }
 
   private final long maxBytes;
+  private final HeapMeter meter;
   private final Map<Object, Line> lines = new LinkedHashMap<>();
   private long bytes;
 
-  Parking(long maxBytes) {
+  Parking(long maxBytes, HeapMeter meter) {
+    this.meter = meter;
     this.maxBytes = maxBytes;
   }
 
@@ -84,12 +87,13 @@ public final class Parking {
    * @param own bytes that the holder has {@linkplain #count counted}
    */
   public boolean hasRoom(long own, long more) {
-    return bytes == 0 || own + more <= maxBytes - bytes - more;
+    return bytes == 0 || own + more <= Math.min(maxBytes - bytes, meter.free()) - more;
   }
 
   /** Counts bytes that begin to wait, or end to if the number is negative. */
   public void count(long more) {
     bytes += more;
+    meter.add(more);
   }
 
   /**
@@ -107,7 +111,7 @@ public final class Parking {
       line = lines.computeIfAbsent(key, any -> new Line(writer));
       line.parked.add(new Parked(target, message.copy(), null));
       line.bytes += size;
-      bytes += size;
+      count(size);
     } else if (message.replyLength() == 0 || !target.isLoading()) {
       return false; // the wait is short, or nobody could be told: publishers are slowed down
       // instead
@@ -129,7 +133,7 @@ public final class Parking {
     }
     line.parked.add(new Parked(null, null, request));
     line.bytes += REQUEST_BYTES;
-    bytes += REQUEST_BYTES;
+    count(REQUEST_BYTES);
     return true;
   }
 
@@ -200,7 +204,7 @@ public final class Parking {
     }
     long size = next.message() == null ? REQUEST_BYTES : size(next.message());
     line.bytes -= size;
-    bytes -= size;
+    count(-size);
     return true;
   }
 }

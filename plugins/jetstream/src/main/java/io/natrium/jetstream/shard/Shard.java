@@ -15,6 +15,8 @@ import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamTable;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.StoreError;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.MessageSink;
 import java.io.IOException;
@@ -49,6 +51,9 @@ public final class Shard implements Executor {
     /** Opens a client inside the server for an account, which may come later. */
     InternalClient client(String account);
 
+    /** The heap of the server. */
+    MemoryBudget memory();
+
     /** Makes what has the consumers. */
     ShardConsumers consumers(Shard shard);
 
@@ -77,7 +82,7 @@ public final class Shard implements Executor {
 
     /** Makes the limit for the index entries of sealed messages. */
     default IndexCache indexCache() {
-      return IndexCache.forHeap(fileShards());
+      return IndexCache.forHeap(memory().total(), fileShards());
     }
 
     /** Makes the clock, in ns since 1970. */
@@ -147,12 +152,8 @@ public final class Shard implements Executor {
   public Shard(Setting setting, boolean takesGuests, ThreadFactory threads) {
     this.setting = setting;
     this.takesGuests = takesGuests;
-    limits =
-        ShardLimits.of(
-            Runtime.getRuntime().maxMemory(),
-            takesGuests ? MEMORY_SHARDS : fileShards(),
-            fileShards());
-    queues = new StreamQueues(limits);
+    limits = ShardLimits.of(heapSize(), takesGuests ? MEMORY_SHARDS : fileShards(), fileShards());
+    queues = new StreamQueues(limits, setting.memory().meter(HeapShare.STREAM_QUEUES));
     outboxes = new Outboxes(setting::client);
     clock = setting.clock();
     inlineFsync =
@@ -208,6 +209,11 @@ public final class Shard implements Executor {
   /** Starts the thread of a shard that has recovered. */
   public void start() {
     turn.start();
+  }
+
+  /** Bytes of the server's memory budget. Thread: any. */
+  public long heapSize() {
+    return setting.memory().total();
   }
 
   /** The number by which this shard divides its limits on the heap. Thread: any. */

@@ -1,5 +1,7 @@
 package io.natrium.jetstream.shard;
 
+import io.natrium.spi.memory.HeapCap;
+import io.natrium.spi.memory.HeapShare;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -17,10 +19,10 @@ record ShardLimits(long inbox, long message, long refusals, long parking, long i
 
   static ShardLimits of(long heap, int inboxes, int fileShards) {
     return new ShardLimits(
-        Math.max(2 << 20, heap / 16 / inboxes),
-        heap / 8,
-        Math.min(4 << 20, heap / 64) / fileShards,
-        Math.min(64 << 20, heap / 16) / fileShards,
-        Math.min(8 << 20, heap / 32) / fileShards);
+        Math.max(2 << 20, HeapShare.STREAM_QUEUES.of(heap) / inboxes),
+        HeapCap.STREAM_MESSAGE.of(heap),
+        HeapCap.REFUSALS.of(heap) / fileShards,
+        Math.min(64 << 20, HeapShare.STREAM_QUEUES.of(heap)) / fileShards,
+        HeapCap.IN_FLIGHT.of(heap) / fileShards);
   }
 }

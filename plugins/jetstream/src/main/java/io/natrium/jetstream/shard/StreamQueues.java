@@ -3,6 +3,7 @@ package io.natrium.jetstream.shard;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import java.util.List;
@@ -35,10 +36,10 @@ public final class StreamQueues {
   private RoundRobin.Stop lastStop = RoundRobin.Stop.EMPTY;
   private long trimTime = Long.MAX_VALUE;
 
-  StreamQueues(ShardLimits limits) {
-    inbox = new Inbox(limits);
+  StreamQueues(ShardLimits limits, HeapMeter meter) {
+    inbox = new Inbox(limits, meter);
     roundRobin = new RoundRobin(inbox);
-    parking = new Parking(limits.parking());
+    parking = new Parking(limits.parking(), meter);
     requests = new WaitingRequests(parking);
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.api.Endpoint.Lane;
+import io.natrium.spi.memory.MemoryBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ApiQueueTest {
 
   private final Deque<Runnable> tasks = new ArrayDeque<>();
-  private final ApiQueue queue = new ApiQueue(tasks::add, 1 << 30);
+  private final ApiQueue queue = new ApiQueue(tasks::add, MemoryBudget.of(1 << 30));
   private final List<String> begun = new ArrayList<>();
   private final Deque<CompletableFuture<Void>> unanswered = new ArrayDeque<>();
 
@@ -89,7 +90,7 @@ class ApiQueueTest {
 
   @Test
   void shouldAnswerForOtherStreamsWhileTheRequestsOfOneWait() {
-    ApiQueue small = new ApiQueue(Runnable::run, 64 << 20);
+    ApiQueue small = new ApiQueue(Runnable::run, MemoryBudget.of(64 << 20));
     CompletableFuture<Void> archive = new CompletableFuture<>();
     List<String> started = new ArrayList<>();
     for (int i = 0; i < 100; i++) {

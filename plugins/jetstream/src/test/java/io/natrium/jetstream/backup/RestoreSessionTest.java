@@ -7,13 +7,15 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.kernel.NatsServer;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +25,7 @@ class RestoreSessionTest {
   private final NatsServer server =
       NatsServer.builder().configText("").withoutListener().build().start();
   private final InternalClient client = server.client("$G");
-  private final Semaphore room = new Semaphore(10);
+  private final HeapMeter room = MemoryBudget.of(80).meter(HeapShare.RESTORES);
 
   @AfterEach
   void stop() {
@@ -37,14 +39,14 @@ class RestoreSessionTest {
     try (ChunkInput input = new ChunkInput(client, "to", room)) {
       client.publish(chunk);
       client.publish(chunk);
-      assertEquals(0, room.availablePermits());
+      assertEquals(0, room.free());
       assertArrayEquals(new byte[4], input.readNBytes(4));
-      assertEquals(5, room.availablePermits());
+      assertEquals(5, room.free());
       client.publish(chunk);
       client.publish(chunk);
       assertThrows(IOException.class, input::read);
     }
-    assertEquals(10, room.availablePermits());
+    assertEquals(10, room.free());
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.shared.log.Record;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ final class Fixture implements ConsumerEvents {
   final SimpleStream stream = new SimpleStream();
   final Inboxes inboxes = new Inboxes();
   final List<String> events = new ArrayList<>();
-  final HeapBudget heap = new HeapBudget(128 << 20);
+  final HeapBudget heap = new HeapBudget(MemoryBudget.of(128 << 20));
   long now = START;
   int ids;
   int inboxNumber;

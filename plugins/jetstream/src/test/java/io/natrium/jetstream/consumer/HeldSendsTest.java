@@ -19,7 +19,7 @@ class HeldSendsTest {
 
   @Test
   void statusStaysBehindTheMessagesOfItsPull() {
-    HeldSends held = new HeldSends(new HeldSends.Pool());
+    HeldSends held = new HeldSends(new HeldSends.Pool(16 << 20));
     Fixture it = holding(held);
     String inbox = it.pull("{\"batch\":5,\"no_wait\":true}");
     held.onWritten(7);

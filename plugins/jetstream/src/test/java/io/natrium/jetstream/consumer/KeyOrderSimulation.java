@@ -11,6 +11,7 @@ import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.shared.log.Record;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
@@ -121,7 +122,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
             1 << 20,
             new Record(),
             new AddedHeader(),
-            new HeapBudget(64 << 20));
+            new HeapBudget(MemoryBudget.of(64 << 20)));
     StreamConfig config =
         StreamConfig.builder().name("S").subjects(List.of(">")).retention(retention).build();
     consumers = new StreamConsumers(config, 7, context, index, kept, schedule, writer, () -> {});

@@ -34,6 +34,7 @@ import io.natrium.shared.raft.GroupSpec;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.shared.raft.PeerExchange;
 import io.natrium.shared.raft.UncleanElection;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -118,7 +119,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
                     // the simulation runs the rounds
                   }
                 });
-    StorageUsage usage = new StorageUsage(null, (kind, copies) -> -1);
+    StorageUsage usage = new StorageUsage(memory(), (kind, copies) -> -1);
     archiving =
         new Archiving(
             world.bucket.archives(this),
@@ -297,6 +298,11 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   }
 
   @Override
+  public MemoryBudget memory() {
+    return MemoryBudget.of(1 << 30);
+  }
+
+  @Override
   public InternalClient client(String account) {
     return world.client(this);
   }
@@ -313,7 +319,10 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
         archiving.listener(
             of,
             new Subscriptions(
-                of, account -> streams, () -> options, new OpenBatches(options.limits()::batches))),
+                of,
+                account -> streams,
+                () -> options,
+                new OpenBatches(options.limits()::batches, memory()))),
         this);
   }
 

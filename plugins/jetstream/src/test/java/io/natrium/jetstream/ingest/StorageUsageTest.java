@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.spi.memory.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
 class StorageUsageTest {
   private static final long NOW = 1L << 60;
-  private final StorageUsage server = new StorageUsage(null, (kind, replicas) -> -1);
+  private final StorageUsage server =
+      new StorageUsage(MemoryBudget.of(1 << 30), (kind, replicas) -> -1);
 
   private static StreamConfig stream(String name, int replicas) {
     return StreamConfig.builder().name(name).storage(FILE).numReplicas(replicas).build();

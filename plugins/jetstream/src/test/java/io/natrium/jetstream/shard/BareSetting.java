@@ -9,15 +9,22 @@ import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
 import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 
 /** A shard with streams of the account A, without limits and consumers. */
 abstract class BareSetting implements Shard.Setting, StreamTable.Listener {
-  private final StorageUsage usage = new StorageUsage(null, (kind, copies) -> -1);
+  private final StorageUsage usage =
+      new StorageUsage(MemoryBudget.of(1 << 30), (kind, copies) -> -1);
   private Shard shard;
 
   /** A stream is there, or has another configuration. */
   abstract void found(Shard in, Stream stream);
+
+  @Override
+  public MemoryBudget memory() {
+    return MemoryBudget.of(1 << 30);
+  }
 
   @Override
   public InternalClient client(String account) {
@@ -37,7 +44,7 @@ abstract class BareSetting implements Shard.Setting, StreamTable.Listener {
 
   @Override
   public Stream make(long number, StreamState state) {
-    OpenBatches batches = new OpenBatches(() -> BatchLimits.DEFAULT);
+    OpenBatches batches = new OpenBatches(() -> BatchLimits.DEFAULT, memory());
     return new Stream(number, state, shard.log(), usage, batches, "");
   }
 

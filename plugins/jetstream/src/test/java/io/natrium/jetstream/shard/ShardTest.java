@@ -16,6 +16,7 @@ import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.memory.MemoryLog;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
@@ -81,6 +82,11 @@ class ShardTest {
     @Override
     public RecordLog open(Executor owner) {
       return new MemoryLog(1 << 30);
+    }
+
+    @Override
+    public MemoryBudget memory() {
+      return MemoryBudget.of(1 << 30);
     }
 
     @Override

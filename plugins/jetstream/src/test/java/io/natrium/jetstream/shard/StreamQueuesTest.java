@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.shared.log.RecordLog;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import java.lang.reflect.Proxy;
@@ -24,7 +26,8 @@ class StreamQueuesTest {
   private static final ShardLimits LIMITS =
       new ShardLimits(16 << 20, 32 << 20, 1 << 20, 1 << 20, 8 << 20);
 
-  private final StreamQueues queues = new StreamQueues(LIMITS);
+  private final StreamQueues queues =
+      new StreamQueues(LIMITS, MemoryBudget.of(1 << 30).meter(HeapShare.STREAM_QUEUES));
   private final List<Writer> writers = new ArrayList<>();
   private final List<String> passed = new ArrayList<>();
   private boolean isThrottled;

@@ -14,6 +14,7 @@ import io.natrium.jetstream.messages.Resident;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.RecordLog;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.List;
@@ -28,11 +29,13 @@ public final class StreamFixture implements StreamTable.Listener {
   public final HeldLog log = new HeldLog();
   public final Answers answers = new Answers();
   final StreamTable table =
-      new StreamTable(log, answers, this, IndexCache.forHeap(1), new ReadQueue(Runnable::run));
+      new StreamTable(
+          log, answers, this, IndexCache.forHeap(1 << 30, 1), new ReadQueue(Runnable::run));
   final FakeClient client = new FakeClient();
   long mostBytes = -1;
-  final StorageUsage usage = new StorageUsage(null, (kind, copies) -> mostBytes);
-  final OpenBatches batches = new OpenBatches(() -> BatchLimits.DEFAULT, 1 << 20);
+  final StorageUsage usage =
+      new StorageUsage(MemoryBudget.of(1 << 30), (kind, copies) -> mostBytes);
+  final OpenBatches batches = new OpenBatches(() -> BatchLimits.DEFAULT, MemoryBudget.of(8 << 20));
   public long now = 1_700_000_000L * SECOND;
   long alarm = Stream.NEVER;
   public Stream stream;

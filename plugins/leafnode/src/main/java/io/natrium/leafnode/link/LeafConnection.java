@@ -90,7 +90,7 @@ public abstract class LeafConnection extends LinkConnection {
   private volatile LeafPeer peer;
 
   protected LeafConnection(LocalServer server) {
-    super("Leafnode");
+    super("Leafnode", server.context().memory());
     this.server = server;
   }
 

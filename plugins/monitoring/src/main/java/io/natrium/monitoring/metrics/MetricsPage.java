@@ -59,8 +59,7 @@ public final class MetricsPage {
   private static final String AFTER_COLLECTION = "jvm_memory_pool_collection_";
 
   /** Bytes of JetStream's metrics. A page is on the heap twice while it is written. */
-  private static final long MAX_JETSTREAM_BYTES =
-      Math.min(512 << 20, Runtime.getRuntime().maxMemory() / 10);
+  private final long maxJetStreamBytes;
 
   private static final Logger LOG = LoggerFactory.getLogger(MetricsPage.class);
 
@@ -85,9 +84,11 @@ public final class MetricsPage {
    * @param loops those that serve connections
    */
   public MetricsPage(
+      long maxJetStreamBytes,
       BiFunction<String, MonitorRequest, String> documents,
       Supplier<List<Metric>> ofPlugins,
       Supplier<List<TcpLoop>> loops) {
+    this.maxJetStreamBytes = maxJetStreamBytes;
     this.documents = documents;
     this.ofPlugins = ofPlugins;
     this.loops = loops;
@@ -191,7 +192,7 @@ public final class MetricsPage {
         JsonObject jsz = fitting.get();
         Gauges gauges = new Gauges(prefix);
         new JetStreamMetrics(gauges, varz, jsz).add(jsz);
-        if (gauges.length() <= MAX_JETSTREAM_BYTES) {
+        if (gauges.length() <= maxJetStreamBytes) {
           new ReplicaMetrics(own, varz.text("server_id")).add(jsz);
           own.add("metrics_omitted_streams", server, detail.omittedStreams(jsz, wanted));
           own.add("metrics_omitted_consumers", server, detail.omittedConsumers(jsz, wanted));

@@ -9,6 +9,7 @@ import io.natrium.mqtt.stream.LoopPublisher;
 import io.natrium.mqtt.stream.MqttStreams;
 import io.natrium.mqtt.stream.Requests;
 import io.natrium.mqtt.stream.StreamApi;
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.subject.AccountHash;
 import io.natrium.spi.transport.IoLoop;
@@ -53,6 +54,7 @@ public final class MqttAccount {
       String server,
       InternalClient client,
       Supplier<MqttOptions> options,
+      HeapMeter willsHeap,
       ScheduledExecutorService thread) {
     this.name = name;
     this.client = client;
@@ -64,7 +66,7 @@ public final class MqttAccount {
     retained = new RetainedMessages(client, api, server, thread);
     applicationStreams = new ApplicationStreams(api);
     groups = new SharedGroups(api, options);
-    wills = new Wills(client, api, retained, thread);
+    wills = new Wills(client, api, retained, willsHeap, thread);
     identifiers = new ClientIdentifiers(client, requests, wills, server, thread);
     orphans = new OrphanedSessions(this, options, thread);
     for (String event : List.of("CREATED.", "UPDATED.", "DELETED.", "RESTORE_COMPLETE.")) {

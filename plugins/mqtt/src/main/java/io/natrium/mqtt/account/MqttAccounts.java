@@ -5,6 +5,8 @@ import io.natrium.spi.account.Accounts;
 import io.natrium.spi.account.UserDirectory;
 import io.natrium.spi.account.UserSpec;
 import io.natrium.spi.json.JsonOut;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.session.Sessions;
 import io.natrium.spi.subject.AccountHash;
@@ -37,7 +39,8 @@ public final class MqttAccounts {
   private final Supplier<MqttOptions> options;
   private final ConfiguredUserIndex configured = new ConfiguredUserIndex();
   private final Encoders encoders = new Encoders();
-  private final WaitingPackets waiting = new WaitingPackets(Runtime.getRuntime().maxMemory());
+  private final WaitingPackets waiting;
+  private final HeapMeter wills;
   private final Map<IoLoop, LoopMemory> memories = new ConcurrentHashMap<>();
   private final Map<String, MqttAccount> byName = new ConcurrentHashMap<>();
   private volatile Optional<UserDirectory> directory = Optional.empty();
@@ -49,6 +52,8 @@ public final class MqttAccounts {
   /** Makes it, without an account, and starts the plugin's thread. */
   public MqttAccounts(PluginContext context, Supplier<MqttOptions> options) {
     this.options = options;
+    waiting = new WaitingPackets(context.memory().meter(HeapShare.MQTT_PACKETS));
+    wills = context.memory().meter(HeapShare.MQTT_WILLS);
     String name = context.server().name();
     server =
         (name.equals(context.server().id()) ? ClientIdentifiers.UNNAMED : "")
@@ -166,6 +171,7 @@ public final class MqttAccounts {
   public MqttAccount of(String name) {
     return byName.computeIfAbsent(
         name,
-        first -> new MqttAccount(name, server, sessions.internal(name, "mqtt"), options, thread));
+        first ->
+            new MqttAccount(name, server, sessions.internal(name, "mqtt"), options, wills, thread));
   }
 }

@@ -7,6 +7,7 @@ import io.natrium.mqtt.session.AllowedWill;
 import io.natrium.mqtt.session.StoredSession;
 import io.natrium.mqtt.stream.StreamApi;
 import io.natrium.mqtt.stream.StreamException;
+import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Quoted;
@@ -27,10 +28,6 @@ import org.slf4j.LoggerFactory;
 public final class Wills {
   private static final Logger LOG = LoggerFactory.getLogger(Wills.class);
 
-  /** Bytes of wills that may wait in one account; further ones are published without a delay. */
-  private static final long MOST_WAITING =
-      Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 16);
-
   private static final int BYTES_PER_WILL = 400;
 
   private final InternalClient client;
@@ -40,14 +37,19 @@ public final class Wills {
   private final Map<String, Delayed> delayed = new ConcurrentHashMap<>();
   private final AtomicLong waiting = new AtomicLong();
 
+  /** Wills for which it has no room are published without a delay. */
+  private final HeapMeter heap;
+
   private record Delayed(AllowedWill will, ScheduledFuture<?> timer) {}
 
   Wills(
       InternalClient client,
       StreamApi api,
       RetainedMessages retained,
+      HeapMeter heap,
       ScheduledExecutorService timer) {
     this.client = client;
+    this.heap = heap;
     this.api = api;
     this.retained = retained;
     this.timer = timer;
@@ -69,7 +71,9 @@ public final class Wills {
   public CompletionStage<?> publish(String clientId, AllowedWill allowed, long expiry) {
     end(clientId, false); // a record that could not be changed brings its will twice
     long delay = Math.min(allowed.delay(), expiry);
-    if (delay <= 0 || waiting.get() + weight(allowed) > MOST_WAITING) {
+    if (delay <= 0
+        || waiting.get() + weight(allowed) > heap.max()
+        || !heap.tryAdd(weight(allowed))) {
       return publish(allowed);
     }
     waiting.addAndGet(weight(allowed));
@@ -130,6 +134,7 @@ public final class Wills {
     if (taken != null) {
       taken.timer().cancel(false);
       waiting.addAndGet(-weight(taken.will()));
+      heap.add(-weight(taken.will()));
     }
     return taken != null && publish
         ? publish(taken.will())

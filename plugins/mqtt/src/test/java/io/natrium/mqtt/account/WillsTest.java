@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.mqtt.session.AllowedWill;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import java.lang.reflect.Proxy;
@@ -30,7 +32,13 @@ class WillsTest {
             });
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     try {
-      Wills wills = new Wills(client, null, null, timer);
+      Wills wills =
+          new Wills(
+              client,
+              null,
+              null,
+              MemoryBudget.of(MemoryBudget.ofJvm().total()).meter(HeapShare.MQTT_WILLS),
+              timer);
       byte[] payload = new byte[65_535];
       AllowedWill will = new AllowedWill(Message.of("gone", null, null, payload), "gone", "", 3600);
       wills.publish("first", will, 3600);

@@ -11,6 +11,8 @@ import io.natrium.kernel.interest.SubscriptionIndex;
 import io.natrium.kernel.interest.SubscriptionOwner;
 import io.natrium.kernel.outbound.BlockPool;
 import io.natrium.kernel.outbound.OutboundBuffer;
+import io.natrium.spi.memory.HeapCap;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.testkit.Task;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,7 +37,8 @@ class InterestRaceTest {
   /** A subscription that is there, or is not; a new object for each change. */
   private record State(SubscriptionEntry entry, boolean present) {}
 
-  private final SubscriptionIndex index = new SubscriptionIndex();
+  private final SubscriptionIndex index =
+      new SubscriptionIndex(HeapCap.MATCH_CACHE.of(MemoryBudget.ofJvm().total()));
   private final OutboundBuffer outbound = new OutboundBuffer(new BlockPool(1 << 20), 1 << 20);
 
   /** By writer; null while the writer changes the index. */

@@ -1,6 +1,6 @@
 package io.natrium.shared.link;
 
-import java.util.concurrent.atomic.AtomicLong;
+import io.natrium.spi.memory.HeapMeter;
 
 /**
  * The memory that one connection may hold before its handshake is over. Everybody who reaches a
@@ -14,21 +14,12 @@ final class HandshakeShare {
 
   private static final int USUAL = 12 << 10;
 
-  /** All servers of a JVM share the heap. */
-  private static final AtomicLong OF_HEAP = new AtomicLong();
-
-  private final AtomicLong all;
-  private final long budget;
+  private final HeapMeter all;
   private long bytes = BASE;
   private long counted;
 
-  HandshakeShare() {
-    this(OF_HEAP, Runtime.getRuntime().maxMemory() / 8);
-  }
-
-  HandshakeShare(AtomicLong all, long budget) {
+  HandshakeShare(HeapMeter all) {
     this.all = all;
-    this.budget = budget;
   }
 
   /** Notes input, which the connection may have to keep. */
@@ -38,14 +29,14 @@ final class HandshakeShare {
 
   /** Counts the share; false if the connection has to be closed. */
   boolean fits() {
-    long total = all.addAndGet(bytes - counted);
+    long total = all.add(bytes - counted);
     counted = bytes;
-    return total <= (bytes > USUAL ? budget / 2 : budget);
+    return total <= (bytes > USUAL ? all.limit() / 2 : all.limit());
   }
 
   /** The handshake or the connection is over. Idempotent. */
   void release() {
-    all.addAndGet(-counted);
+    all.add(-counted);
     counted = 0;
   }
 }

@@ -11,6 +11,8 @@ import io.natrium.spi.Registration;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.link.LinkPort;
 import io.natrium.spi.link.LinkTraffic;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.WireSink;
 import io.natrium.spi.transport.CloseCause;
 import io.natrium.spi.transport.Outbound;
@@ -52,7 +54,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   private final String kind;
   private final Instant started = Instant.now();
   private final FrameParser parser = new FrameParser(this);
-  private final HandshakeShare share = new HandshakeShare();
+  private final HandshakeShare share;
   private final FrameDecoder.Sink decoded = this::parseDecoded;
   private StreamChannel channel;
   private LinkPort link;
@@ -78,7 +80,8 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
    *
    * @param kind its name in the log, such as {@code Route}
    */
-  protected LinkConnection(String kind) {
+  protected LinkConnection(String kind, MemoryBudget memory) {
+    share = new HandshakeShare(memory.meter(HeapShare.HANDSHAKES));
     this.kind = kind;
   }
 

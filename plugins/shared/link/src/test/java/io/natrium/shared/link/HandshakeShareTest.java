@@ -4,16 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.concurrent.atomic.AtomicLong;
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
 class HandshakeShareTest {
 
   @Test
   void shouldKeepRoomForUsualHandshakesAndGiveAllBack() {
-    AtomicLong all = new AtomicLong();
-    HandshakeShare large = new HandshakeShare(all, 100_000);
-    HandshakeShare usual = new HandshakeShare(all, 100_000);
+    HeapMeter all = MemoryBudget.of(800_000).meter(HeapShare.HANDSHAKES);
+    HandshakeShare large = new HandshakeShare(all);
+    HandshakeShare usual = new HandshakeShare(all);
     large.add(30_000);
     assertTrue(large.fits());
     large.add(30_000);
@@ -23,6 +25,6 @@ class HandshakeShareTest {
     large.release();
     large.release();
     usual.release();
-    assertEquals(0, all.get());
+    assertEquals(0, all.used());
   }
 }

@@ -18,7 +18,7 @@ final class Frames {
   private static final int FULL = 32 << 10;
 
   /** A larger buffer is freed after use. */
-  private static final long KEPT = Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 64);
+  private final long keptBytes;
 
   private record Destination(String carrier, String peer) {}
 
@@ -55,7 +55,7 @@ final class Frames {
       if (packed.position() > 0) {
         message.wrap(packed.bytes()).subject(payload - subject.length, subject.length);
         exchange.send(carrier, address, message.payload(payload, packed.position() - payload));
-        packed = packed.bytes().length > KEPT ? new Packed() : packed;
+        packed = packed.bytes().length > keptBytes ? new Packed() : packed;
         packed.clear();
         message.wrap(packed.bytes()); // or it would keep a buffer that was given up
       }
@@ -67,7 +67,8 @@ final class Frames {
   private final ArrayDeque<Frame> begun = new ArrayDeque<>();
   private final Message message = new Message();
 
-  Frames(PeerExchange exchange) {
+  Frames(PeerExchange exchange, long keptBytes) {
+    this.keptBytes = keptBytes;
     this.exchange = exchange;
   }
 

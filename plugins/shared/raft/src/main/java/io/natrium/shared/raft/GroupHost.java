@@ -1,6 +1,7 @@
 package io.natrium.shared.raft;
 
 import io.natrium.shared.log.RecordLog;
+import io.natrium.spi.memory.HeapCap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -41,21 +42,21 @@ public final class GroupHost {
     }
 
     /**
-     * The limits for a configuration and the heap of this JVM.
+     * The limits for a configuration and a heap of so many bytes.
      *
      * @param maxCatchup bytes that may be in flight to replicas that catch up, 0 for the default
      * @param maxPending bytes that may wait for a route, 0 for the default
      * @param shards how many shards share the heap for entries
      */
     public static Limits of(
-        long maxCatchup, long maxPending, long metaEntries, long metaBytes, int shards) {
-      long heap = Runtime.getRuntime().maxMemory();
-      long retained = Math.min(64 << 20, heap / 16) / shards;
-      long piece = maxCatchup > 0 ? maxCatchup / MOST_FETCHES : Math.min(2 << 20, heap / 128);
+        long maxCatchup, long maxPending, long metaEntries, long metaBytes, int shards, long heap) {
+
+      long retained = HeapCap.RAFT_ENTRIES.of(heap) / shards;
+      long piece = maxCatchup > 0 ? maxCatchup / MOST_FETCHES : HeapCap.SNAPSHOT_PIECE.of(heap);
       long entry = maxPending > 0 ? Math.min(maxPending / 4 * 3, LARGEST_ENTRY) : LARGEST_ENTRY;
       return new Limits(
           retained,
-          Math.max(MIN_BACKLOG, Math.min(128 << 20, heap / 24) / shards),
+          Math.max(MIN_BACKLOG, HeapCap.RAFT_BACKLOG.of(heap) / shards),
           (int) Math.max(1, Math.min(piece, entry / 6)),
           entry,
           metaEntries,
@@ -118,7 +119,7 @@ public final class GroupHost {
     this.clock = uptime;
     this.random = random;
     this.limits = limits;
-    frames = new Frames(exchange);
+    frames = new Frames(exchange, Math.min(4 << 20, limits.backlog() / 2));
     heartbeat = exchange.local().heartbeat().toNanos();
     // A late answer to the former process must not pass for one to this process.
     started = random.nextLong(1L << 50, 1L << 55);

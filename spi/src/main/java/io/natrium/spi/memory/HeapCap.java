@@ -1,0 +1,70 @@
+package io.natrium.spi.memory;
+
+import io.natrium.spi.Preview;
+
+/**
+ * A cache, a buffer or a single answer whose max size follows from the budget. They are not
+ * counted, and use the part of the heap that the {@linkplain HeapShare shares} cannot take.
+ */
+@Preview
+public enum HeapCap {
+  /** The match results of one event loop for one account. */
+  MATCH_CACHE(64),
+  /** The spare input arrays of one event loop. */
+  SPARE_ARRAYS(128),
+  /** The list of closed connections. */
+  CLOSED_CONNECTIONS(32),
+  /** One message of a client. */
+  CLIENT_MESSAGE(3),
+  /** One monitoring document. */
+  DOCUMENT(32, 4, 256),
+  /** JetStream's metrics in one page. */
+  METRICS(10, 0, 512),
+  /** The memory streams within {@link HeapShare#STREAMS}. */
+  MEMORY_STREAMS(2),
+  /** One message on its way to a stream, or one file of a backup. */
+  STREAM_MESSAGE(8, 0, 1024),
+  /** Reply subjects of publishers who will be told that too much waits. */
+  REFUSALS(64, 0, 4),
+  /** Records that are not applied yet. */
+  IN_FLIGHT(32, 0, 8),
+  /** Blocks of the local store. */
+  BLOCK_CACHE(16, 0, 64),
+  /** The indexes of chunks, within {@link HeapShare#STREAMS}. */
+  INDEX_CACHE(24),
+  /** Blocks of archives. */
+  ARCHIVE_CACHE(12, 0, 64),
+  /** One chunk that is uploaded to an archive. */
+  ARCHIVE_CHUNK(40),
+  /** One page of subjects, or one list of deleted sequences. */
+  LISTING(128, 0, 32),
+  /** Deliveries that wait for a quorum. */
+  HELD_DELIVERIES(64, 0, 32),
+  /** Raft entries that are kept for followers. */
+  RAFT_ENTRIES(16, 0, 64),
+  /** What Raft peers have sent and the shards have not taken. */
+  RAFT_BACKLOG(24, 0, 128),
+  /** One piece of a Raft snapshot. */
+  SNAPSHOT_PIECE(128, 0, 2),
+  /** The definitions of a cluster's durable consumers. */
+  CONSUMER_CATALOG(32, 0, 16);
+
+  private final int divisor;
+  private final long min;
+  private final long max;
+
+  HeapCap(int divisor) {
+    this(divisor, 0, Integer.MAX_VALUE);
+  }
+
+  HeapCap(int divisor, long minMib, long maxMib) {
+    this.divisor = divisor;
+    min = minMib << 20;
+    max = maxMib << 20;
+  }
+
+  /** Its bytes, of a budget of so many. */
+  public long of(long heap) {
+    return Math.max(min, Math.min(max, heap / divisor));
+  }
+}

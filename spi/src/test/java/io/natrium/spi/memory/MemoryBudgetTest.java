@@ -1,0 +1,81 @@
+package io.natrium.spi.memory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MemoryBudgetTest {
+  private static final long MIB = 1 << 20;
+
+  private final MemoryBudget budget = MemoryBudget.of(256 * MIB);
+
+  private static long fill(HeapMeter meter) {
+    long step = meter.max() / 256;
+    while (meter.used() + step <= Math.min(meter.max(), meter.limit())) {
+      meter.add(step);
+    }
+    return meter.used();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {32, 64, 128, 256, 1024, 32_768})
+  void shouldGiveEachShareAloneItsMax(long mib) {
+    for (HeapShare share : HeapShare.values()) {
+      assertEquals(
+          share.of(mib * MIB), fill(MemoryBudget.of(mib * MIB).meter(share)), share.name());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {64, 256, 1024, 32_768})
+  void shouldLeaveRoomWhenAllSharesAreFilledInAnyOrder(long mib) {
+    Random random = new Random(mib);
+    List<HeapShare> shares = new ArrayList<>(List.of(HeapShare.values()));
+    for (int i = 0; i < 50; i++) {
+      Collections.shuffle(shares, random);
+      MemoryBudget all = MemoryBudget.of(mib * MIB);
+      long used = 0;
+      for (HeapShare share : shares) {
+        long own = fill(all.meter(share));
+        assertTrue(own >= share.of(all.total()) / 16, share + " of " + shares);
+        used += own;
+      }
+      assertTrue(used <= all.total() / 8 * 7 - 16 * MIB, used / MIB + " MiB for " + shares);
+    }
+  }
+
+  @Test
+  void shouldNotTakeFromStreamsForTheirOwnQueues() {
+    fill(budget.meter(HeapShare.STREAM_QUEUES));
+    fill(budget.meter(HeapShare.API_REQUESTS));
+    assertEquals(130 * MIB, fill(budget.meter(HeapShare.STREAMS)));
+  }
+
+  @Test
+  void shouldGiveBackWhatAClosedScopeHasCounted() {
+    HeapMeter subscriptions = budget.meter(HeapShare.SUBSCRIPTIONS);
+    MemoryBudget plugin = budget.scope();
+    HeapMeter streams = plugin.scope().meter(HeapShare.STREAMS);
+    fill(streams);
+    assertEquals(13 * MIB, subscriptions.limit());
+    plugin.close();
+    streams.add(10 * MIB);
+    assertEquals(64 * MIB, subscriptions.limit());
+  }
+
+  @Test
+  void shouldShareTheHeapAmongServersWithoutABudget() {
+    try (MemoryBudget one = MemoryBudget.ofJvm();
+        MemoryBudget other = MemoryBudget.ofJvm()) {
+      long first = fill(one.meter(HeapShare.STREAMS));
+      assertTrue(fill(other.meter(HeapShare.STREAMS)) < first / 4);
+    }
+  }
+}
