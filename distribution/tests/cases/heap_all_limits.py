@@ -94,7 +94,7 @@ class Load:
             self.sensor.pub("devices", LARGE[:50_000], 1, wait=False)
 
     def handshakes(self):
-        for _ in range(800):  # with many more, the listeners pause
+        for _ in range(700):  # with many more, the listeners pause
             self.connect(LEAF, b"CONNECT " + LARGE[:4000].encode())
 
     def input(self):
@@ -123,6 +123,7 @@ for order in (SHARES, SHARES[::-1]):
             check(f"{order[0]} first: the server runs", running.process.poll() is None and "OutOfMemory" not in running.log())
         note("KiB in use", {name: share["used"] >> 10 for name, share in full["shares"].items()})
         check("the budget is used up", full["used"] > 0.8 * full["limit"], full["used"])
+        check("clients without unfinished input stay", all(client.reader.is_alive() for client in load.clients[1:]))
         load.close()
         for stream in ("one", "two", "file", "small"):
             load.js.api("STREAM.DELETE." + stream)

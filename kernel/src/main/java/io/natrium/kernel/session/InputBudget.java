@@ -140,6 +140,9 @@ public final class InputBudget {
     long excess = small.get() - meter.limit() / 2;
     boolean active = false;
     for (InputShare share : shares) {
+      if (share.bytes() == 0 && share.wanted() == 0 && !share.isLarge()) {
+        continue; // closing it would free nothing
+      }
       if (!share.isGivenUp()) {
         oldest.add(share);
       } else if (share.isLarge()) {
