@@ -23,6 +23,7 @@ import java.util.function.UnaryOperator;
 
 /** One stream without a server and without threads. Time is what the test says. */
 public final class StreamFixture implements StreamTable.Listener {
+  static final long HEAP = 1 << 30;
 
   static final long SECOND = 1_000_000_000L;
 
@@ -33,8 +34,7 @@ public final class StreamFixture implements StreamTable.Listener {
           log, answers, this, IndexCache.forHeap(1 << 30, 1), new ReadQueue(Runnable::run));
   final FakeClient client = new FakeClient();
   long mostBytes = -1;
-  final StorageUsage usage =
-      new StorageUsage(MemoryBudget.of(1 << 30), (kind, copies) -> mostBytes);
+  final StorageUsage usage = new StorageUsage(MemoryBudget.of(HEAP), (kind, copies) -> mostBytes);
   final OpenBatches batches = new OpenBatches(() -> BatchLimits.DEFAULT, MemoryBudget.of(8 << 20));
   public long now = 1_700_000_000L * SECOND;
   long alarm = Stream.NEVER;

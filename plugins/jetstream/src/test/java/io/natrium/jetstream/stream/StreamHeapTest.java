@@ -27,7 +27,7 @@ class StreamHeapTest {
     long limit =
         on.stream.config().storage() == Storage.FILE
             ? heap.limit()
-            : Math.min(heap.limit(), Runtime.getRuntime().maxMemory() / 2);
+            : Math.min(heap.limit(), StreamFixture.HEAP / 2);
     heap.add(limit - ROOM);
     return on;
   }
