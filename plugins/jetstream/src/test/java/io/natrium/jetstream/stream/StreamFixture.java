@@ -31,7 +31,7 @@ public final class StreamFixture implements StreamTable.Listener {
   public final Answers answers = new Answers();
   final StreamTable table =
       new StreamTable(
-          log, answers, this, IndexCache.forHeap(1 << 30, 1), new ReadQueue(Runnable::run));
+          log, answers, this, IndexCache.forHeap(HEAP, 1), new ReadQueue(Runnable::run));
   final FakeClient client = new FakeClient();
   long mostBytes = -1;
   final StorageUsage usage = new StorageUsage(MemoryBudget.of(HEAP), (kind, copies) -> mostBytes);
