@@ -69,7 +69,7 @@ final class SystemAccount implements ServerObserver {
             header,
             thread,
             executors.pool("reload", 1),
-            context.memory().total());
+            context.executors().memory().total());
     services.serveServer(stats);
     services.serveAccounts(accounts, events);
     services.serveCounts();

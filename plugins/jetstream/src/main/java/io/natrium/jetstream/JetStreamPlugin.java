@@ -190,7 +190,8 @@ public final class JetStreamPlugin implements ServerPlugin {
     if (options.enabled() && running == null && !isEnding) {
       store = directory();
       journals = chosenJournals().orElseThrow(() -> new IOException(missingJournal()));
-      MachineLimits bounded = new MachineLimits(() -> options, store, context.memory().total());
+      MachineLimits bounded =
+          new MachineLimits(() -> options, store, context.executors().memory().total());
       running =
           new RunningJetStream(
               context,

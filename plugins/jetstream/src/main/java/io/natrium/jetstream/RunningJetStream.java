@@ -74,7 +74,7 @@ final class RunningJetStream {
       Archives archives,
       KernelServices kernel)
       throws IOException {
-    memory = context.memory().scope();
+    memory = context.executors().memory().scope();
     EntitledAccounts entitled = new EntitledAccounts(context.accounts());
     ConsumerDirectory consumers = new ConsumerDirectory();
     boolean longAcks = kernel.flags().isSet("js_ack_fc_v2");

@@ -59,7 +59,7 @@ public final class MonitoringPlugin implements ServerPlugin {
     String host = wanted.host().isEmpty() ? server.listenHost() : wanted.host();
     checkEnvironment();
     NettyTransport tcp = tcp(context);
-    long heap = context.memory().total();
+    long heap = context.executors().memory().total();
     int maxDocument = (int) HeapCap.DOCUMENT.of(heap);
     Documents documents = new Documents(context.monitoring(), maxDocument);
     ClientAccess clients = new ClientAccess(options::get, () -> profile);

@@ -8,7 +8,6 @@ import io.natrium.spi.account.Accounts;
 import io.natrium.spi.auth.AuthRegistry;
 import io.natrium.spi.intercept.Interceptors;
 import io.natrium.spi.link.Links;
-import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.protocol.Protocols;
 import io.natrium.spi.session.Sessions;
@@ -54,15 +53,6 @@ public interface PluginContext {
 
   /** Documents about the server. */
   Monitoring monitoring();
-
-  /**
-   * The heap that the server may use. What the plugin counts there is given back when it stops.
-   * Since SPI 1.1.
-   */
-  @Preview
-  default MemoryBudget memory() {
-    return MemoryBudget.of(MemoryBudget.ofJvm().total());
-  }
 
   /**
    * Offers a service to other plugins under an interface of the SPI.

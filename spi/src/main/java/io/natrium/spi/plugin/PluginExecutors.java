@@ -1,7 +1,9 @@
 package io.natrium.spi.plugin;
 
 import io.natrium.spi.DoNotImplement;
+import io.natrium.spi.Preview;
 import io.natrium.spi.Stable;
+import io.natrium.spi.memory.MemoryBudget;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -50,5 +52,14 @@ public interface PluginExecutors {
   /** Nanoseconds for measuring intervals, as {@link System#nanoTime}. */
   default long nanoTime() {
     return System.nanoTime();
+  }
+
+  /**
+   * The heap that the server may use. What the plugin counts there is given back when its threads
+   * end. Since SPI 1.1.
+   */
+  @Preview
+  default MemoryBudget memory() {
+    return MemoryBudget.of(MemoryBudget.ofJvm().total());
   }
 }

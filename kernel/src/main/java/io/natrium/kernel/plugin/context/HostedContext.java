@@ -8,7 +8,6 @@ import io.natrium.spi.account.Accounts;
 import io.natrium.spi.auth.AuthRegistry;
 import io.natrium.spi.intercept.Interceptors;
 import io.natrium.spi.link.Links;
-import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.PluginExecutors;
@@ -43,7 +42,6 @@ public record HostedContext(
     AuthRegistry auth,
     Interceptors interceptors,
     Monitoring monitoring,
-    MemoryBudget memory,
     HostedDeclaration declaration,
     ControlThread control,
     ServiceRegistry services,
@@ -60,8 +58,6 @@ public record HostedContext(
       Consumer<String> schemeCheck) {
     RegistrationLedger ledger = scope.ledger();
     SessionsView sessions = new SessionsView(kernel.sessions(), scope);
-    MemoryBudget memory = kernel.memory().scope();
-    ledger.enter(Kind.MEMORY, "budget", () -> memory);
     return new HostedContext(
         kernel.identity(),
         scope.threads(),
@@ -73,7 +69,6 @@ public record HostedContext(
         new AuthView(kernel.auth(), scope),
         new InterceptorsView(kernel.interceptors(), scope),
         new MonitoringView(kernel.monitoringFor(plugin), scope),
-        memory,
         declaration,
         control,
         services,

@@ -35,7 +35,6 @@ public final class RegistrationLedger {
     SERVICE_LISTENER("listener for a service"),
     CLIENT("internal client"),
     LINK("link"),
-    MEMORY("memory"),
     SUBSCRIPTION("subscription");
 
     private final String text;

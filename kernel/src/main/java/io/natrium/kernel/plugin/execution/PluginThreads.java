@@ -1,5 +1,6 @@
 package io.natrium.kernel.plugin.execution;
 
+import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.plugin.PluginExecutors;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ public final class PluginThreads implements PluginExecutors {
   private volatile ClassLoader context;
   private final PluginMeter meter;
   private final ThreadSpawner spawner;
+  private final MemoryBudget memory;
   private final Map<String, AtomicInteger> numbers = new ConcurrentHashMap<>();
   private final Set<Thread> live = new LinkedHashSet<>();
   private final List<ExecutorService> executors = new ArrayList<>();
@@ -49,11 +51,21 @@ public final class PluginThreads implements PluginExecutors {
   private volatile boolean hurried;
 
   public PluginThreads(
-      String pluginId, ClassLoader context, PluginMeter meter, ThreadSpawner spawner) {
+      String pluginId,
+      ClassLoader context,
+      PluginMeter meter,
+      ThreadSpawner spawner,
+      MemoryBudget server) {
+    memory = server.scope();
     this.pluginId = pluginId;
     this.context = context;
     this.meter = meter;
     this.spawner = spawner;
+  }
+
+  @Override
+  public MemoryBudget memory() {
+    return memory;
   }
 
   @Override
@@ -200,6 +212,7 @@ public final class PluginThreads implements PluginExecutors {
       executors.clear();
     }
     toEnd.forEach(ExecutorService::shutdown);
+    memory.close();
     long began = System.nanoTime();
     long patience = wait.toNanos() / 5 * 4;
     if (hurried) {

@@ -299,7 +299,8 @@ final class HostedPlugin {
     mayRunStart = false;
     state = PluginState.STARTING;
     reason = "";
-    PluginThreads threads = new PluginThreads(id, loader, meter, environment.spawner());
+    PluginThreads threads =
+        new PluginThreads(id, loader, meter, environment.spawner(), kernel.memory());
     scope = StartScope.of(id, threads, meter, environment.loops());
     departures = kernel.departures();
     HostedContext context =

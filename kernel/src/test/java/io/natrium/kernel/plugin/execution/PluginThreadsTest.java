@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.memory.HeapMeter;
+import io.natrium.spi.memory.HeapShare;
+import io.natrium.spi.memory.MemoryBudget;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
@@ -27,7 +30,8 @@ class PluginThreadsTest {
   private final ThreadSpawner spawner = new ThreadSpawner();
   private final PluginMeter meter = new PluginMeter();
   private final URLClassLoader loader = new URLClassLoader(new URL[0]);
-  private final PluginThreads threads = new PluginThreads("test", loader, meter, spawner);
+  private final MemoryBudget memory = MemoryBudget.of(256 << 20);
+  private final PluginThreads threads = new PluginThreads("test", loader, meter, spawner, memory);
 
   @AfterEach
   void close() throws Exception {
@@ -140,5 +144,14 @@ class PluginThreadsTest {
     assertTrue(strays.get(0).startsWith("natrium-test-deaf-1\n    at "), strays.get(0));
     release.countDown();
     thread.join();
+  }
+
+  @Test
+  void shouldGiveBackTheMemoryOfThePlugin() {
+    HeapMeter subscriptions = memory.meter(HeapShare.SUBSCRIPTIONS);
+    threads.memory().meter(HeapShare.STREAMS).add(130 << 20);
+    assertEquals(13 << 20, subscriptions.limit());
+    threads.end(SHORT);
+    assertEquals(subscriptions.max(), subscriptions.limit());
   }
 }

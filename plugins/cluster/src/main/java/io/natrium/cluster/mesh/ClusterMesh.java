@@ -221,7 +221,7 @@ public final class ClusterMesh implements Mesh {
 
   @Override
   public MemoryBudget memory() {
-    return context.memory();
+    return context.executors().memory();
   }
 
   @Override

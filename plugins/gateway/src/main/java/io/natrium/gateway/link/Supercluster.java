@@ -157,7 +157,7 @@ public final class Supercluster {
   }
 
   MemoryBudget memory() {
-    return context.memory();
+    return context.executors().memory();
   }
 
   DialThread thread() {

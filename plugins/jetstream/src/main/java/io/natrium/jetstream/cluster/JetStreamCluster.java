@@ -112,7 +112,7 @@ public final class JetStreamCluster {
     node =
         new Node(
             options,
-            context.memory().total(),
+            context.executors().memory().total(),
             control,
             peers,
             calls,

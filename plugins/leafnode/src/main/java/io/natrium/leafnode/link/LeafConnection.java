@@ -90,7 +90,7 @@ public abstract class LeafConnection extends LinkConnection {
   private volatile LeafPeer peer;
 
   protected LeafConnection(LocalServer server) {
-    super("Leafnode", server.context().memory());
+    super("Leafnode", server.context().executors().memory());
     this.server = server;
   }
 

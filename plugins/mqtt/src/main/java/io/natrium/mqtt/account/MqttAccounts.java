@@ -52,8 +52,8 @@ public final class MqttAccounts {
   /** Makes it, without an account, and starts the plugin's thread. */
   public MqttAccounts(PluginContext context, Supplier<MqttOptions> options) {
     this.options = options;
-    waiting = new WaitingPackets(context.memory().meter(HeapShare.MQTT_PACKETS));
-    wills = context.memory().meter(HeapShare.MQTT_WILLS);
+    waiting = new WaitingPackets(context.executors().memory().meter(HeapShare.MQTT_PACKETS));
+    wills = context.executors().memory().meter(HeapShare.MQTT_WILLS);
     String name = context.server().name();
     server =
         (name.equals(context.server().id()) ? ClientIdentifiers.UNNAMED : "")

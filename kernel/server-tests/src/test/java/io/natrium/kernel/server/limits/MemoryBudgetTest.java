@@ -56,7 +56,7 @@ class MemoryBudgetTest {
   void shouldLeaveLessWhileAPluginHoldsMuch() throws IOException {
     CompletableFuture<PluginContext> context = new CompletableFuture<>();
     try (EmbeddedServer server = start(BUDGET, context::complete)) {
-      HeapMeter streams = context.join().memory().meter(HeapShare.STREAMS);
+      HeapMeter streams = context.join().executors().memory().meter(HeapShare.STREAMS);
       streams.add(streams.max());
       assertEquals(16, subscribe(server));
       JsonOut varz = new JsonOut();
