@@ -1,5 +1,6 @@
 package io.natrium.launcher.memory;
 
+import io.natrium.spi.memory.MemoryBudget;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
@@ -21,12 +22,13 @@ public final class HeapKeeper {
   /** How soon a sentinel is replaced while the JVM collects, in case that it was promoted. */
   private static final long RENEWAL_MILLIS = 100;
 
-  private final HeapRule rule = new HeapRule();
+  private final HeapRule rule;
   private final LongSupplier activity;
   private final LongSupplier used;
   private final Runnable collection;
 
-  HeapKeeper(LongSupplier activity, LongSupplier used, Runnable collection) {
+  HeapKeeper(long heap, LongSupplier activity, LongSupplier used, Runnable collection) {
+    rule = new HeapRule(heap);
     this.activity = activity;
     this.used = used;
     this.collection = collection;
@@ -37,7 +39,8 @@ public final class HeapKeeper {
     if (!Boolean.getBoolean("natrium.heap.keeper")) {
       return;
     }
-    HeapKeeper keeper = new HeapKeeper(activity, HeapKeeper::usedHeap, System::gc);
+    HeapKeeper keeper =
+        new HeapKeeper(MemoryBudget.ofJvm().total(), activity, HeapKeeper::usedHeap, System::gc);
     Thread thread = new Thread(keeper::keepLooking, "natrium-heap");
     thread.setDaemon(true);
     thread.start();

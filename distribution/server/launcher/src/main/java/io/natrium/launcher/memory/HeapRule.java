@@ -16,12 +16,23 @@ final class HeapRule {
   /** Bytes of growth for which a quiet server is worth collecting. */
   static final long WORTH = 16L << 20;
 
-  /** Bytes by which the heap of a busy server may grow, however little is alive. */
-  static final long MUCH = 32L << 20;
+  /**
+   * Bytes by which the heap of a busy server may grow, however little is alive. A full collection
+   * stops all clients, so a large heap gets an eighth within these bounds.
+   */
+  static final long MIN_GARBAGE = 32L << 20;
+
+  private static final long MAX_GARBAGE = 256L << 20;
+
+  private final long garbage;
 
   private long activity;
   private long least = Long.MAX_VALUE;
   private int quiet;
+
+  HeapRule(long heap) {
+    garbage = Math.max(MIN_GARBAGE, Math.min(MAX_GARBAGE, heap / 8));
+  }
 
   /**
    * Looks once, at equal intervals.
@@ -42,7 +53,7 @@ final class HeapRule {
    */
   boolean hasOutgrown(long used) {
     least = Math.min(least, used);
-    return used - least >= Math.max(MUCH, least);
+    return used - least >= Math.max(garbage, least);
   }
 
   /** Notes what was left after a collection. */

@@ -1,6 +1,7 @@
 package io.natrium.launcher.memory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.CountDownLatch;
@@ -17,7 +18,8 @@ class HeapKeeperTest {
   private long used = 10;
   private long live = 10;
   private int collections;
-  private final HeapKeeper keeper = new HeapKeeper(() -> activity, () -> used * MIB, this::collect);
+  private final HeapKeeper keeper =
+      new HeapKeeper(256 * MIB, () -> activity, () -> used * MIB, this::collect);
 
   private void collect() {
     collections++;
@@ -80,6 +82,14 @@ class HeapKeeperTest {
   }
 
   @Test
+  void shouldLetALargeHeapGatherMoreGarbage() {
+    HeapRule rule = new HeapRule(4096L * MIB);
+    rule.collected(10 * MIB);
+    assertFalse(rule.hasOutgrown(265 * MIB));
+    assertTrue(rule.hasOutgrown(266 * MIB));
+  }
+
+  @Test
   void shouldMeasureGarbageByWhatIsAlive() {
     promoteUpTo(10);
     live = 400;
@@ -106,7 +116,11 @@ class HeapKeeperTest {
     AtomicLong growing = new AtomicLong();
     CountDownLatch collected = new CountDownLatch(1);
     HeapKeeper waking =
-        new HeapKeeper(() -> 0, () -> growing.addAndGet(HeapRule.MUCH), collected::countDown);
+        new HeapKeeper(
+            256 * MIB,
+            () -> 0,
+            () -> growing.addAndGet(HeapRule.MIN_GARBAGE),
+            collected::countDown);
     Thread thread = new Thread(waking::keepLooking);
     thread.start();
     try {
@@ -117,7 +131,7 @@ class HeapKeeperTest {
       thread.interrupt();
       thread.join();
     }
-    assertTrue(growing.get() >= 2 * HeapRule.MUCH, "it has looked twice");
+    assertTrue(growing.get() >= 2 * HeapRule.MIN_GARBAGE, "it has looked twice");
   }
 
   @Test
