@@ -198,7 +198,7 @@ final class ChangingStream {
       case 6, 7, 8 -> leader().ifPresent(this::changeUnderLoad);
       default ->
           publisher.publish(
-              spec.isLarge() && stream.model().last() < 3 * BURST && world.random.nextInt(5) == 0
+              spec.isLarge() && stream.model().last() < 3 * BURST && world.random.nextInt(4) == 0
                   ? BURST
                   : 2);
     }
@@ -292,8 +292,16 @@ final class ChangingStream {
               assertEquals(KEPT_KEY, stream.model().key(sequence), "nobody wants " + payload));
     }
     world.eventually(copies::assertNothingLeaks);
+    // A snapshot drops unapplied entries, whose copies of a message no erasure reaches.
+    StreamCopies erasing =
+        new StreamCopies(
+            world,
+            spec.name(),
+            holders.stream()
+                .filter(each -> group == null || !group.hasFetchedSnapshot(each))
+                .toList());
     for (String payload : changes.erased()) {
-      world.eventually(() -> copies.assertErased(payload));
+      world.eventually(() -> erasing.assertErased(payload));
       world.coverage.add(Event.ERASURE_CHECKED);
     }
   }

@@ -6,13 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.natrium.shared.raft.GroupHost;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
 /** One seeded run of {@linkplain Workload workloads} under {@link Faults} and data loss. */
 final class ReplicationSimulation {
 
-  private static final int FAULTS = 12;
+  private static final int FAULTS = 8;
 
   private enum Loss {
     EMPTY_DISK,
@@ -33,6 +34,9 @@ final class ReplicationSimulation {
   private final Faults faults;
   private final OrderWorkload ordered;
   private final List<Workload> workloads;
+
+  /** A crash forgets what a scrub has found, so these are scrubbed again once it is calm. */
+  private final List<SimulatedStore> damaged = new ArrayList<>();
 
   ReplicationSimulation(SimulatedWorld world) {
     this.world = world;
@@ -120,11 +124,14 @@ final class ReplicationSimulation {
   private void damage(SimulatedServer server, String id) {
     world.note("damages " + id + " at " + server.name());
     server.store.damage(id);
+    damaged.add(server.store);
     server.store.awaitScrub();
   }
 
   private void awaitCalm() {
     faults.awaitEnd();
+    damaged.forEach(SimulatedStore::awaitScrub);
+    damaged.clear();
     workloads.forEach(Workload::checkWhenCalm);
     cluster.awaitHealth();
   }

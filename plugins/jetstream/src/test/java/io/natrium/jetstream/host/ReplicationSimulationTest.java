@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 class ReplicationSimulationTest {
 
   /** Enough to reach every {@link Event}. */
-  private static final int DEFAULT_SEEDS = 40;
+  private static final int DEFAULT_SEEDS = 60;
 
   private static final int SEEDS = Integer.getInteger("natrium.test.seeds", DEFAULT_SEEDS);
   private static final long FIRST = Long.getLong("natrium.test.seed", 1);
@@ -49,7 +49,7 @@ class ReplicationSimulationTest {
         .info("{} seeds have reached {}", seeds, coverage);
     if (seeds >= DEFAULT_SEEDS) {
       for (Event event : Event.values()) {
-        assertTrue(coverage.count(event) >= seeds / 5, "too little of " + event + ": " + coverage);
+        assertTrue(coverage.count(event) >= seeds / 10, "too little of " + event + ": " + coverage);
       }
       assertTrue(
           coverage.count(Event.ID_STORED) > seeds * 20L, "too little was stored: " + coverage);

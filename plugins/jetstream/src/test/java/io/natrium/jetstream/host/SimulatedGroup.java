@@ -44,6 +44,7 @@ final class SimulatedGroup {
   /** The processes that are opening or deleting their replica. */
   private final Set<SimulatedServer> busy = new HashSet<>();
 
+  private final Set<String> caughtUp = new HashSet<>();
   private List<String> wanted = List.of();
 
   /**
@@ -113,10 +114,17 @@ final class SimulatedGroup {
             + status.applied()
             + (status.isCatchingUp() ? " catching up " : " ")
             + voters(status));
+    if (status.isCatchingUp()) {
+      caughtUp.add(server);
+    }
     if (status.leader().equals(server)) {
       assertEquals(
           leaders.computeIfAbsent(status.term(), any -> server), server, "two leaders in one term");
     }
+  }
+
+  boolean hasFetchedSnapshot(SimulatedServer server) {
+    return caughtUp.contains(server.name());
   }
 
   /** The group begins again with its first term. */
