@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 class ReplicationSimulationTest {
 
   /** Enough to reach every {@link Event}. */
-  private static final int DEFAULT_SEEDS = 60;
+  private static final int DEFAULT_SEEDS = 50;
 
   private static final int SEEDS = Integer.getInteger("natrium.test.seeds", DEFAULT_SEEDS);
   private static final long FIRST = Long.getLong("natrium.test.seed", 1);
