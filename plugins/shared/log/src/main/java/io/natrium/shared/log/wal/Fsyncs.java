@@ -19,14 +19,17 @@ final class Fsyncs implements DeferredFsync {
     /** One runs, and another was requested for later writes. */
     RUNNING_AND_DUE,
     /** The requested one has yet to begin. */
-    DUE;
+    DUE,
+    /** One has failed. Another could succeed although the system has dropped the data. */
+    FAILED;
 
     @Override
     public boolean canBecome(State next) {
       return switch (this) {
         case IDLE, DUE -> next == RUNNING;
-        case RUNNING -> next == IDLE || next == RUNNING_AND_DUE;
-        case RUNNING_AND_DUE -> next == DUE || next == RUNNING_AND_DUE;
+        case RUNNING -> next == IDLE || next == RUNNING_AND_DUE || next == FAILED;
+        case RUNNING_AND_DUE -> next == DUE || next == RUNNING_AND_DUE || next == FAILED;
+        case FAILED -> false;
       };
     }
   }
@@ -75,6 +78,9 @@ final class Fsyncs implements DeferredFsync {
 
   /** Requests an fsync; true if it can run now, so that the caller must start or await it. */
   boolean claim() {
+    if (state == State.FAILED) {
+      return false;
+    }
     if (isRunning()) {
       state = state.to(State.RUNNING_AND_DUE);
       return false;
@@ -133,10 +139,12 @@ final class Fsyncs implements DeferredFsync {
   }
 
   private void finish(Optional<IOException> failure) {
-    state = state.to(state == State.RUNNING ? State.IDLE : State.DUE);
+
     if (failure.isPresent()) {
+      state = state.to(State.FAILED);
       writer.fail(failure.get());
     } else {
+      state = state.to(state == State.RUNNING ? State.IDLE : State.DUE);
       writer.durable(covered);
     }
     whenEnded.accept(failure);

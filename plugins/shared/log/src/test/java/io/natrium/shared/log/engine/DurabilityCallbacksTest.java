@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.natrium.shared.log.FaultyJournals;
 import io.natrium.shared.log.FaultyJournals.Fault;
 import io.natrium.shared.log.ModelStreams;
+import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.SealedStore;
 import io.natrium.shared.log.journal.ChunkJournals;
 import io.natrium.shared.log.journal.FileJournals;
+import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,6 +75,23 @@ class DurabilityCallbacksTest {
     disk.fail(Fault.FORCE);
     awaitCheckpoint("a");
     workers.runUntil(() -> streams.checkpoints == 1);
+    streams.log.whenDurable(() -> ran.add("durable"));
+    workers.runUntil(() -> disk.injected() == 1);
+    disk.heal();
+    workers.pass(10_000);
+    assertEquals(List.of(), ran);
+  }
+
+  @Test
+  void shouldNotTrustTheDelayedFsyncAfterAFailedOne() {
+    Record record =
+        new Record()
+            .set(RecordType.STREAM, 2, 10, 1)
+            .with(Message.of("limit", null, null, new byte[0]));
+    record.async(true);
+    streams.log.add(record);
+    streams.log.commit();
+    disk.fail(Fault.FORCE);
     streams.log.whenDurable(() -> ran.add("durable"));
     workers.runUntil(() -> disk.injected() == 1);
     disk.heal();
