@@ -137,6 +137,8 @@ public final class ModelStreams implements RecordLog.Applier {
           log.erase(removed);
         } else if (removed != null) {
           log.release(removed);
+        } else if (record.message().subjectLength() > 0) {
+          log.eraseCopies(record.stream(), record.sequence());
         }
       }
       case PURGED -> {

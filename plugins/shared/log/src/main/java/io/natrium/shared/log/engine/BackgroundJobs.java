@@ -16,9 +16,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -41,6 +43,7 @@ final class BackgroundJobs {
 
   private enum Kind {
     ERASE,
+    SEARCH,
     DELETE,
     RESERVE,
     SCRUB,
@@ -51,18 +54,19 @@ final class BackgroundJobs {
   private final Segments segments;
   private final Chunks chunks;
   private final Sealer sealer;
+  private final FormerCopies formerCopies;
   private final SegmentReads reads;
   private final Timers timers;
   private final long secret;
   private final Worker worker;
-  private final RetryDelay retry = new RetryDelay();
+
   private final ArrayDeque<Segment> unused = new ArrayDeque<>();
   private final ArrayDeque<ChunkFile> unusedFiles = new ArrayDeque<>();
   private final ArrayDeque<Erasure> erasures = new ArrayDeque<>();
   private final Set<ChunkFile> wipes = new LinkedHashSet<>();
 
-  /** The kinds whose last job has failed. */
-  private final Set<Kind> failing = EnumSet.noneOf(Kind.class);
+  /** Each kind waits by itself, so that a lasting failure of one starves no other. */
+  private final Map<Kind, RetryDelay> retries = new EnumMap<>(Kind.class);
 
   /** The kinds that have had their turn since the last sealing, for which writes may be waiting. */
   private final Set<Kind> served = EnumSet.noneOf(Kind.class);
@@ -80,6 +84,7 @@ final class BackgroundJobs {
       Segments segments,
       Chunks chunks,
       Sealer sealer,
+      FormerCopies formerCopies,
       SegmentReads reads,
       Timers timers,
       long secret) {
@@ -87,6 +92,7 @@ final class BackgroundJobs {
     this.segments = segments;
     this.chunks = chunks;
     this.sealer = sealer;
+    this.formerCopies = formerCopies;
     this.reads = reads;
     this.timers = timers;
     this.secret = secret;
@@ -123,12 +129,14 @@ final class BackgroundJobs {
   /** Whether it will free space without anybody's help. */
   boolean isFreeing() {
     return !worker.isClosed()
-        && retry.isOver(timers.now())
+        && maySeal()
+        && mayTry(Kind.ERASE)
         && (!unused.isEmpty() || !unusedFiles.isEmpty() || !wipes.isEmpty() || sealer.hasWork());
   }
 
   /** Deletes what the durable checkpoint has dropped. */
   void delete(List<Segment> dropped, List<ChunkFile> droppedFiles) {
+    dropped.forEach(formerCopies::dropped);
     unused.addAll(dropped);
     unusedFiles.addAll(droppedFiles);
     startNext();
@@ -192,11 +200,17 @@ final class BackgroundJobs {
 
   /** Begins one of the jobs that take turns with sealing; false if there is none. */
   private boolean startInTurn() {
-    return startFileDeletion() || startRefill() || startScrub();
+    return startSearch() || startFileDeletion() || startRefill() || startScrub();
   }
 
   private boolean mayTry(Kind kind) {
-    return !failing.contains(kind) || retry.isOver(timers.now());
+    RetryDelay retry = retries.get(kind);
+    return retry == null || retry.isOver(timers.now());
+  }
+
+  /** A sealing takes space, which only a deletion gives back. */
+  private boolean maySeal() {
+    return mayTry(Kind.SEAL) && mayTry(Kind.DELETE);
   }
 
   private boolean startErasure() {
@@ -227,6 +241,14 @@ final class BackgroundJobs {
           wipes.remove(file);
           chunks.wiped(file);
         });
+  }
+
+  private boolean startSearch() {
+    if (!formerCopies.isSearching() || !mayTry(Kind.SEARCH) || !served.add(Kind.SEARCH)) {
+      return false;
+    }
+    start(Kind.SEARCH, formerCopies.nextSearch());
+    return true;
   }
 
   private boolean startSegmentDeletion() {
@@ -282,7 +304,7 @@ final class BackgroundJobs {
   }
 
   private boolean startSealing() {
-    Sealing sealing = sealer.isBusy() || !retry.isOver(timers.now()) ? null : sealer.begin(secret);
+    Sealing sealing = sealer.isBusy() || !maySeal() ? null : sealer.begin(secret);
     if (sealing == null) {
       return false;
     }
@@ -331,7 +353,7 @@ final class BackgroundJobs {
             failed(kind, failure.get());
             job.onFailure().run();
           } else {
-            failing.remove(kind);
+
             job.onSuccess().run();
           }
           onProgress.run();
@@ -340,7 +362,7 @@ final class BackgroundJobs {
 
   private void failed(Kind kind, IOException cause) {
     long now = timers.now();
-    failing.add(kind);
+    RetryDelay retry = retries.computeIfAbsent(kind, any -> new RetryDelay());
     worker.schedule(onProgress, retry.fail(now));
     if (now - silentUntil >= 0) {
       silentUntil = now + LOG_INTERVAL;

@@ -118,6 +118,9 @@ final class Backpressure {
     } else {
       checkpoints.consider(isFull && !hasJobs ? Occasion.SEALING_STUCK : Occasion.SPACE_SHORT);
     }
+    if (isFull) {
+      checkpoints.hurry();
+    }
     return !writer.hasFailed() && (hasJobs || checkpoints.isUnderWay());
   }
 

@@ -13,6 +13,8 @@ record CheckpointPolicy(long segmentSize, long maxRecentBatches) {
     COMMIT,
     /** Likewise, and an erasure, a task or an earlier decision waits for a checkpoint. */
     REQUEST,
+    /** Likewise, and writes wait for the space that it frees. */
+    URGENT,
     /** No commit is under way. */
     IDLE,
     /** Nothing was written for seconds. */
@@ -26,8 +28,17 @@ record CheckpointPolicy(long segmentSize, long maxRecentBatches) {
     DISK_FULL
   }
 
+  /** Work that should end before a checkpoint. */
+  enum Obstacle {
+    NONE,
+    /** A start would no longer replay the erasure whose copies are being searched for. */
+    SEARCH
+  }
+
   enum Decision {
     SKIP,
+    /** One is written as soon as the obstacle is gone. */
+    WAIT,
     WRITE
   }
 
@@ -65,7 +76,8 @@ record CheckpointPolicy(long segmentSize, long maxRecentBatches) {
    * @param batches likewise
    * @param current the size of the current segment, or {@link #NO_SEGMENT}
    */
-  Decision decide(Occasion occasion, Facts facts, long bytes, long batches, long current) {
+  Decision decide(
+      Occasion occasion, Obstacle obstacle, Facts facts, long bytes, long batches, long current) {
     long gain = facts.garbage() - 2 * facts.cost();
     boolean freesMuch = gain >= segmentSize / 4;
     boolean isWanted =
@@ -74,7 +86,7 @@ record CheckpointPolicy(long segmentSize, long maxRecentBatches) {
               facts.garbage() >= 2 * segmentSize + AMORTIZATION * facts.cost()
                   || isAmortized(facts.cost(), bytes)
                       && isReplayLong(facts, bytes, batches, current);
-          case REQUEST -> true;
+          case REQUEST, URGENT -> true;
           case IDLE -> freesMuch;
           case QUIET -> freesMuch || facts.hasChunkChanges();
           case EMPTYING -> freesMuch || facts.hasChunkChanges() || facts.sealable() > 0;
@@ -82,7 +94,16 @@ record CheckpointPolicy(long segmentSize, long maxRecentBatches) {
           case SEALING_STUCK -> gain + facts.sealable() >= segmentSize / 8;
           case DISK_FULL -> gain + facts.sparse() >= segmentSize / 32;
         };
-    return isWanted ? Decision.WRITE : Decision.SKIP;
+    if (!isWanted) {
+      return Decision.SKIP;
+    }
+    boolean waits =
+        switch (obstacle) {
+          case NONE -> false;
+          // A segment that can never be read must not let the log grow without bound.
+          case SEARCH -> occasion != Occasion.URGENT && batches < maxRecentBatches;
+        };
+    return waits ? Decision.WAIT : Decision.WRITE;
   }
 
   private boolean isAmortized(long cost, long bytes) {

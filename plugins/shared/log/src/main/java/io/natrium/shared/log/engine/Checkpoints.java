@@ -4,6 +4,7 @@ import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.engine.CheckpointPolicy.Decision;
 import io.natrium.shared.log.engine.CheckpointPolicy.Facts;
+import io.natrium.shared.log.engine.CheckpointPolicy.Obstacle;
 import io.natrium.shared.log.engine.CheckpointPolicy.Occasion;
 import io.natrium.shared.log.files.ChunkFile;
 import io.natrium.shared.log.files.Chunks;
@@ -136,7 +137,16 @@ final class Checkpoints implements GroupCommit.Checkpointer {
 
   /** Makes a checkpoint due, however little was written since the last one. */
   void request() {
-    nextGap = Occasion.REQUEST;
+    if (nextGap == Occasion.COMMIT) {
+      nextGap = Occasion.REQUEST;
+    }
+  }
+
+  /** Says that writes wait for the requested checkpoint, if there is one. */
+  void hurry() {
+    if (nextGap == Occasion.REQUEST) {
+      nextGap = Occasion.URGENT;
+    }
   }
 
   /** Requests a checkpoint if an occasion calls for one, and returns whether it does. */
@@ -151,7 +161,11 @@ final class Checkpoints implements GroupCommit.Checkpointer {
 
   @Override
   public boolean isDue() {
-    return decide(nextGap) == Decision.WRITE;
+    Decision decision = decide(nextGap);
+    if (decision == Decision.WAIT) {
+      request();
+    }
+    return decision == Decision.WRITE;
   }
 
   @Override
@@ -173,10 +187,15 @@ final class Checkpoints implements GroupCommit.Checkpointer {
     Segment current = writer.current();
     return policy.decide(
         occasion,
+        obstacle(),
         facts,
         writer.written() - end,
         writer.last() - endBatch,
         current == null ? CheckpointPolicy.NO_SEGMENT : current.size());
+  }
+
+  private Obstacle obstacle() {
+    return shredding.isSearching() ? Obstacle.SEARCH : Obstacle.NONE;
   }
 
   private Facts count() {

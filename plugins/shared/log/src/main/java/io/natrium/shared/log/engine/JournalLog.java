@@ -242,9 +242,12 @@ public final class JournalLog implements RecordLog {
             segments, chunks, files.reserve(), segmentSize, settings.keptSegments(), timers::now);
     Consumer<Chunk> onSealed = chunk -> applier.sealed(indexes.handle(chunk));
     sealer = new Sealer(files, segments, chunks, planner, applier, onSealed, segmentSize, heap);
-    jobs = new BackgroundJobs(files, segments, chunks, sealer, segmentReads, timers, secret);
-    shredding = new Shredding(files.keys(), chunks, jobs);
-    formerCopies = new FormerCopies(files, segments, chunks, shredding);
+    formerCopies = new FormerCopies(files, segments, chunks, sealer);
+    jobs =
+        new BackgroundJobs(
+            files, segments, chunks, sealer, formerCopies, segmentReads, timers, secret);
+    shredding = new Shredding(files.keys(), chunks, jobs, formerCopies);
+
     CheckpointPolicy policy = new CheckpointPolicy(segmentSize, heap / 1024);
     checkpoints =
         new Checkpoints(policy, segments, chunks, writer, sealer, jobs, shredding, applier);

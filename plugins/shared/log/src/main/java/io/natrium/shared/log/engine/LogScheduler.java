@@ -207,6 +207,7 @@ final class LogScheduler implements GroupCommit.Listener {
       return;
     }
     if (checkpoints.consider(Occasion.DISK_FULL)) {
+      checkpoints.hurry();
       commits.advance();
     }
     jobs.refillReserve();

@@ -29,6 +29,7 @@ final class Shredding {
   private final KeyRing keys;
   private final Chunks chunks;
   private final BackgroundJobs jobs;
+  private final FormerCopies formerCopies;
 
   // these wait for the next checkpoint
   private final List<Erasure> erasures = new ArrayList<>();
@@ -39,10 +40,11 @@ final class Shredding {
   private List<ChunkFile> dueFiles = List.of();
   private List<DataKey> dueKeys = List.of();
 
-  Shredding(KeyRing keys, Chunks chunks, BackgroundJobs jobs) {
+  Shredding(KeyRing keys, Chunks chunks, BackgroundJobs jobs, FormerCopies formerCopies) {
     this.keys = keys;
     this.chunks = chunks;
     this.jobs = jobs;
+    this.formerCopies = formerCopies;
   }
 
   void erase(Erasure erasure) {
@@ -57,7 +59,15 @@ final class Shredding {
   }
 
   boolean wantsCheckpoint() {
-    return !erasures.isEmpty() || !deleted.isEmpty() || hasRewrittenFiles();
+    return !erasures.isEmpty()
+        || formerCopies.hasFound()
+        || !deleted.isEmpty()
+        || hasRewrittenFiles();
+  }
+
+  /** Whether a checkpoint could not list all erasures yet. */
+  boolean isSearching() {
+    return formerCopies.isSearching();
   }
 
   boolean hasRewrittenFiles() {
@@ -77,6 +87,7 @@ final class Shredding {
 
   /** Adds the erasures that are not done to a checkpoint. */
   void addTo(BatchGroup checkpoint) {
+    erasures.addAll(formerCopies.takeFound());
     Set<Erasure> all = new LinkedHashSet<>(jobs.erasures());
     all.addAll(erasures);
     all.forEach(erasure -> Checkpoint.add(checkpoint, erasure));

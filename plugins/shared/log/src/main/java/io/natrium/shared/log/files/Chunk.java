@@ -70,6 +70,11 @@ public final class Chunk {
     return descriptor.stream();
   }
 
+  /** Whether a message lies in its range, be it released or not. */
+  public boolean covers(long stream, long sequence) {
+    return stream() == stream && descriptor.first() <= sequence && sequence <= descriptor.last();
+  }
+
   /** Number of messages that are not released. */
   public int live() {
     return live;

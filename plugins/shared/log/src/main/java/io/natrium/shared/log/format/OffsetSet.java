@@ -17,10 +17,12 @@ public final class OffsetSet {
   private static final int FEW = WORDS * 4 - 1;
 
   private long[][] blocks = {};
+  private int size;
 
   public OffsetSet() {}
 
-  private OffsetSet(long[][] blocks) {
+  private OffsetSet(long[][] blocks, int size) {
+    this.size = size;
     this.blocks = blocks;
   }
 
@@ -42,7 +44,13 @@ public final class OffsetSet {
       return false;
     }
     words[word] |= bit;
+    size++;
     return true;
+  }
+
+  /** Number of offsets. */
+  public int size() {
+    return size;
   }
 
   public boolean contains(long offset) {
@@ -58,7 +66,7 @@ public final class OffsetSet {
     for (int i = 0; i < copies.length; i++) {
       copies[i] = blocks[i] == null ? null : blocks[i].clone();
     }
-    return new OffsetSet(copies);
+    return new OffsetSet(copies, size);
   }
 
   /** Bytes that {@link #write} writes. */

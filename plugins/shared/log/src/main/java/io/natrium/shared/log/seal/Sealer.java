@@ -61,6 +61,8 @@ public final class Sealer {
 
   private record Target(Chunk chunk, Bytes moves) {}
 
+  private record MessageId(long stream, long sequence) {}
+
   private final StoreFiles files;
   private final Segments segments;
   private final Chunks chunks;
@@ -76,6 +78,9 @@ public final class Sealer {
 
   /** Positions that were erased while the sealing may have copied them. */
   private final Set<Long> erased = new HashSet<>();
+
+  /** Likewise, messages that had no position in the log any more. */
+  private final List<MessageId> erasedCopies = new ArrayList<>();
 
   private @Nullable Sealing sealing;
   private State state = State.IDLE;
@@ -145,6 +150,13 @@ public final class Sealer {
     }
   }
 
+  /** Has a file that is being written erased in turn, if it gets a copy of a released message. */
+  public void erasedCopies(long stream, long erasedSequence) {
+    if (state == State.COPYING) {
+      erasedCopies.add(new MessageId(stream, erasedSequence));
+    }
+  }
+
   /** Takes the result of the sealing. Its messages {@link #move} next. */
   public void sealed() {
     state = state.to(State.MOVING);
@@ -158,6 +170,9 @@ public final class Sealer {
         targets.add(new Target(chunk, each.moves.position(0)));
         chunk.isFull = each.wasCut;
         planner.grown(chunk.stream());
+        if (erasedCopies.stream().anyMatch(id -> chunk.covers(id.stream(), id.sequence()))) {
+          chunks.erase(file);
+        }
       }
     }
     current().indexes().forEach((chunk, index) -> chunk.movingIndex = index);
@@ -257,6 +272,7 @@ public final class Sealer {
     newFiles.forEach(chunks::endMove);
     newFiles.clear();
     erased.clear();
+    erasedCopies.clear();
     sealing = null;
   }
 

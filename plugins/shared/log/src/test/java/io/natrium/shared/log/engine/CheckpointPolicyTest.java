@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.natrium.shared.log.engine.CheckpointPolicy.Decision;
 import io.natrium.shared.log.engine.CheckpointPolicy.Facts;
+import io.natrium.shared.log.engine.CheckpointPolicy.Obstacle;
 import io.natrium.shared.log.engine.CheckpointPolicy.Occasion;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
@@ -58,6 +59,24 @@ class CheckpointPolicyTest {
     assertEquals(
         row.get(10, Decision.class),
         policy.decide(
-            row.get(0, Occasion.class), facts, row.getLong(7), row.getLong(8), row.getLong(9)));
+            row.get(0, Occasion.class),
+            Obstacle.NONE,
+            facts,
+            row.getLong(7),
+            row.getLong(8),
+            row.getLong(9)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "COMMIT, SEARCH, 9, SKIP",
+    "REQUEST, SEARCH, 99, WAIT",
+    "REQUEST, SEARCH, 100, WRITE",
+    "URGENT, SEARCH, 9, WRITE"
+  })
+  void shouldWaitForAnObstacleWithinBounds(
+      Occasion occasion, Obstacle obstacle, long batches, Decision expected) {
+    Facts facts = new Facts(10, 0, 1, 0, 0, false);
+    assertEquals(expected, policy.decide(occasion, obstacle, facts, 80, batches, 80));
   }
 }
