@@ -32,6 +32,7 @@ public final class SealedStore implements AutoCloseable {
   public Codec codec = Codec.NONE;
   long scrubMillis;
   public int keptSegments = 1;
+  public long segmentSize = SEGMENT;
   public ScheduledExecutorService workers = new DirectWorkers();
   public JournalProvider journals = new FileJournals();
   public JournalLog.Resources resources = TestLogs.resources(new ChunkJournals(), Runnable::run);
@@ -47,7 +48,7 @@ public final class SealedStore implements AutoCloseable {
     streams = new ModelStreams();
     LongStream.rangeClosed(1, 2).forEach(stream -> streams.codecs.put(stream, codec));
     JournalLog.Settings settings =
-        new JournalLog.Settings(SEGMENT, 0, scrubMillis, encryption, keptSegments);
+        new JournalLog.Settings(segmentSize, 0, scrubMillis, encryption, keptSegments);
     streams.log = new JournalLog(directory, journals, settings, resources, owner, workers);
     streams.log.recover(streams);
     return streams;

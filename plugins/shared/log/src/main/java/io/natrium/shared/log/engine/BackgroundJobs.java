@@ -38,9 +38,6 @@ final class BackgroundJobs {
 
   private static final long LOG_INTERVAL = TimeUnit.SECONDS.toNanos(10);
 
-  /** Chunk files that one job deletes, so that a large stream holds up no sealing for long. */
-  private static final int DELETED_AT_ONCE = 16;
-
   private enum Kind {
     ERASE,
     SEARCH,
@@ -59,6 +56,7 @@ final class BackgroundJobs {
   private final Timers timers;
   private final long secret;
   private final Worker worker;
+  private final DeletionPace pace;
 
   private final ArrayDeque<Segment> unused = new ArrayDeque<>();
   private final ArrayDeque<ChunkFile> unusedFiles = new ArrayDeque<>();
@@ -97,6 +95,7 @@ final class BackgroundJobs {
     this.timers = timers;
     this.secret = secret;
     worker = new Worker(timers);
+    pace = new DeletionPace(timers.now());
     silentUntil = timers.now();
   }
 
@@ -140,6 +139,11 @@ final class BackgroundJobs {
     unused.addAll(dropped);
     unusedFiles.addAll(droppedFiles);
     startNext();
+  }
+
+  /** Lets the next deletion begin without a pause. */
+  void hurryDeletion() {
+    pace.skipPause(timers.now());
   }
 
   /** Overwrites a message that is released. */
@@ -269,20 +273,30 @@ final class BackgroundJobs {
   }
 
   private boolean startFileDeletion() {
-    if (unusedFiles.isEmpty() || !mayTry(Kind.DELETE) || !served.add(Kind.DELETE)) {
+    long began = timers.now();
+    if (unusedFiles.isEmpty()
+        || !pace.isDue(began)
+        || !mayTry(Kind.DELETE)
+        || !served.add(Kind.DELETE)) {
       return false;
     }
-    List<ChunkFile> some = unusedFiles.stream().limit(DELETED_AT_ONCE).toList();
+    List<ChunkFile> some = pace.step(unusedFiles);
     Worker.Work deletion =
         () -> {
           for (ChunkFile file : some) {
             files.chunks().delete(file.number);
           }
         };
-    start(
-        Kind.DELETE,
-        new Job(deletion, () -> some.forEach(any -> chunks.deleted(unusedFiles.remove()))));
+    start(Kind.DELETE, new Job(deletion, () -> filesDeleted(some, began)));
     return true;
+  }
+
+  private void filesDeleted(List<ChunkFile> some, long began) {
+    some.forEach(any -> chunks.deleted(unusedFiles.remove()));
+    long pause = pace.deleted(some, began, timers.now());
+    if (pause > 0) {
+      worker.schedule(onProgress, pause);
+    }
   }
 
   private boolean startRefill() {
@@ -324,7 +338,9 @@ final class BackgroundJobs {
   }
 
   private void copied() {
+    long before = chunks.bytes();
     sealer.sealed();
+    pace.sealed(chunks.bytes() - before);
     move();
   }
 

@@ -97,6 +97,9 @@ final class Backpressure {
     boolean isLogFull = log > Math.max(maxLogBytes(), lowestLog + 2 * settings.segmentSize());
     Level level = share.use(storeBytes());
     planner.observe(level, isLogFull, isQuiet);
+    if (isQuiet || level != Level.ROOMY || writer.state() == JournalWriter.State.DISK_FULL) {
+      jobs.hurryDeletion();
+    }
     jobs.startNext();
     boolean isFreeing = (isLogFull || level != Level.ROOMY) && freeSpace(level, isLogFull);
     boolean isAnyFreeing = share.frees(isFreeing);

@@ -31,6 +31,8 @@ record CheckpointPolicy(long segmentSize, long maxRecentBatches) {
   /** Work that should end before a checkpoint. */
   enum Obstacle {
     NONE,
+    /** The rest of a sealing's messages would have to move in one round. */
+    MOVES,
     /** A start would no longer replay the erasure whose copies are being searched for. */
     SEARCH
   }
@@ -100,6 +102,7 @@ record CheckpointPolicy(long segmentSize, long maxRecentBatches) {
     boolean waits =
         switch (obstacle) {
           case NONE -> false;
+          case MOVES -> true;
           // A segment that can never be read must not let the log grow without bound.
           case SEARCH -> occasion != Occasion.URGENT && batches < maxRecentBatches;
         };

@@ -72,6 +72,9 @@ final class Checkpoints implements GroupCommit.Checkpointer {
   /** What the next gap between two commits is to the policy. */
   private Occasion nextGap = Occasion.COMMIT;
 
+  /** The sealing that the due checkpoint has waited for, or 0. It waits for no second one. */
+  private long awaitedSealing;
+
   private @Nullable BatchGroup collected;
   private Effects pending = Effects.NONE;
 
@@ -163,6 +166,7 @@ final class Checkpoints implements GroupCommit.Checkpointer {
   public boolean isDue() {
     Decision decision = decide(nextGap);
     if (decision == Decision.WAIT) {
+      awaitedSealing = sealer.moving();
       request();
     }
     return decision == Decision.WRITE;
@@ -170,7 +174,12 @@ final class Checkpoints implements GroupCommit.Checkpointer {
 
   @Override
   public boolean isUnderWay() {
-    return state == State.SYNCING || nextGap != Occasion.COMMIT && isPossible();
+    return state == State.SYNCING || isImminent();
+  }
+
+  @Override
+  public boolean isImminent() {
+    return nextGap != Occasion.COMMIT && isPossible();
   }
 
   private boolean isPossible() {
@@ -195,7 +204,12 @@ final class Checkpoints implements GroupCommit.Checkpointer {
   }
 
   private Obstacle obstacle() {
-    return shredding.isSearching() ? Obstacle.SEARCH : Obstacle.NONE;
+    if (shredding.isSearching()) {
+      return Obstacle.SEARCH;
+    }
+    long moving = sealer.moving();
+    boolean mayWait = awaitedSealing == 0 || awaitedSealing == moving;
+    return moving != 0 && mayWait ? Obstacle.MOVES : Obstacle.NONE;
   }
 
   private Facts count() {
@@ -234,6 +248,7 @@ final class Checkpoints implements GroupCommit.Checkpointer {
   @Override
   public void write(BatchGroup following) {
     sealer.finishMoves();
+    awaitedSealing = 0;
     state = state.to(State.COLLECTING);
     BatchGroup records = following.another();
     collected = records;

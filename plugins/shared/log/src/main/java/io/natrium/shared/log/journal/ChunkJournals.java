@@ -19,6 +19,6 @@ public final class ChunkJournals implements JournalProvider {
 
   @Override
   public Journal open(Path directory, long segmentSize) throws IOException {
-    return new FileJournal(directory, 0, "chunk"); // no zeros ahead: a file is fsynced once
+    return new FileJournal(directory, 0, "chunk"); // no zeros ahead: its writes are large
   }
 }

@@ -57,6 +57,9 @@ public final class ChunkFileWriter {
 
   private static final int PAGE = 256 << 10;
 
+  /** An fsync of the log may wait behind all that a sealing has not fsynced yet. */
+  private static final int MAX_UNSYNCED = 1 << 20;
+
   private final StoreFiles files;
   private final Predicate<Message> keepsHeaders;
 
@@ -76,6 +79,7 @@ public final class ChunkFileWriter {
   private Frames frames;
   private byte[] staging = {};
   private int staged;
+  private long unsynced;
   private NewFile file = new NewFile();
 
   /** The stream that is written as it comes, and the one that got the last message. */
@@ -136,7 +140,7 @@ public final class ChunkFileWriter {
   /** Puts all on stable storage. */
   List<NewFile> finish() throws IOException {
     flush();
-    files.chunks().force();
+    fsync();
     List<NewFile> all = List.copyOf(written);
     hasLeftovers = false;
     discard();
@@ -221,9 +225,20 @@ public final class ChunkFileWriter {
   }
 
   private void append(byte[] bytes, int offset, int length) throws IOException {
-    if (length > 0) {
-      file.number = Journal.segment(files.chunks().append(ByteBuffer.wrap(bytes, offset, length)));
+    for (int done = 0; done < length; done += MAX_UNSYNCED) {
+      if (unsynced >= MAX_UNSYNCED) {
+        fsync();
+      }
+      int piece = Math.min(length - done, MAX_UNSYNCED);
+      file.number =
+          Journal.segment(files.chunks().append(ByteBuffer.wrap(bytes, offset + done, piece)));
+      unsynced += piece;
     }
+  }
+
+  private void fsync() throws IOException {
+    unsynced = 0;
+    files.chunks().force();
   }
 
   private void endFile() throws IOException {

@@ -39,8 +39,8 @@ public final class Sealer {
 
   private static final Logger LOG = LoggerFactory.getLogger("natrium.jetstream");
 
-  /** Messages that move in one round of the owner: a few milliseconds. */
-  private static final int MOVES_PER_ROUND = 16_384;
+  /** Messages that move in one round of the owner: about a millisecond. */
+  private static final int MOVES_PER_ROUND = 4096;
 
   private enum State implements Lifecycle<State> {
     IDLE,
@@ -84,6 +84,7 @@ public final class Sealer {
 
   private @Nullable Sealing sealing;
   private State state = State.IDLE;
+  private long begun;
 
   // the next message of the first target, and the sequence and position of the one before it
   private int ordinal;
@@ -112,6 +113,11 @@ public final class Sealer {
     return state != State.IDLE;
   }
 
+  /** The number of the sealing whose messages are moving, 0 if there is none. */
+  public long moving() {
+    return state == State.MOVING ? begun : 0;
+  }
+
   public boolean hasWork() {
     return isBusy() || planner.next() != null;
   }
@@ -128,6 +134,7 @@ public final class Sealer {
       return null;
     }
     state = state.to(State.COPYING);
+    begun++;
     plan.segments().forEach(segment -> segment.become(Segment.State.SEALING));
     plan.sourceFiles().forEach(chunks::beginMoveOut);
     Map<Long, Codec> codecs = applier.codecs();

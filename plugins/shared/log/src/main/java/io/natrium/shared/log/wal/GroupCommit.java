@@ -30,6 +30,9 @@ public final class GroupCommit {
     /** Appends a checkpoint, which the given records will follow. */
     void write(BatchGroup following);
 
+    /** Whether one is about to be written. */
+    boolean isImminent();
+
     /** Whether one is about to be written or waits for its fsync. */
     boolean isUnderWay();
 
@@ -212,8 +215,10 @@ public final class GroupCommit {
     if (records.hasArchives()) {
       files.directory().allowArchives();
     }
+    // A checkpoint begins a segment itself, so one that began just before would stay tiny.
+    long maxSize = segmentSize + (checkpoints.isImminent() ? segmentSize / 4 : 0);
     Segment current = writer.current();
-    if (current != null && current.size() >= segmentSize) {
+    if (current != null && current.size() >= maxSize) {
       writer.roll();
       checkpoints.rolled();
     }

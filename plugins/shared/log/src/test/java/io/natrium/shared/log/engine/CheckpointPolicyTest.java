@@ -72,7 +72,10 @@ class CheckpointPolicyTest {
     "COMMIT, SEARCH, 9, SKIP",
     "REQUEST, SEARCH, 99, WAIT",
     "REQUEST, SEARCH, 100, WRITE",
-    "URGENT, SEARCH, 9, WRITE"
+    "URGENT, SEARCH, 9, WRITE",
+    "COMMIT, MOVES, 9, SKIP",
+    "COMMIT, MOVES, 100, WAIT",
+    "URGENT, MOVES, 9, WAIT"
   })
   void shouldWaitForAnObstacleWithinBounds(
       Occasion occasion, Obstacle obstacle, long batches, Decision expected) {
