@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /**
  * A journal in files of Chronicle Queue. The library makes the files and their documents; batches
@@ -14,9 +15,13 @@ import java.util.List;
  */
 final class ChronicleJournal implements Journal {
 
+  /** A journal that has written less and never rolled may stay idle, and needs no second queue. */
+  private static final long BUSY_BYTES = 1 << 20;
+
   private final Path directory;
   private final SegmentFiles files;
   private final LibraryState library;
+  private final Queues queues;
 
   // owner
   private int number;
@@ -24,10 +29,13 @@ final class ChronicleJournal implements Journal {
   private PlainSegment plain;
   private int meanBatch;
 
-  ChronicleJournal(Path directory, LibraryState library) throws IOException {
+  /** The offset in the current segment from which the next queue is built. */
+  private long buildAheadAt = BUSY_BYTES;
+
+  ChronicleJournal(Path directory, LibraryState library, Executor worker) throws IOException {
     this.library = library;
     this.directory = directory;
-    Folders.clear(queue());
+    queues = new Queues(directory.resolve("queue"), worker);
     files = new SegmentFiles(directory);
     try {
       files.forceAll();
@@ -36,10 +44,6 @@ final class ChronicleJournal implements Journal {
       throw e;
     }
     number = files.last();
-  }
-
-  private Path queue() {
-    return directory.resolve("queue");
   }
 
   @Override
@@ -65,6 +69,12 @@ final class ChronicleJournal implements Journal {
     }
     long offset = current.append(batch);
     files.size(number, current.end());
+    if (current.end() >= buildAheadAt) {
+      buildAheadAt = Long.MAX_VALUE;
+      if (current.hasAmpleSpace()) {
+        queues.buildAhead();
+      }
+    }
     return Journal.position(number, offset);
   }
 
@@ -81,7 +91,7 @@ final class ChronicleJournal implements Journal {
 
   private void begin(int largest) throws IOException {
     Path file = directory.resolve(SegmentFiles.name(number + 1, "cq4"));
-    current = ChronicleSegment.begin(queue(), file, largest);
+    current = queues.begin(file, largest);
     current.meanBatch(meanBatch);
     number++;
     files.begin(number, file, current.channel());
@@ -97,8 +107,9 @@ final class ChronicleJournal implements Journal {
       ChronicleSegment full = current;
       current = null;
       meanBatch = full.meanBatch();
+      buildAheadAt = 0;
       try {
-        full.close();
+        queues.end(full);
       } finally {
         files.end(); // or its last batches would never be fsynced
       }
@@ -129,6 +140,8 @@ final class ChronicleJournal implements Journal {
   public void close() throws IOException {
     try (files) {
       roll();
+    } finally {
+      queues.close();
     }
   }
 }

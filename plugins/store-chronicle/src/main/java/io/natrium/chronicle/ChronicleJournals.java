@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class ChronicleJournals implements JournalProvider {
 
   private final Executor background;
+  private final Executor loading;
   private final AtomicBoolean isPrepared = new AtomicBoolean();
   private final LibraryState library;
 
@@ -22,16 +23,24 @@ public final class ChronicleJournals implements JournalProvider {
    *     machine
    */
   public ChronicleJournals(Executor background) {
-    this(background, false);
+    this(background, background, false);
+  }
+
+  /** Makes a provider with one executor for all work in the background. */
+  public ChronicleJournals(Executor background, boolean beginsPlain) {
+    this(background, background, beginsPlain);
   }
 
   /**
    * Makes the provider.
    *
+   * @param background builds and closes the queues of segments
+   * @param loading loads the library
    * @param beginsPlain whether journals write plain segments until the library is loaded
    */
-  public ChronicleJournals(Executor background, boolean beginsPlain) {
+  public ChronicleJournals(Executor background, Executor loading, boolean beginsPlain) {
     this.background = background;
+    this.loading = loading;
     library = new LibraryState(beginsPlain);
   }
 
@@ -47,7 +56,7 @@ public final class ChronicleJournals implements JournalProvider {
 
   @Override
   public Journal open(Path directory, long segmentSize) throws IOException {
-    ChronicleJournal journal = new ChronicleJournal(directory, library);
+    ChronicleJournal journal = new ChronicleJournal(directory, library, background);
     prepare();
     return journal;
   }
@@ -55,7 +64,7 @@ public final class ChronicleJournals implements JournalProvider {
   @Override
   public void prepare() {
     if (!isPrepared.getAndSet(true)) {
-      background.execute(library::load);
+      loading.execute(library::load);
     }
   }
 }

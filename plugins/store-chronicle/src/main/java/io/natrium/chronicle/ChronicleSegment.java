@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The segment that is written: a queue of its own with one file, so that the library never touches
- * the files of others. Owner: that of the journal.
+ * the files of others. Owner: that of the journal; another thread may build it before and close it
+ * afterwards.
  *
  * <p>The library adds a document, and batches are then written into it through the channel. Small
  * batches share a document, because each fsync write-protects the mapped pages again: a document
@@ -67,11 +68,13 @@ final class ChronicleSegment {
   private final ByteBuffer zeros = ByteBuffer.allocateDirect(SLICE);
   private final Path directory;
   private final Path file;
-  private final FileChannel channel;
-  private final BatchWrites writes;
   private final SingleChronicleQueue queue;
   private final ExcerptAppender appender;
   private final long largest;
+
+  // null until it is linked
+  private FileChannel channel;
+  private BatchWrites writes;
 
   /** Where the content of the last document begins and ends. */
   private long documentStart;
@@ -100,27 +103,26 @@ final class ChronicleSegment {
   }
 
   /**
-   * Begins a segment.
+   * Builds a queue, which is no part of the journal until it is {@linkplain #link linked}.
    *
    * @param directory where the queue may put its files; whatever is in it is deleted
-   * @param file the segment, which does not exist yet
    * @param largest bytes of the largest batch that is to fit
    */
-  static ChronicleSegment begin(Path directory, Path file, int largest) throws IOException {
+  static ChronicleSegment build(Path directory, int largest) throws IOException {
     // the library looks for parts of itself with the loader of the thread
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(ChronicleSegment.class.getClassLoader());
     try {
-      return new ChronicleSegment(directory, file, largest);
+      return new ChronicleSegment(directory, largest);
     } finally {
       thread.setContextClassLoader(before);
     }
   }
 
-  private ChronicleSegment(Path directory, Path file, int largest) throws IOException {
+  private ChronicleSegment(Path directory, int largest) throws IOException {
     this.directory = directory;
-    this.file = file;
+
     Folders.clear(directory);
     Files.createDirectories(directory);
     probe(directory.resolve("room"));
@@ -139,19 +141,35 @@ final class ChronicleSegment {
               .syncMode(SyncMode.NONE)
               .build();
       appender = opened.createAppender();
+      appender.singleThreadedCheckDisabled(true); // it is handed over, never shared
       queue = opened;
       addDocument(4); // the file is made with its first document
-      Files.createLink(file, only(directory));
-      channel = FileChannel.open(file, StandardOpenOption.WRITE);
-      writes = new BatchWrites(channel::write);
+      file = only(directory);
       end = documentEnd;
     } catch (IOException | RuntimeException | InternalError e) {
       if (opened != null) {
         opened.close();
       }
-      Files.deleteIfExists(file); // the next try links the same name
-      throw new IOException("Cannot begin the segment " + file + ": " + e, e);
+
+      throw new IOException("Cannot begin a segment in " + directory + ": " + e, e);
     }
+  }
+
+  /** Gives the file its name in the journal, and opens it for batches. */
+  void link(Path segment) throws IOException {
+    try {
+      Files.createLink(segment, file);
+      channel = FileChannel.open(segment, StandardOpenOption.WRITE);
+      writes = new BatchWrites(channel::write);
+    } catch (IOException | RuntimeException e) {
+      Files.deleteIfExists(segment); // the next try links the same name
+      throw new IOException("Cannot begin the segment " + segment + ": " + e, e);
+    }
+  }
+
+  /** Whether the disk can spare the space of a queue that is built early or closed late. */
+  boolean hasAmpleSpace() {
+    return usableSpace() >= 8 * LOW_SPACE;
   }
 
   /** Fails on a full disk, before anything is mapped. */
@@ -283,18 +301,21 @@ final class ChronicleSegment {
     try {
       appender.close();
       queue.close();
-      shortenLastDocument();
-      channel.truncate(end);
+      // The next fsync closes the channel of the batches, perhaps before this runs.
+      try (FileChannel own = FileChannel.open(file, StandardOpenOption.WRITE)) {
+        shortenLastDocument(own);
+        own.truncate(end);
+      }
     } finally {
       Folders.clear(directory);
     }
   }
 
   /** Keeps the file readable for the library. A document begins with its length. */
-  private void shortenLastDocument() throws IOException {
+  private void shortenLastDocument(FileChannel own) throws IOException {
     if (end < documentEnd) {
       ByteBuffer header = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-      channel.write(header.putInt(0, (int) (end - documentStart)), documentStart - Integer.BYTES);
+      own.write(header.putInt(0, (int) (end - documentStart)), documentStart - Integer.BYTES);
     }
   }
 
@@ -306,7 +327,8 @@ final class ChronicleSegment {
     try {
       Path folder = Files.createTempDirectory("natrium-chronicle");
       try {
-        ChronicleSegment segment = begin(folder.resolve("queue"), folder.resolve("segment"), 0);
+        ChronicleSegment segment = build(folder.resolve("queue"), 0);
+        segment.link(folder.resolve("segment"));
         try (FileChannel channel = segment.channel()) {
           segment.append(ByteBuffer.allocate(4));
           segment.close();

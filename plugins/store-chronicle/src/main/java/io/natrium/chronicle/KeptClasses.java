@@ -34,15 +34,15 @@ final class KeptClasses {
     ClassLoader own = KeptClasses.class.getClassLoader();
     if (own == JournalProvider.class.getClassLoader()) {
       // on the class path of an application
-      return new ChronicleJournals(loading, beginsPlain);
+      return new ChronicleJournals(background, loading, beginsPlain);
     }
     URL jar = KeptClasses.class.getProtectionDomain().getCodeSource().getLocation();
     try {
       ClassLoader kept = kept(jar, own.getParent(), background);
       return (JournalProvider)
           kept.loadClass(ChronicleJournals.class.getName())
-              .getConstructor(Executor.class, boolean.class)
-              .newInstance(loading, beginsPlain);
+              .getConstructor(Executor.class, Executor.class, boolean.class)
+              .newInstance(background, loading, beginsPlain);
     } catch (ReflectiveOperationException e) {
       throw new IOException("Cannot load " + jar, e);
     }

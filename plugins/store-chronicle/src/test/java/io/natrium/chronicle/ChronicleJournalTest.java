@@ -10,13 +10,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import net.openhft.chronicle.bytes.Bytes;
 import net.openhft.chronicle.queue.ChronicleQueue;
@@ -109,6 +112,43 @@ class ChronicleJournalTest extends JournalContract {
       assertEquals(List.of("0000000001.seg", "0000000002.cq4"), segments(folder));
     }
     try (Journal journal = provider.open(folder, 64 << 20)) {
+      for (Map.Entry<Long, ByteBuffer> each : written.entrySet()) {
+        ByteBuffer read = ByteBuffer.allocate(each.getValue().remaining());
+        journal.read(each.getKey(), read);
+        assertEquals(each.getValue(), read.flip());
+      }
+    }
+  }
+
+  @Test
+  void buildsAndClosesQueuesOnAWorker(@TempDir Path folder) throws IOException {
+    Queue<Runnable> work = new ArrayDeque<>();
+    Map<Long, ByteBuffer> written = new HashMap<>();
+    try (Journal journal =
+        new ChronicleJournals(work::add, any -> {}, false).open(folder, 1 << 20)) {
+      append(journal, 1 << 20, written);
+      CompletableFuture.runAsync(work.remove()).join();
+      assertEquals(List.of("0000000001.cq4"), segments(folder));
+      Path ahead =
+          Files.createLink(folder.resolve("ahead"), folder.resolve("queue/1/19700102-0000.cq4"));
+      journal.roll();
+      append(journal, 64, written);
+      journal.force();
+      assertTrue(Files.isSameFile(ahead, folder.resolve("0000000002.cq4")));
+      long end = journal.segments().get(0).size();
+      assertTrue(Files.size(folder.resolve("0000000001.cq4")) > end);
+      CompletableFuture.runAsync(work.remove()).join();
+      assertEquals(end, Files.size(folder.resolve("0000000001.cq4")));
+
+      // From here on the worker never runs, and one batch is too large for a queue built ahead.
+      for (int length : new int[] {128, 5 << 20, 256, 512}) {
+        journal.roll();
+        append(journal, length, written);
+      }
+    }
+    work.forEach(Runnable::run);
+    assertTrue(Files.notExists(folder.resolve("queue")));
+    try (Journal journal = provider.open(folder, 1 << 20)) {
       for (Map.Entry<Long, ByteBuffer> each : written.entrySet()) {
         ByteBuffer read = ByteBuffer.allocate(each.getValue().remaining());
         journal.read(each.getKey(), read);

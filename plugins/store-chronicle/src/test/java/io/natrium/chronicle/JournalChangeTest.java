@@ -51,7 +51,7 @@ class JournalChangeTest {
   private long files(String extension) throws IOException {
     try (Stream<Path> all = Files.walk(store, 5)) {
       return all.filter(file -> file.toString().endsWith(extension))
-          .filter(file -> !file.getParent().endsWith("queue"))
+          .filter(file -> !file.getParent().getParent().endsWith("queue"))
           .count();
     }
   }

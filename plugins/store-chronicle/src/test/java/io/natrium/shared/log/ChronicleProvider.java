@@ -5,11 +5,13 @@ import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.ForkJoinPool;
 
 /** The Chronicle journal for JetStream's store tests; a child process can make it by its name. */
 public final class ChronicleProvider implements JournalProvider {
 
-  private final JournalProvider journals = new ChronicleJournals(Runnable::run);
+  private final JournalProvider journals =
+      new ChronicleJournals(ForkJoinPool.commonPool(), Runnable::run, false);
 
   @Override
   public String kind() {
