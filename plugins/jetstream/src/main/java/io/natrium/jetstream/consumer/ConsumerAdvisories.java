@@ -3,7 +3,9 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
 import io.natrium.spi.json.JsonOut;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,10 +31,10 @@ final class ConsumerAdvisories implements ConsumerEvents {
   }
 
   private void tell(
-      Consumer about, String event, String type, java.util.function.Consumer<JsonOut> fields) {
+      String about, String event, String type, java.util.function.Consumer<JsonOut> fields) {
     Advisories advisories = account.advisories();
     advisories.tell(
-        CONSUMER + event + '.' + stream + '.' + about.name(),
+        CONSUMER + event + '.' + stream + '.' + about,
         type,
         out -> {
           name(about, out);
@@ -40,8 +42,8 @@ final class ConsumerAdvisories implements ConsumerEvents {
         });
   }
 
-  private void name(Consumer about, JsonOut out) {
-    out.name("stream").value(stream).name("consumer").value(about.name());
+  private void name(String about, JsonOut out) {
+    out.name("stream").value(stream).name("consumer").value(about);
   }
 
   private static void delivery(JsonOut out, long sequence, long number, int deliveries) {
@@ -50,7 +52,7 @@ final class ConsumerAdvisories implements ConsumerEvents {
   }
 
   @Override
-  public void givenUp(Consumer consumer, long sequence, int deliveries) {
+  public void givenUp(String consumer, long sequence, int deliveries) {
     tell(
         consumer,
         "MAX_DELIVERIES",
@@ -59,13 +61,13 @@ final class ConsumerAdvisories implements ConsumerEvents {
   }
 
   @Override
-  public void refused(Consumer consumer, long sequence, long number, int deliveries) {
+  public void refused(String consumer, long sequence, long number, int deliveries) {
     tell(consumer, "MSG_NAKED", "nak", out -> delivery(out, sequence, number, deliveries));
   }
 
   @Override
   public void terminated(
-      Consumer consumer, long sequence, long number, int deliveries, String reason) {
+      String consumer, long sequence, long number, int deliveries, String reason) {
     tell(
         consumer,
         "MSG_TERMINATED",
@@ -78,10 +80,10 @@ final class ConsumerAdvisories implements ConsumerEvents {
 
   @Override
   public void acknowledged(
-      Consumer consumer, long sequence, long number, int deliveries, long delay) {
+      String consumer, long sequence, long number, int deliveries, long delay) {
     Advisories advisories = account.advisories();
     advisories.measure(
-        CONSUMER + "ACK." + stream + '.' + consumer.name(),
+        CONSUMER + "ACK." + stream + '.' + consumer,
         "consumer_ack",
         out -> {
           name(consumer, out);
@@ -91,18 +93,18 @@ final class ConsumerAdvisories implements ConsumerEvents {
   }
 
   @Override
-  public void deadLettersHeld(Consumer consumer, String problem) {
-    Address address = new Address(account.account(), stream, consumer.name());
+  public void deadLettersHeld(String consumer, String problem) {
+    Address address = new Address(account.account(), stream, consumer);
     if (problem.isEmpty()) {
       problems.remove(address);
     } else {
       problems.put(address, "dead letters wait for stream " + problem);
-      LOG.warn("{} > {}: dead letters wait for stream {}", stream, consumer.name(), problem);
+      LOG.warn("{} > {}: dead letters wait for stream {}", stream, consumer, problem);
     }
   }
 
   @Override
-  public void pinned(Consumer consumer, String group, String id) {
+  public void pinned(String consumer, String group, String id) {
     tell(
         consumer,
         "PINNED",
@@ -111,7 +113,7 @@ final class ConsumerAdvisories implements ConsumerEvents {
   }
 
   @Override
-  public void unpinned(Consumer consumer, String group, String reason) {
+  public void unpinned(String consumer, String group, String reason) {
     tell(
         consumer,
         "UNPINNED",
@@ -120,22 +122,19 @@ final class ConsumerAdvisories implements ConsumerEvents {
   }
 
   @Override
-  public void paused(Consumer consumer, boolean paused) {
+  public void paused(String consumer, Optional<Instant> until, boolean paused) {
     tell(
         consumer,
         "PAUSE",
         "consumer_pause",
         out -> {
           out.name("paused").value(paused);
-          consumer
-              .config()
-              .pauseUntil()
-              .ifPresent(until -> out.name("pause_until").value(until.toString()));
+          until.ifPresent(end -> out.name("pause_until").value(end.toString()));
         });
   }
 
   @Override
-  public void abandoned(Consumer consumer) {
+  public void abandoned(String consumer) {
     tell(consumer, "DELETED", "consumer_action", out -> out.name("action").value("delete"));
   }
 }

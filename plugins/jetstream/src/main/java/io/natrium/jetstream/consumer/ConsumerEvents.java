@@ -1,13 +1,16 @@
 package io.natrium.jetstream.consumer;
 
+import java.time.Instant;
+import java.util.Optional;
+
 /** Learns of what is worth telling about a consumer. Called on the stream's thread. */
 interface ConsumerEvents {
 
   /** A message was delivered as often as allowed. */
-  default void givenUp(Consumer consumer, long sequence, int deliveries) {}
+  default void givenUp(String consumer, long sequence, int deliveries) {}
 
   /** A client took a message and will not deal with it now. */
-  default void refused(Consumer consumer, long sequence, long number, int deliveries) {}
+  default void refused(String consumer, long sequence, long number, int deliveries) {}
 
   /**
    * A message is not to be delivered any more.
@@ -15,7 +18,7 @@ interface ConsumerEvents {
    * @param reason what the client gave as the reason, empty for nothing
    */
   default void terminated(
-      Consumer consumer, long sequence, long number, int deliveries, String reason) {}
+      String consumer, long sequence, long number, int deliveries, String reason) {}
 
   /**
    * A message was acknowledged.
@@ -23,24 +26,24 @@ interface ConsumerEvents {
    * @param delay ns since its delivery
    */
   default void acknowledged(
-      Consumer consumer, long sequence, long number, int deliveries, long delay) {}
+      String consumer, long sequence, long number, int deliveries, long delay) {}
 
   /**
    * Messages that were given up wait for the stream of dead letters, or do not any more.
    *
    * @param problem why it does not take them, empty if it does
    */
-  default void deadLettersHeld(Consumer consumer, String problem) {}
+  default void deadLettersHeld(String consumer, String problem) {}
 
   /** A client was pinned. */
-  default void pinned(Consumer consumer, String group, String id) {}
+  default void pinned(String consumer, String group, String id) {}
 
   /** A client is not pinned any more. */
-  default void unpinned(Consumer consumer, String group, String reason) {}
+  default void unpinned(String consumer, String group, String reason) {}
 
   /** The consumer was paused, or goes on. */
-  default void paused(Consumer consumer, boolean paused) {}
+  default void paused(String consumer, Optional<Instant> until, boolean paused) {}
 
   /** The consumer was deleted because nobody used it, or with its stream. */
-  default void abandoned(Consumer consumer) {}
+  default void abandoned(String consumer) {}
 }

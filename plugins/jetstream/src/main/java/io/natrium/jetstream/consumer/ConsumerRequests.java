@@ -141,12 +141,12 @@ public final class ConsumerRequests implements AccountConsumers {
   private static <T> BiFunction<StreamConsumers, Long, CompletionStage<T>> storing(
       BiFunction<StreamConsumers, Long, T> body) {
     return (on, now) -> {
-      long before = on.log().written();
+      long before = on.host().log().written();
       T result = body.apply(on, now);
-      if (on.log().written() == before) {
+      if (on.host().log().written() == before) {
         return CompletableFuture.completedStage(result); // only in memory, or no change
       }
-      return whenStored(on.log(), result);
+      return whenStored(on.host().log(), result);
     };
   }
 
@@ -181,7 +181,7 @@ public final class ConsumerRequests implements AccountConsumers {
   private static CompletionStage<Void> deleteOffline(ConsumerDirectory.Place place, String name) {
     ErrorCode.CONSUMER_NOT_FOUND.when(!place.offline().reasons().containsKey(name));
     ErrorCode.CLUSTER_NOT_AVAILABLE.when(place.replica() != null && !place.replica().leads());
-    ConsumerLog log = place.consumers().log();
+    ConsumerLog log = place.consumers().host().log();
     log.writeDeleted(place.offline().stream(), name, place.shard().now());
     return whenStored(log, null);
   }
@@ -195,10 +195,13 @@ public final class ConsumerRequests implements AccountConsumers {
           if (action != Action.UPDATE) {
             new ConsumerTiers(on).requireRoom(config, maxInTier);
           }
-          ConsumerInfo info = on.create(config, action, most, times, now);
+          ConsumerInfo info = new ConsumerAdmin(on).create(config, action, most, times, now);
           return new Changed<>(info, on.existing(info.name()));
         };
-    return change(stream, (on, waiter) -> on.prepareCreation(config, times, waiter), create)
+    return change(
+            stream,
+            (on, waiter) -> new ConsumerAdmin(on).prepareCreation(config, times, waiter),
+            create)
         .thenCompose(created -> exact(stream, created.answer(), created.isCounted()));
   }
 
@@ -238,7 +241,7 @@ public final class ConsumerRequests implements AccountConsumers {
         stream,
         (on, now) ->
             on.snapshots().stream()
-                .map(each -> each.with(ConsumerRules.scaled(each.config(), on.config())))
+                .map(each -> each.with(ConsumerRules.scaled(each.config(), on.host().config())))
                 .toList());
   }
 
@@ -247,8 +250,8 @@ public final class ConsumerRequests implements AccountConsumers {
     return change(
         stream,
         (on, now) -> {
-          ErrorCode.STREAM_NAME_EXISTS_RESTORE_FAILED.when(!on.config().isRestoring());
-          on.adopt(snapshots, now);
+          ErrorCode.STREAM_NAME_EXISTS_RESTORE_FAILED.when(!on.host().config().isRestoring());
+          new ConsumerAdmin(on).adopt(snapshots, now);
           return null;
         });
   }
@@ -309,7 +312,9 @@ public final class ConsumerRequests implements AccountConsumers {
           long now = place.shard().now();
           if (place.isRunning()) {
             return new Listing(
-                place.consumers().count(), place.consumers().list(offset, limit, now), Map.of());
+                place.consumers().host().count(),
+                place.consumers().list(offset, limit, now),
+                Map.of());
           }
           List<ConsumerInfo> all = place.replica().list(now);
           return new Listing(all.size(), all.stream().skip(offset).limit(limit).toList(), Map.of());
@@ -318,7 +323,7 @@ public final class ConsumerRequests implements AccountConsumers {
 
   @Override
   public CompletionStage<ConsumerInfo> pause(String stream, String name, Optional<Instant> until) {
-    return change(stream, (on, now) -> on.pause(name, until, now));
+    return change(stream, (on, now) -> new ConsumerAdmin(on).pause(name, until, now));
   }
 
   @Override
@@ -326,7 +331,7 @@ public final class ConsumerRequests implements AccountConsumers {
     return read(
         stream,
         (on, now) -> {
-          on.unpin(name, group);
+          new ConsumerAdmin(on).unpin(name, group);
           return null;
         });
   }
@@ -339,8 +344,10 @@ public final class ConsumerRequests implements AccountConsumers {
             (on, waiter) ->
                 sequence == 0
                     ? Lookup.ABSENT
-                    : times.find(on.existing(name).config(), on.messages(), waiter),
-            (on, now) -> new Changed<>(on.reset(name, sequence, times, now), on.existing(name)))
+                    : times.find(on.existing(name).config(), on.host().messages(), waiter),
+            (on, now) ->
+                new Changed<>(
+                    new ConsumerAdmin(on).reset(name, sequence, times, now), on.existing(name)))
         .thenCompose(
             reset ->
                 exact(stream, reset.answer().info(), reset.isCounted())

@@ -10,7 +10,7 @@ import java.util.Map;
 /** The consumers of a stream by their number of replicas. Owner: the stream's thread. */
 record ConsumerTiers(StreamConsumers consumers) {
   private int replicas(ConsumerConfig config) {
-    return ConsumerRules.replicas(config, consumers.config());
+    return ConsumerRules.replicas(config, consumers.host().config());
   }
 
   /** How many there are of each number of replicas, without the direct ones. */
@@ -26,7 +26,7 @@ record ConsumerTiers(StreamConsumers consumers) {
 
   /** Rejects a new consumer whose tier has {@code max} already; 0 allows any number. */
   void requireRoom(ConsumerConfig wanted, int max) {
-    if (max <= 0 || consumers.count() < max || !ConsumerRules.isLimited(wanted)) {
+    if (max <= 0 || consumers.host().count() < max || !ConsumerRules.isLimited(wanted)) {
       return;
     }
     String name = wanted.durableName().isEmpty() ? wanted.name() : wanted.durableName();
@@ -45,9 +45,9 @@ record ConsumerTiers(StreamConsumers consumers) {
   /** Updates each {@code num_replicas} that the scale or retention of the stream rules out. */
   void scale(long now) {
     for (ScheduledConsumer each : List.copyOf(consumers.all())) {
-      ConsumerConfig scaled = ConsumerRules.scaled(each.config(), consumers.config());
+      ConsumerConfig scaled = ConsumerRules.scaled(each.config(), consumers.host().config());
       if (!scaled.equals(each.config())) {
-        consumers.change(each, scaled, AccountConsumers.Action.UPDATE, now);
+        new ConsumerAdmin(consumers).change(each, scaled, AccountConsumers.Action.UPDATE, now);
       }
     }
   }

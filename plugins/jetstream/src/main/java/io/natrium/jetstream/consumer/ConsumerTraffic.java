@@ -83,7 +83,7 @@ final class ConsumerTraffic {
     if (request.headerLength() > 0) {
       try {
         ReadLimit.in(HeaderBlock.of(request))
-            .ifPresent(limit -> new Reads(limit).require(from.config(), consumers.config()));
+            .ifPresent(limit -> new Reads(limit).require(from.config(), consumers.host().config()));
       } catch (ApiException refusal) {
         Status.send(outlet, reply(request), Reads.status(refusal));
         return;
@@ -98,7 +98,9 @@ final class ConsumerTraffic {
     for (ScheduledConsumer each : consumers.all()) {
       if (each.consumer().requests() != null) {
         each.consumer().requests().drain(parked::add);
-        consumers.onChanged(each, consumers.latest()); // else the successor would answer them too
+        consumers
+            .host()
+            .onChanged(each, consumers.host().latest()); // else the successor would answer them too
       }
     }
   }

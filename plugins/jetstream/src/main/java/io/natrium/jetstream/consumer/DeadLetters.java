@@ -37,7 +37,8 @@ final class DeadLetters {
   /** When another try follows a rejection. */
   private static final long PAUSE = 1_000_000_000L;
 
-  private final Consumer consumer;
+  private final String consumer;
+  private final GoneMessages gone;
   private final ConsumerContext context;
   private final ConsumerState state;
   private final Waiter waiter;
@@ -51,11 +52,12 @@ final class DeadLetters {
   private long resumesAt;
 
   /** Goes on with the messages that the state of the consumer has. */
-  DeadLetters(Consumer consumer, ConsumerContext context) {
-    this.consumer = consumer;
-    this.context = context;
-    state = consumer.state();
-    waiter = Waiter.retrying(consumer::loaded);
+  DeadLetters(ConsumerParts parts) {
+    consumer = parts.name();
+    gone = parts.gone();
+    context = parts.context();
+    state = parts.state();
+    waiter = Waiter.retrying(parts.reader()::wake);
     state.dead().keySet().forEach(this::enqueue);
   }
 
@@ -148,7 +150,7 @@ final class DeadLetters {
     if (read == ReadResult.FAILED) {
       failed(sequence, "message " + sequence + " cannot be read at the moment", now);
     } else if (read != ReadResult.FOUND) {
-      consumer.onRemoved(sequence, now);
+      gone.onRemoved(sequence, now);
     } else if (context.outlet().publish(stream, letter(sequence, record))) {
       sent.put(sequence, now + PATIENCE);
     } else {
@@ -160,7 +162,7 @@ final class DeadLetters {
   private Message letter(long sequence, Record record) {
     Message message = record.message();
     String known = HeaderBlock.of(message);
-    String address = context.stream() + '.' + consumer.name() + '.';
+    String address = context.stream() + '.' + consumer + '.';
     StringBuilder block = new StringBuilder("NATS/1.0\r\n");
     for (String line : known.split("\r\n")) {
       boolean tellsStream = line.startsWith("Nats-") || line.startsWith("Natrium-");
@@ -173,7 +175,7 @@ final class DeadLetters {
     header(block, "Nats-Stream", context.stream());
     header(block, "Nats-Subject", message.subject());
     header(block, "Nats-Sequence", Long.toString(sequence));
-    header(block, "Natrium-Consumer", consumer.name());
+    header(block, "Natrium-Consumer", consumer);
     int deliveries = state.pending().deliveries(state.pending().find(sequence));
     header(block, "Natrium-Deliveries", Integer.toString(deliveries));
     header(block, "Natrium-Reason", state.dead().get(sequence));

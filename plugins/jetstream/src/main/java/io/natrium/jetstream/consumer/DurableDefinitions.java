@@ -28,7 +28,7 @@ record DurableDefinitions(StreamConsumers consumers) {
 
   List<DurableConsumer> list() {
     // A stream that waits for its consumers must not be taken for one that has none.
-    ErrorCode.CLUSTER_NOT_AVAILABLE.when(consumers.config().isRestoring());
+    ErrorCode.CLUSTER_NOT_AVAILABLE.when(consumers.host().config().isRestoring());
     return consumers.all().stream()
         .filter(each -> !each.config().durableName().isEmpty())
         .map(
@@ -48,10 +48,11 @@ record DurableDefinitions(StreamConsumers consumers) {
     for (DurableConsumer each : durables) {
       if (!present.contains(each.name())) {
         ConsumerConfig config = config(each);
-        Start start = new Start(consumers.messages().firstSequence(), 0);
+        Start start = new Start(consumers.host().messages().firstSequence(), 0);
         ConsumerState state = new ConsumerState(config.ackPolicy(), start);
         boolean isOrdered = StoredConfig.isOrdered(config, each.config());
         consumers
+            .host()
             .log()
             .writeAll(
                 consumers.add(each.name(), config, isOrdered, each.created(), state, now), now);
@@ -62,7 +63,7 @@ record DurableDefinitions(StreamConsumers consumers) {
   private ConsumerConfig config(DurableConsumer durable) {
     StoredConfig<ConsumerConfig> stored = StoredConfig.ofConsumer(durable.config());
     ErrorCode.CONSUMER_OFFLINE_REASON.when(stored.unsupported() != null, stored.reason());
-    return ConsumerRules.scaled(stored.known(), consumers.config());
+    return ConsumerRules.scaled(stored.known(), consumers.host().config());
   }
 
   /** Does a slice of the lookups that {@link #rollForward} needs. */
@@ -75,7 +76,7 @@ record DurableDefinitions(StreamConsumers consumers) {
       if (!each.equals(former.get(each.name()))) {
         StoredConfig<ConsumerConfig> stored = StoredConfig.ofConsumer(each.config());
         if (stored.unsupported() == null
-            && times.find(stored.known(), consumers.messages(), waiter) == Lookup.PENDING) {
+            && times.find(stored.known(), consumers.host().messages(), waiter) == Lookup.PENDING) {
           return Lookup.PENDING;
         }
       }
@@ -92,7 +93,7 @@ record DurableDefinitions(StreamConsumers consumers) {
     Map<String, DurableConsumer> here =
         list().stream().collect(Collectors.toMap(DurableConsumer::name, each -> each));
     // A work queue must give up subjects first. An interest stream must not lose interest first.
-    boolean isInterest = consumers.config().retention() == Retention.INTEREST;
+    boolean isInterest = consumers.host().config().retention() == Retention.INTEREST;
     Comparator<String> deletionsFirst =
         Comparator.comparing(
             name -> !current.containsKey(name) ? 0 : here.containsKey(name) ? 1 : 2);
@@ -110,7 +111,10 @@ record DurableDefinitions(StreamConsumers consumers) {
         changed.add(name);
       } catch (ApiException e) {
         LOG.warn(
-            "{} > {}: cannot repeat its last change: {}", consumers.name(), name, e.getMessage());
+            "{} > {}: cannot repeat its last change: {}",
+            consumers.host().name(),
+            name,
+            e.getMessage());
       }
     }
     return changed;
@@ -123,9 +127,9 @@ record DurableDefinitions(StreamConsumers consumers) {
       consumers.delete(here.name(), now);
     }
     if (config != null) {
-      consumers.create(config, AccountConsumers.Action.ANY, 0, times, now);
+      new ConsumerAdmin(consumers).create(config, AccountConsumers.Action.ANY, 0, times, now);
       if (!config.pauseUntil().equals(consumers.existing(wanted.name()).config().pauseUntil())) {
-        consumers.pause(wanted.name(), config.pauseUntil(), now);
+        new ConsumerAdmin(consumers).pause(wanted.name(), config.pauseUntil(), now);
       }
     }
   }

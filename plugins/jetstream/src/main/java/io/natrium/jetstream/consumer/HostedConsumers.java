@@ -98,14 +98,13 @@ public final class HostedConsumers implements ShardConsumers {
             added,
             stream.heap());
     long number = stream.number();
+    ConsumerHost host = new ConsumerHost(config, number, context, schedule, log);
     StreamConsumers consumers =
-        new StreamConsumers(
-            config, number, context, index, retention, schedule, log, () -> subscribe(number));
+        new StreamConsumers(host, index, retention, () -> subscribe(number));
     directory
         .durableListener()
-        .ifPresent(
-            listener -> consumers.onDurableChange = () -> listener.accept(stream.account(), name));
-    consumers.orderObstacle = () -> directory.orderObstacle(stream.account(), name);
+        .ifPresent(listener -> host.onDurableChange(() -> listener.accept(stream.account(), name)));
+    host.orderObstacle(() -> directory.orderObstacle(stream.account(), name));
     ConsumerTraffic traffic = new ConsumerTraffic(consumers, outlet);
     streams.put(
         number,
@@ -127,7 +126,9 @@ public final class HostedConsumers implements ShardConsumers {
     replicas.put(stream, replica);
     directory
         .streams()
-        .put(consumers.messages(), new ConsumerDirectory.Place(consumers, shard, replica, null));
+        .put(
+            consumers.host().messages(),
+            new ConsumerDirectory.Place(consumers, shard, replica, null));
     return replica;
   }
 
@@ -137,7 +138,7 @@ public final class HostedConsumers implements ShardConsumers {
     log.flush(shard.now());
     for (ScheduledConsumer each : consumers.all()) {
       if (!each.config().direct()) {
-        stored.take(log.write(consumers.number(), new ConsumerRecord(each), shard.now()));
+        stored.take(log.write(consumers.host().number(), new ConsumerRecord(each), shard.now()));
       }
     }
     return stored;
@@ -177,9 +178,9 @@ public final class HostedConsumers implements ShardConsumers {
   private void start(StreamConsumers consumers, RecoveredConsumers kept, long now) {
     kept.give(consumers, now);
     for (ScheduledConsumer each : consumers.all()) {
-      if (consumers.isStored() && !each.isStored()) {
+      if (consumers.host().isStored() && !each.isStored()) {
         // A cluster has stored it. No record would tell of its deletion, so it could come back.
-        log.writeDeleted(consumers.number(), each.name(), now);
+        log.writeDeleted(consumers.host().number(), each.name(), now);
       }
     }
   }
@@ -191,7 +192,7 @@ public final class HostedConsumers implements ShardConsumers {
   @Override
   public void configure(long stream, StreamConfig changed) {
     StreamConsumers consumers = streams.get(stream).consumers();
-    StreamConfig former = consumers.config();
+    StreamConfig former = consumers.host().config();
     consumers.configure(changed);
     if (found == null && former.retention() != changed.retention()) {
       consumers.retention().sweep();
@@ -215,7 +216,7 @@ public final class HostedConsumers implements ShardConsumers {
   public void remove(long stream, boolean deleted) {
     Hosted gone = streams.remove(stream);
     if (gone != null) {
-      directory.streams().remove(gone.consumers().messages());
+      directory.streams().remove(gone.consumers().host().messages());
       gone.subscriptions().close();
       gone.subscriptions().redirect();
       gone.consumers().close(deleted ? Status.CONSUMER_DELETED : Status.SERVER_SHUTDOWN);
@@ -234,7 +235,7 @@ public final class HostedConsumers implements ShardConsumers {
       return replica.count();
     }
     Hosted hosted = streams.get(stream);
-    return hosted == null ? 0 : hosted.consumers().count();
+    return hosted == null ? 0 : hosted.consumers().host().count();
   }
 
   @Override
@@ -271,7 +272,7 @@ public final class HostedConsumers implements ShardConsumers {
       StreamConsumers none = streams.get(stream).consumers();
       directory
           .streams()
-          .put(none.messages(), new ConsumerDirectory.Place(none, shard, null, stopped));
+          .put(none.host().messages(), new ConsumerDirectory.Place(none, shard, null, stopped));
     }
     return reason;
   }
@@ -287,7 +288,10 @@ public final class HostedConsumers implements ShardConsumers {
   private List<StreamConsumers> unreplicated() {
     return streams.values().stream()
         .map(Hosted::consumers)
-        .filter(each -> !replicas.containsKey(each.number()) && !offline.containsKey(each.number()))
+        .filter(
+            each ->
+                !replicas.containsKey(each.host().number())
+                    && !offline.containsKey(each.host().number()))
         .toList();
   }
 

@@ -28,7 +28,7 @@ final class InfoLookups {
     if (chosen == null) {
       chosen = choice.apply(consumers);
     }
-    StoredMessages messages = consumers.messages();
+    StoredMessages messages = consumers.host().messages();
     long limit = messages.searchSteps() + ReadQueue.SLICE_STEPS;
     for (; next < chosen.size(); next++, cursor.at(0)) {
       if (messages.searchSteps() >= limit) {

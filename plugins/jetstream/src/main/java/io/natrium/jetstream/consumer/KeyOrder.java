@@ -3,7 +3,6 @@ package io.natrium.jetstream.consumer;
 import static io.natrium.jetstream.consumer.KeyQueues.NONE;
 
 import io.natrium.jetstream.config.OrderBy;
-import io.natrium.jetstream.consumer.Consumer.Turn;
 import io.natrium.jetstream.consumer.Progress.Step;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
@@ -30,7 +29,7 @@ final class KeyOrder {
   private static final int INDEXED_IN_A_TURN = 1024;
   private static final int BLOCKED_KEYS_SHOWN = 10;
 
-  private final Consumer consumer;
+  private final ConsumerParts parts;
   private final StoredMessages messages;
   private final Record record;
   private final ConsumerState state;
@@ -64,18 +63,17 @@ final class KeyOrder {
    * @param log that has to store a settlement before the key is free; null if a crash ends the
    *     consumer, or deliveries wait for their commit anyway
    */
-  KeyOrder(
-      Consumer consumer, ConsumerContext context, @Nullable OrderBy by, @Nullable ConsumerLog log) {
-    this.consumer = consumer;
-    messages = context.messages();
-    record = context.record();
-    state = consumer.state();
+  KeyOrder(ConsumerParts parts, @Nullable OrderBy by, @Nullable ConsumerLog log) {
+    this.parts = parts;
+    messages = parts.context().messages();
+    record = parts.context().record();
+    state = parts.state();
     pending = state.pending();
 
     key = by == null ? null : new MessageKey(by);
     lookAhead = by == null ? 0 : by.lookAhead();
     unstored =
-        by == null || log == null ? null : new UnstoredAcks(log, this::free, consumer::loaded);
+        by == null || log == null ? null : new UnstoredAcks(log, this::free, parts.reader()::wake);
   }
 
   void lookAhead(int changed) {
@@ -103,33 +101,32 @@ final class KeyOrder {
    *
    * @return null once the consumer may deliver
    */
-  Consumer.@Nullable Outcome prepare(long now) {
+  @Nullable TurnResult prepare(long now) {
     for (int left = INDEXED_IN_A_TURN; unindexed != 0; left--) {
       int slot = pending.slotFrom(unindexed);
       if (slot < 0) {
         unindexed = 0;
       } else if (left == 0) {
-        return Consumer.Outcome.MORE;
+        return TurnResult.MORE;
       } else if (!index(slot, now)) {
-        return Consumer.Outcome.BLOCKED;
+        return TurnResult.BLOCKED;
       }
     }
     if (unstored != null && !unstored.hasBegun()) {
-      return Consumer.Outcome.BLOCKED;
+      return TurnResult.BLOCKED;
     }
     return null;
   }
 
   private boolean index(int slot, long now) {
     long sequence = pending.sequence(slot);
-    ReadResult read = isDescribed(sequence) ? ReadResult.FOUND : consumer.read(sequence, now);
+    ReadResult read = isDescribed(sequence) ? ReadResult.FOUND : parts.reader().read(sequence, now);
     if (read == ReadResult.PENDING || read == ReadResult.FAILED) {
       return false;
     }
     boolean isHeld = pending.isHeld(slot);
-    if (read != ReadResult.FOUND
-        || isHeld && !consumer.upcoming().group().filter().matches(record)) {
-      consumer.onRemoved(sequence, now);
+    if (read != ReadResult.FOUND || isHeld && !parts.upcoming().group().filter().matches(record)) {
+      parts.gone().onRemoved(sequence, now);
     } else {
       int node = queues.add(key == null ? sequence : key.hash(record.message()), sequence);
       pending.node(slot, node);
@@ -176,7 +173,7 @@ final class KeyOrder {
    *
    * @return null if it may be delivered; call {@link #onAdded} once it is
    */
-  @Nullable Turn admit(long sequence, Message message) {
+  @Nullable DeliveryResult admit(long sequence, Message message) {
     lastKey = key == null ? sequence : key.hash(message);
     stalled = 0;
     if (!isBlocked(lastKey)) {
@@ -184,12 +181,12 @@ final class KeyOrder {
     }
     if (pending.held() >= lookAhead) {
       stalled = sequence;
-      return Turn.NO_MESSAGE;
+      return DeliveryResult.NO_MESSAGE;
     }
     state.take(Step.DELIVERED, sequence, PendingMessages.HELD);
-    consumer.upcoming().onDelivered();
+    parts.upcoming().onDelivered();
     onAdded(sequence);
-    return Turn.PASSED;
+    return DeliveryResult.PASSED;
   }
 
   /** The message that was admitted last is pending now. */

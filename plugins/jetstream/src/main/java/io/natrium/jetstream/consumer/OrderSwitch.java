@@ -20,8 +20,8 @@ final class OrderSwitch {
   private static final long NEVER = Long.MAX_VALUE;
   private static final long RETRY = 1_000_000_000;
 
-  private final StreamConsumers home;
-  private final ScheduledConsumer scheduled;
+  private final ConsumerHost host;
+  private final Consumer consumer;
 
   /** Null while no order is in force. */
   private @Nullable OrderBy inForce;
@@ -29,9 +29,9 @@ final class OrderSwitch {
   private long due = NEVER;
   private boolean hasWarned;
 
-  OrderSwitch(StreamConsumers home, ScheduledConsumer scheduled) {
-    this.home = home;
-    this.scheduled = scheduled;
+  OrderSwitch(ConsumerHost host, Consumer consumer) {
+    this.host = host;
+    this.consumer = consumer;
   }
 
   /**
@@ -39,20 +39,16 @@ final class OrderSwitch {
    * it while a replica lacks support.
    */
   static boolean admits(
-      StreamConsumers home, @Nullable ScheduledConsumer known, ConsumerConfig wanted) {
+      ConsumerHost host, @Nullable ScheduledConsumer known, ConsumerConfig wanted) {
     Optional<OrderBy> order = OrderBy.of(wanted);
     if (order.isEmpty() || known != null && known.order().isOn()) {
       return order.isPresent();
     }
-    Optional<String> obstacle = obstacle(home);
+    Optional<String> obstacle = host.orderObstacle();
     ErrorCode.CONSUMER_CREATE_FAILED.when(
         obstacle.isPresent() && (known == null || !OrderBy.of(known.config()).equals(order)),
         obstacle.orElse(""));
     return obstacle.isEmpty();
-  }
-
-  private static Optional<String> obstacle(StreamConsumers home) {
-    return home.isReplicated() ? home.orderObstacle.get() : Optional.empty();
   }
 
   boolean isOn() {
@@ -62,10 +58,10 @@ final class OrderSwitch {
   /** Follows the consumer's configuration. */
   void set(boolean isOn) {
     OrderBy former = inForce;
-    OrderBy wanted = isOn ? OrderBy.of(scheduled.config()).orElse(null) : null;
+    OrderBy wanted = isOn ? OrderBy.of(consumer.config()).orElse(null) : null;
     inForce = wanted;
-    due = wanted == null && OrderBy.isWanted(scheduled.config()) ? 0 : NEVER;
-    KeyOrder running = scheduled.consumer().order();
+    due = wanted == null && OrderBy.isWanted(consumer.config()) ? 0 : NEVER;
+    KeyOrder running = consumer.dispatcher().order();
     if (running != null && former != null && wanted != null && former.hasKeysOf(wanted)) {
       running.lookAhead(wanted.lookAhead());
     } else {
@@ -75,8 +71,8 @@ final class OrderSwitch {
 
   /** Reads the keys again, because the pending messages or the filter have changed. */
   void restart() {
-    boolean isAheadOfLog = scheduled.isStored() && home.log().held() == null;
-    scheduled.consumer().orderBy(inForce, isAheadOfLog ? home.log() : null);
+    boolean isAheadOfLog = host.stores(consumer.config()) && host.log().held() == null;
+    consumer.dispatcher().orderBy(inForce, isAheadOfLog ? host.log() : null);
   }
 
   /** When to look again whether the order can begin, in ns since 1970. */
@@ -87,27 +83,27 @@ final class OrderSwitch {
   /** Whether an order that is not in force can begin now. */
   boolean canBegin(long now) {
     Optional<String> problem = problem();
-    due = OrderBy.of(scheduled.config()).isPresent() ? now + RETRY : NEVER;
+    due = OrderBy.of(consumer.config()).isPresent() ? now + RETRY : NEVER;
     if (problem.isPresent() && !hasWarned) {
       hasWarned = true;
-      LOG.warn("{} > {} keeps no order: {}", home.name(), scheduled.name(), problem.get());
+      LOG.warn("{} > {} keeps no order: {}", host.name(), consumer.name(), problem.get());
     }
     return problem.isEmpty();
   }
 
   private Optional<String> problem() {
-    return OrderBy.problem(scheduled.config()).or(() -> obstacle(home));
+    return OrderBy.problem(consumer.config()).or(() -> host.orderObstacle());
   }
 
   /** Empty unless the metadata asks for an order. */
   Optional<ConsumerInfo.Order> info() {
     if (inForce != null) {
-      int held = scheduled.consumer().state().pending().held();
-      KeyOrder running = scheduled.consumer().order();
+      int held = consumer.state().pending().held();
+      KeyOrder running = consumer.dispatcher().order();
       List<ConsumerInfo.BlockedKey> blocked = running == null ? List.of() : running.blocked();
       return Optional.of(new ConsumerInfo.Order(true, held, inForce.lookAhead(), "", blocked));
     }
-    return OrderBy.isWanted(scheduled.config())
+    return OrderBy.isWanted(consumer.config())
         ? Optional.of(new ConsumerInfo.Order(false, 0, 0, problem().orElse(""), List.of()))
         : Optional.empty();
   }

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.PriorityPolicy;
 import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.spi.session.Message;
@@ -13,25 +14,31 @@ final class PriorityGroup {
 
   private static final long NEVER = PullRequest.NEVER;
 
-  private final Consumer consumer;
+  private final String consumer;
   private final ConsumerEvents events;
   private final Supplier<String> ids;
   private final AddedHeader added;
+  private ConsumerConfig config;
   private String id = "";
   private String group = "";
   private String offered = "";
   private long since;
   private long until = NEVER;
 
-  PriorityGroup(Consumer consumer, ConsumerContext context) {
+  PriorityGroup(String consumer, ConsumerConfig config, ConsumerContext context) {
+    this.config = config;
     this.consumer = consumer;
     events = context.events();
     ids = context.ids();
     added = context.added();
   }
 
+  void configure(ConsumerConfig changed) {
+    config = changed;
+  }
+
   private boolean pins() {
-    return consumer.config().priorityPolicy() == PriorityPolicy.PINNED_CLIENT;
+    return config.priorityPolicy() == PriorityPolicy.PINNED_CLIENT;
   }
 
   /** Id of the client that is pinned, empty for none. */
@@ -50,7 +57,7 @@ final class PriorityGroup {
       return true;
     }
     if (request.id.equals(id)) {
-      until = now + Timestamp.span(consumer.config().priorityTimeout());
+      until = now + Timestamp.span(config.priorityTimeout());
       return true;
     }
     return false;
@@ -81,7 +88,7 @@ final class PriorityGroup {
       id = offered;
       group = request.group;
       since = now;
-      until = now + Timestamp.span(consumer.config().priorityTimeout());
+      until = now + Timestamp.span(config.priorityTimeout());
       request.id = id;
       events.pinned(consumer, group, id);
     }

@@ -58,7 +58,8 @@ final class PullRequests implements Receivers {
   }
 
   /** Bytes of heap that the waiting requests take. */
-  long memory() {
+  @Override
+  public long memory() {
     return bytes;
   }
 

@@ -134,7 +134,8 @@ final class PushSubscribers implements Receivers {
   }
 
   /** Counts a message that was delivered, and asks for an answer if it is time. */
-  void delivered(int bytes) {
+  @Override
+  public void delivered(int bytes) {
     if (config.flowControl()) {
       unanswered += bytes;
       boolean full =

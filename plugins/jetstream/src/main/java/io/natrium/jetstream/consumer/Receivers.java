@@ -29,4 +29,12 @@ interface Receivers {
 
   /** Why nobody takes messages now, in a few words; empty if somebody does. */
   String waitsFor();
+
+  /** A message of so many bytes is delivered and recorded. */
+  default void delivered(int bytes) {}
+
+  /** Bytes of heap for those who wait. */
+  default long memory() {
+    return 0;
+  }
 }

@@ -139,7 +139,7 @@ final class RecoveredConsumers {
 
   /** Gives a stream its consumers. */
   void give(StreamConsumers stream, long now) {
-    Map<String, Found> consumers = streams.remove(stream.number());
+    Map<String, Found> consumers = streams.remove(stream.host().number());
     if (consumers != null) {
       consumers.values().forEach(each -> stream.restore(each.consumer, now));
     }

@@ -52,12 +52,12 @@ final class ReplicatedConsumers implements ConsumerReplica {
 
   /** How many consumers the stream has. Thread: any; a snapshot. */
   int count() {
-    return isRunning ? running.count() : count;
+    return isRunning ? running.host().count() : count;
   }
 
   /** The committed consumers of a stream that is offline for a reason. */
   OfflineConsumers offline(String reason) {
-    return new OfflineConsumers(running.number(), reason, committed);
+    return new OfflineConsumers(running.host().number(), reason, committed);
   }
 
   /** Whether the group takes records of the consumers. */
@@ -67,19 +67,19 @@ final class ReplicatedConsumers implements ConsumerReplica {
 
   @Override
   public String obstacle() {
-    return committed.obstacle(running.number());
+    return committed.obstacle(running.host().number());
   }
 
   /** The consumers as they are committed, while they do not run. Publishes nothing. */
   List<ConsumerInfo> list(long now) {
     ConsumerLog own = log;
-    running.replicate(new ConsumerLog(shard.log())); // nothing writes it
+    running.host().replicate(new ConsumerLog(shard.log())); // nothing writes it
     try {
       write(record -> running.restore(ConsumerRecord.read(record), false, now));
       return running.list(now);
     } finally {
       running.release();
-      running.replicate(own);
+      running.host().replicate(own);
     }
   }
 
@@ -107,7 +107,7 @@ final class ReplicatedConsumers implements ConsumerReplica {
     own.begin(committed.written());
     own.onDue(() -> dueLogs.add(own));
     log = own;
-    running.replicate(own);
+    running.host().replicate(own);
     leads = true;
   }
 
@@ -135,7 +135,7 @@ final class ReplicatedConsumers implements ConsumerReplica {
       return;
     }
     Outlet outlet = each.consumer().gate().direct();
-    running.onChanged(each, shard.now());
+    running.host().onChanged(each, shard.now());
     log.whenStored(
         problem -> {
           if (problem == null) { // else the next leader has them

@@ -1,7 +1,6 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
-import io.natrium.jetstream.consumer.Consumer.Outcome;
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.ReadQueue;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ObjLongConsumer;
 
 /**
  * A consumer with its turns: it runs when something happened or its time has come, a bounded number
@@ -29,9 +29,10 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /** Bytes of heap that a consumer takes beside its configuration. */
   private static final int OVERHEAD = 1500;
 
-  private final StreamConsumers home;
+  private final ConsumerHost host;
   private final Consumer consumer;
   private final OrderSwitch order;
+  private final ObjLongConsumer<ScheduledConsumer> onInactive;
 
   /** Its configuration, kept because all streams wait while a checkpoint writes every consumer. */
   private byte[] json;
@@ -63,15 +64,19 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /** The number of the record with its configuration; the max if that record was rejected. */
   long definedBy;
 
-  ScheduledConsumer(StreamConsumers home, Consumer consumer, ConsumerLifecycle lifecycle) {
-    this.home = home;
+  /** Tells {@code onInactive} the time at which its {@code inactive_threshold} has passed. */
+  ScheduledConsumer(
+      ConsumerHost host,
+      Consumer consumer,
+      ConsumerLifecycle lifecycle,
+      ObjLongConsumer<ScheduledConsumer> onInactive) {
+    this.onInactive = onInactive;
+    this.host = host;
     this.lifecycle = lifecycle;
     this.consumer = consumer;
-    order = new OrderSwitch(home, this);
-    Runnable wake = () -> home.schedule().wake(this);
-    consumer.gate().onRoom(wake);
-    consumer.onLoaded(wake);
-    if (home.isReplicated() && isStored() && consumer.requests() != null) {
+    order = new OrderSwitch(host, consumer);
+    consumer.onWake(() -> host.schedule().wake(this));
+    if (host.isReplicated() && isStored() && consumer.requests() != null) {
       consumer.requests().recorder().enable();
     }
   }
@@ -97,15 +102,13 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     heap.add(-weight - counted);
     weight = 0;
     counted = 0;
-    if (isClusteredDurable()) {
-      home.onDurableChange.run();
-    }
+    host.onDefinitionChanged(config());
   }
 
   /** Brings the budget up to date, unless the consumer has ended. */
   private void count() {
     if (weight > 0) {
-      counted = budget.follow(counted, consumer.memory());
+      counted = budget.follow(counted, consumer.dispatcher().memory());
     }
   }
 
@@ -117,7 +120,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   void become(ConsumerLifecycle next) {
     if (!lifecycle.hasEnded()) {
       lifecycle = lifecycle.to(next);
-      home.schedule().wake(this);
+      host.schedule().wake(this);
     }
   }
 
@@ -131,7 +134,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
             status.equals(Status.CONSUMER_DELETED)
                 ? ConsumerLifecycle.DELETED
                 : ConsumerLifecycle.OFFLINE);
-    home.schedule().remove(this);
+    host.schedule().remove(this);
     release(budget);
     consumer.close(status);
     return true;
@@ -151,7 +154,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   /** Number of its stream in the log. */
   long stream() {
-    return home.number();
+    return host.number();
   }
 
   String name() {
@@ -162,14 +165,14 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     return consumer.config();
   }
 
-  /** Whether it is in the log. */
-  boolean isStored() {
-    boolean outlivesRestart = !config().memStorage() || isClusteredDurable();
-    return (home.isReplicated() || home.isStored() && outlivesRestart) && !config().direct();
+  /** Whether it counts for limits, and has its subjects of a work queue for itself. */
+  boolean isLimited() {
+    return !config().direct() && !config().sourcing();
   }
 
-  private boolean isClusteredDurable() {
-    return home.onDurableChange != null && !config().durableName().isEmpty();
+  /** Whether it is in the log. */
+  boolean isStored() {
+    return host.stores(config());
   }
 
   /**
@@ -185,19 +188,19 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /** A client sent something that it has taken. */
   void onMessage(long now) {
     count();
-    home.onChanged(this, now);
-    home.schedule().wake(this);
+    host.onChanged(this, now);
+    host.schedule().wake(this);
   }
 
   /** Tells a client, once it is stored, that what it said was understood. */
   void confirm(byte[] reply) {
-    home.confirm(reply, isStored());
+    host.confirm(reply, isStored());
   }
 
   /** A message was stored that it waits for. */
   void onStored() {
     hungry = false;
-    home.schedule().wake(this);
+    host.schedule().wake(this);
   }
 
   @Override
@@ -206,43 +209,46 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
       return;
     }
     if (consumer.subscribers() != null) {
-      consumer.subscribers().among(home.count());
+      consumer.subscribers().among(host.count());
     }
     if (now >= order.due() && order.canBegin(now)) {
       configured(true, budget);
-      home.log().writeAll(this, now);
+      host.log().writeAll(this, now);
     }
-    consumer.gate().holdIn(commitsDeliveries() ? home.log().held() : null);
+    consumer.gate().holdIn(commitsDeliveries() ? host.log().held() : null);
     long before = consumer.state().deliveredNumber();
     consumer.upcoming().beginTurn();
-    Outcome outcome = consumer.run(now, TURN);
+    TurnResult outcome = consumer.run(now, TURN);
     long deliveries = consumer.state().deliveredNumber() - before;
-    home.schedule()
+    host.schedule()
         .spend(
             consumer.upcoming().endTurn()
                 + deliveries * DELIVERY_STEPS
-                + consumer.sentBytes() / BYTES_PER_STEP);
-    long due = consumer.order() == null ? order.due() : endOrderedTurn(consumer.order(), now);
+                + consumer.dispatcher().sentBytes() / BYTES_PER_STEP);
+    long due =
+        consumer.dispatcher().order() == null
+            ? order.due()
+            : endOrderedTurn(consumer.dispatcher().order(), now);
     count();
     long abandoned = consumer.abandonedAt(now);
-    home.onChanged(this, now);
+    host.onChanged(this, now);
     if (consumer.requests() != null && consumer.requests().recorder().hasBegun()) {
-      home.log().onPullWaiting(this, now);
+      host.log().onPullWaiting(this, now);
     }
     if (abandoned <= now) {
-      home.abandon(this, now);
+      onInactive.accept(this, now);
       return;
     }
-    if (outcome == Outcome.MORE) {
-      home.schedule().wake(this);
-    } else if (outcome == Outcome.HUNGRY && !hungry) {
+    if (outcome == TurnResult.MORE) {
+      host.schedule().wake(this);
+    } else if (outcome == TurnResult.HUNGRY && !hungry) {
       hungry = true;
       consumer.upcoming().group().hungry().add(this);
-    } else if (outcome == Outcome.FULL && !full) {
+    } else if (outcome == TurnResult.FULL && !full) {
       full = true;
       consumer.upcoming().group().full().add(this);
     }
-    home.schedule().runBy(this, Math.min(Math.min(consumer.due(), due), abandoned));
+    host.schedule().runBy(this, Math.min(Math.min(consumer.due(), due), abandoned));
   }
 
   /** Returns when the order needs the next turn. */
@@ -259,19 +265,20 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
 
   /** Frees the key of a message that is gone. */
   void onRemoved(long sequence) {
-    if (consumer.order() != null && consumer.onRemoved(sequence, home.latest())) {
-      home.onChanged(this, home.latest());
-      home.schedule().wake(this);
+    if (consumer.dispatcher().order() != null
+        && consumer.gone().onRemoved(sequence, host.latest())) {
+      host.onChanged(this, host.latest());
+      host.schedule().wake(this);
     }
   }
 
   /** Forgets a message that is gone; gives whether it still has to wait for acknowledgements. */
   boolean isFullWithout(long sequence) {
-    full = consumer.isFull();
-    if (full && consumer.onRemoved(sequence, home.latest())) {
+    full = consumer.dispatcher().isFull();
+    if (full && consumer.gone().onRemoved(sequence, host.latest())) {
       full = false;
-      home.onChanged(this, home.latest());
-      home.schedule().wake(this);
+      host.onChanged(this, host.latest());
+      host.schedule().wake(this);
     }
     return full;
   }
@@ -293,7 +300,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   /** Does a slice of the lookups that an exact {@link #info} needs. */
   Lookup prepareInfo(Cursor cursor, Waiter request, long now) {
     int before = consumer.state().pending().size();
-    Lookup checked = consumer.dropGone(cursor, request, now);
+    Lookup checked = consumer.gone().dropFrom(cursor, request, now);
     if (consumer.state().pending().size() < before) {
       onMessage(now);
     }
@@ -315,22 +322,22 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   private ConsumerInfo info(boolean isNew, long left, long now) {
     ConsumerState state = consumer.state();
     PullRequests requests = consumer.requests();
-    consumer.dropGone(now);
-    if (consumer.order() != null) {
-      home.schedule().wake(this); // that may have freed a key
+    consumer.gone().dropAll(now);
+    if (consumer.dispatcher().order() != null) {
+      host.schedule().wake(this); // that may have freed a key
     }
     if (requests == null) {
       consumer.subscribers().checkInterest(now);
-      home.schedule().wake(this);
+      host.schedule().wake(this);
     } else {
       requests.dropGone();
     }
-    home.onChanged(this, now);
+    host.onChanged(this, now);
     count();
     long paused = consumer.pausedUntil() - now;
     long redelivered = (long) state.pending().redelivered() + state.givenUp().size();
     return new ConsumerInfo(
-        home.name(),
+        host.name(),
         consumer.name(),
         instant(consumer.created()),
         isNew,

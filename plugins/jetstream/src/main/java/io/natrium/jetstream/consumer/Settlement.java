@@ -11,10 +11,10 @@ import io.natrium.jetstream.messages.Timestamp;
  */
 final class Settlement {
 
-  private static final String DELETED = "Unacknowledged message was deleted";
   private static final long NEVER = Long.MAX_VALUE;
 
-  private final Consumer consumer;
+  private final ConsumerParts parts;
+  private final String consumer;
   private final ConsumerContext context;
   private final ConsumerState state;
   private final PendingMessages pending;
@@ -26,11 +26,12 @@ final class Settlement {
 
   private int sampled;
 
-  Settlement(Consumer consumer, ConsumerContext context, Redeliveries redeliveries) {
-    this.consumer = consumer;
-    this.context = context;
-    this.redeliveries = redeliveries;
-    state = consumer.state();
+  Settlement(ConsumerParts parts) {
+    this.parts = parts;
+    consumer = parts.name();
+    context = parts.context();
+    redeliveries = parts.redeliveries();
+    state = parts.state();
     pending = state.pending();
   }
 
@@ -38,7 +39,7 @@ final class Settlement {
     config = changed;
     String stream = changed.deadLetterStream();
     if (deadLetters == null && !(stream.isEmpty() && state.dead().isEmpty())) {
-      deadLetters = new DeadLetters(consumer, context);
+      deadLetters = new DeadLetters(parts);
     }
     if (deadLetters != null) {
       deadLetters.configure(stream);
@@ -202,18 +203,6 @@ final class Settlement {
       int deliveries = pending.deliveries(pending.find(sequence));
       state.take(Step.GIVEN_UP, sequence, now);
       context.events().givenUp(consumer, sequence, deliveries);
-    }
-  }
-
-  /** Forgets a message that is gone from the stream. */
-  void drop(int slot, long now) {
-    long sequence = pending.sequence(slot);
-    long number = pending.number(slot);
-    int deliveries = pending.deliveries(slot);
-    boolean wasDelivered = !pending.isHeld(slot);
-    state.take(Step.ACKNOWLEDGED, sequence, now);
-    if (wasDelivered) {
-      context.events().terminated(consumer, sequence, number, deliveries, DELETED);
     }
   }
 

@@ -21,7 +21,7 @@ final class WorkQueueRules {
 
   /** Rejects a new consumer that a work queue cannot have. */
   void check(String name, ConsumerConfig wanted) {
-    if (consumers.config().retention() != Retention.WORKQUEUE
+    if (consumers.host().config().retention() != Retention.WORKQUEUE
         || wanted.direct()
         || wanted.sourcing()) {
       return;
@@ -33,7 +33,7 @@ final class WorkQueueRules {
       throw ErrorCode.WORKQUEUE_CONSUMER_NOT_DELIVER_ALL.exception();
     }
     List<String> filters = StreamConsumers.filters(wanted);
-    if (consumers.all().stream().anyMatch(consumers::counts)) {
+    if (consumers.all().stream().anyMatch(ScheduledConsumer::isLimited)) {
       if (filters.isEmpty()) {
         throw ErrorCode.WORKQUEUE_MULTIPLE_UNFILTERED.exception();
       }
@@ -46,7 +46,7 @@ final class WorkQueueRules {
   /** Whether no other consumer may get a message that matches a filter. */
   boolean isUnique(String name, List<String> filters) {
     return consumers.all().stream()
-        .filter(each -> consumers.counts(each) && !each.name().equals(name))
+        .filter(each -> each.isLimited() && !each.name().equals(name))
         .map(each -> StreamConsumers.filters(each.config()))
         .noneMatch(others -> overlap(filters, others));
   }

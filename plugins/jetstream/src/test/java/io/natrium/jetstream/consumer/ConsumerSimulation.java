@@ -94,7 +94,9 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
             new HeapBudget(MemoryBudget.of(64 << 20)));
     StreamConfig config =
         StreamConfig.builder().name("S").subjects(List.of(">")).retention(retention).build();
-    consumers = new StreamConsumers(config, 7, context, index, kept, schedule, writer, () -> {});
+    consumers =
+        new StreamConsumers(
+            new ConsumerHost(config, 7, context, schedule, writer), index, kept, () -> {});
     traffic = new ConsumerTraffic(consumers, this);
     found.give(consumers, now);
   }
@@ -163,7 +165,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
       if (random.nextInt(4) == 0 || stream.messages.size() < 3) {
         each.info(false, now);
       }
-      each.consumer().dropGone(now);
+      each.consumer().gone().dropAll(now);
       writer.onChanged(each, now);
       models.get(each.name()).rested(each.consumer(), now);
     }
@@ -314,7 +316,8 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
             .filterSubject(FILTERS[random.nextInt(FILTERS.length)])
             .build();
     try {
-      consumers.create(config, AccountConsumers.Action.CREATE, 0, new StartTimes(), now);
+      new ConsumerAdmin(consumers)
+          .create(config, AccountConsumers.Action.CREATE, 0, new StartTimes(), now);
       note("create ", name, " for ", config.filterSubject(), " ", config.ackPolicy());
       models.put(name, new ModelConsumer(stream, config, stream.firstSequence()));
     } catch (ApiException e) {
@@ -338,7 +341,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
             each -> {
               note("pause ", each.name());
               Instant until = Instant.ofEpochSecond(0, now + 30 * STEP);
-              consumers.pause(each.name(), Optional.of(until), now);
+              new ConsumerAdmin(consumers).pause(each.name(), Optional.of(until), now);
             });
   }
 
@@ -353,7 +356,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
               model.givenUp.clear();
               model.next = first;
               model.number = 0;
-              consumers.reset(each.name(), first, new StartTimes(), now);
+              new ConsumerAdmin(consumers).reset(each.name(), first, new StartTimes(), now);
             });
   }
 
@@ -447,13 +450,13 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
   }
 
   @Override
-  public void givenUp(Consumer consumer, long sequence, int count) {
-    note(consumer.name(), " gives up ", sequence);
-    models.get(consumer.name()).givenUp(sequence, now);
+  public void givenUp(String consumer, long sequence, int count) {
+    note(consumer, " gives up ", sequence);
+    models.get(consumer).givenUp(sequence, now);
   }
 
   @Override
-  public void terminated(Consumer consumer, long sequence, long number, int count, String reason) {
+  public void terminated(String consumer, long sequence, long number, int count, String reason) {
     assertFalse(stream.contains(sequence));
   }
 }

@@ -276,7 +276,7 @@ class ConsumerTest {
     it.consumer(config -> config).publish("s.a", "1", "2", "3", "4");
     it.fetch(3);
     it.remove(2);
-    it.consumer.dropGone(it.now);
+    it.consumer.gone().dropAll(it.now);
     assertEquals("[1, 3]", it.consumer.state().pending().toString());
     it.pass(1000);
     it.remove(1);

@@ -9,8 +9,10 @@ import io.natrium.shared.log.Record;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** One consumer on a simple stream, with a clock that the test turns. */
@@ -94,7 +96,7 @@ final class Fixture implements ConsumerEvents {
   }
 
   Fixture run() {
-    while (consumer.run(now, 10) == Consumer.Outcome.MORE) {
+    while (consumer.run(now, 10) == TurnResult.MORE) {
       continue;
     }
     return this;
@@ -134,42 +136,42 @@ final class Fixture implements ConsumerEvents {
   }
 
   @Override
-  public void givenUp(Consumer from, long sequence, int deliveries) {
+  public void givenUp(String from, long sequence, int deliveries) {
     events.add("given up " + sequence + " after " + deliveries);
   }
 
   @Override
-  public void deadLettersHeld(Consumer from, String problem) {
+  public void deadLettersHeld(String from, String problem) {
     events.add("held " + problem);
   }
 
   @Override
-  public void refused(Consumer from, long sequence, long number, int deliveries) {
+  public void refused(String from, long sequence, long number, int deliveries) {
     events.add("refused " + sequence);
   }
 
   @Override
-  public void terminated(Consumer from, long sequence, long number, int deliveries, String reason) {
+  public void terminated(String from, long sequence, long number, int deliveries, String reason) {
     events.add("terminated " + sequence + " " + reason);
   }
 
   @Override
-  public void acknowledged(Consumer from, long sequence, long number, int deliveries, long delay) {
+  public void acknowledged(String from, long sequence, long number, int deliveries, long delay) {
     events.add("sampled " + sequence + " after " + delay / MILLISECOND);
   }
 
   @Override
-  public void pinned(Consumer from, String group, String id) {
+  public void pinned(String from, String group, String id) {
     events.add("pinned " + group + " " + id);
   }
 
   @Override
-  public void unpinned(Consumer from, String group, String reason) {
+  public void unpinned(String from, String group, String reason) {
     events.add("unpinned " + group + " " + reason);
   }
 
   @Override
-  public void paused(Consumer from, boolean paused) {
+  public void paused(String from, Optional<Instant> until, boolean paused) {
     events.add(paused ? "paused" : "resumed");
   }
 

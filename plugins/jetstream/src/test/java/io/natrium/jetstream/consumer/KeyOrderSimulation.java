@@ -83,7 +83,8 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
             .build();
     note(config.filterSubject(), config.metadata(), config.maxAckPending(), config.maxDeliver());
     model = new KeyOrderModel(stream, config);
-    consumers.create(config, AccountConsumers.Action.CREATE, 0, new StartTimes(), now);
+    new ConsumerAdmin(consumers)
+        .create(config, AccountConsumers.Action.CREATE, 0, new StartTimes(), now);
     store();
     for (int i = 0; i < steps; i++) {
       step(random.nextInt(100));
@@ -125,7 +126,9 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
             new HeapBudget(MemoryBudget.of(64 << 20)));
     StreamConfig config =
         StreamConfig.builder().name("S").subjects(List.of(">")).retention(retention).build();
-    consumers = new StreamConsumers(config, 7, context, index, kept, schedule, writer, () -> {});
+    consumers =
+        new StreamConsumers(
+            new ConsumerHost(config, 7, context, schedule, writer), index, kept, () -> {});
     traffic = new ConsumerTraffic(consumers, this);
   }
 
@@ -153,7 +156,8 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
       update();
     } else if (what < 90) {
       note("pause");
-      consumers.pause("C", Optional.of(Instant.ofEpochSecond(0, now + 30 * STEP)), now);
+      new ConsumerAdmin(consumers)
+          .pause("C", Optional.of(Instant.ofEpochSecond(0, now + 30 * STEP)), now);
       store();
     } else if (what < 92) {
       store();
@@ -195,7 +199,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
         continue;
       }
       model.follow(consumer().state().pending(), now);
-      if (hasChangedFilter || consumer().order() == null) {
+      if (hasChangedFilter || consumer().dispatcher().order() == null) {
         consumers.info("C", now); // only an order is told of each removal, and only in its filter
       }
       while (schedule.run(now) || stream.endLoad()) {
@@ -203,7 +207,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
       }
       model.follow(consumer().state().pending(), now);
     } while (!isSlow && writer.due() == 0 && store());
-    KeyOrder order = consumer().order();
+    KeyOrder order = consumer().dispatcher().order();
     isDiskFull = isDiskFull && order != null && order.obstacle().contains("cannot be stored");
     boolean isAsked = consumer().requests().size() > 0 && now >= consumer().pausedUntil();
     if (isAsked && !isSlow && !isDiskFull) {
@@ -292,7 +296,8 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     note("update", config.filterSubject(), config.metadata());
     seen.clear();
     model.configure(config, consumer().state().next());
-    consumers.create(config, AccountConsumers.Action.UPDATE, 0, new StartTimes(), now);
+    new ConsumerAdmin(consumers)
+        .create(config, AccountConsumers.Action.UPDATE, 0, new StartTimes(), now);
     store();
   }
 
@@ -300,7 +305,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     note("reset");
     seen.clear();
     model = new KeyOrderModel(stream, model.config);
-    consumers.reset("C", stream.firstSequence(), new StartTimes(), now);
+    new ConsumerAdmin(consumers).reset("C", stream.firstSequence(), new StartTimes(), now);
     store();
   }
 
@@ -330,7 +335,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
     model = model.stored();
     log = new SimulatedLog();
     start(new RecoveredConsumers());
-    consumers.adopt(snapshots, now);
+    new ConsumerAdmin(consumers).adopt(snapshots, now);
     model.restored(consumer().state().next());
     store();
     assertEquals(model.number, consumer().state().deliveredNumber());
@@ -364,7 +369,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
   }
 
   @Override
-  public void givenUp(Consumer consumer, long sequence, int count) {
+  public void givenUp(String consumer, long sequence, int count) {
     note("gives up", sequence);
     if (stream.contains(sequence)) {
       model.givenUp(sequence, now);

@@ -34,7 +34,7 @@ class KeyOrderTest {
   private static Fixture ordered(
       Map<String, String> metadata, UnaryOperator<ConsumerConfig.Builder> changes) {
     Fixture it = new Fixture().consumer(config -> changes.apply(config.metadata(metadata)));
-    it.consumer.orderBy(OrderBy.of(it.consumer.config()).orElseThrow(), null);
+    it.consumer.dispatcher().orderBy(OrderBy.of(it.consumer.config()).orElseThrow(), null);
     return it;
   }
 
@@ -109,7 +109,7 @@ class KeyOrderTest {
             .limit(10)
             .mapToObj(key -> new ConsumerInfo.BlockedKey("k" + key, key + 1, key))
             .toList(),
-        it.consumer.order().blocked());
+        it.consumer.dispatcher().order().blocked());
   }
 
   @Test
@@ -117,9 +117,9 @@ class KeyOrderTest {
     Fixture it = ordered(Map.of(OrderBy.KEY, "header:Key"), all -> all);
     Inboxes.Got first = it.publish("a", "1").publish("b", "2").fetch(5).get(0);
     it.stream.isCold = () -> true;
-    assertEquals("", it.consumer.order().obstacle());
-    assertTrue(it.consumer.order().waitsFor().endsWith("a key waits for message 1"));
-    it.consumer.orderBy(OrderBy.of(it.consumer.config()).orElseThrow(), null);
+    assertEquals("", it.consumer.dispatcher().order().obstacle());
+    assertTrue(it.consumer.dispatcher().order().waitsFor().endsWith("a key waits for message 1"));
+    it.consumer.dispatcher().orderBy(OrderBy.of(it.consumer.config()).orElseThrow(), null);
     it.answer(first, "+ACK");
     String inbox = it.pull("1");
     assertEquals(List.of(), it.inboxes.texts(inbox));
@@ -151,7 +151,8 @@ class KeyOrderTest {
       it.publish("a", "a" + i);
     }
     String inbox = it.pull("300");
-    assertTrue(it.consumer.memory() < 8 << 10, "takes " + it.consumer.memory());
+    assertTrue(
+        it.consumer.dispatcher().memory() < 8 << 10, "takes " + it.consumer.dispatcher().memory());
     assertTrue(it.consumer.waitsFor(it.now).contains("the heap has no room"));
     for (int i = 0; i < 300; i++) {
       List<Inboxes.Got> got = it.inboxes.take(inbox);

@@ -37,7 +37,8 @@ class StreamConsumersTest {
     ConsumerIndex index = new ConsumerIndex(it.stream);
     RetentionCheck check = new RetentionCheck(it.stream, index, schedule, retention);
     ConsumerLog log = new ConsumerLog(new SimulatedLog());
-    return new StreamConsumers(config, 1, it.context(), index, check, schedule, log, () -> {});
+    return new StreamConsumers(
+        new ConsumerHost(config, 1, it.context(), schedule, log), index, check, () -> {});
   }
 
   private ConsumerInfo create(
@@ -51,7 +52,7 @@ class StreamConsumersTest {
             .maxWaiting(512);
     ConsumerConfig wanted = changes.apply(ordinary).build();
     ConsumerConfig complete = ConsumerRules.pause(wanted, wanted.pauseUntil()); // as by the API
-    return consumers.create(complete, action, 3, new StartTimes(), it.now);
+    return new ConsumerAdmin(consumers).create(complete, action, 3, new StartTimes(), it.now);
   }
 
   private static int rejected(Runnable request) {
@@ -95,7 +96,7 @@ class StreamConsumersTest {
     assertEquals(10026, rejected(() -> create("D", Action.ANY, config -> config)));
     it.now += Duration.ofSeconds(5).toNanos();
     schedule.run(it.now);
-    assertEquals(0, consumers.count());
+    assertEquals(0, consumers.host().count());
   }
 
   @Test
@@ -136,10 +137,12 @@ class StreamConsumersTest {
   void pausesAndGoesOn() {
     create("A", Action.ANY, config -> config.durableName("A"));
     Instant soon = Instant.ofEpochSecond(0, it.now + Duration.ofSeconds(2).toNanos());
-    ConsumerInfo paused = consumers.pause("A", Optional.of(soon), it.now);
+    ConsumerInfo paused = new ConsumerAdmin(consumers).pause("A", Optional.of(soon), it.now);
     assertEquals(Optional.of(Duration.ofSeconds(2)), paused.pauseRemaining());
     assertEquals("the end of its pause", paused.waitsFor());
-    assertEquals(Optional.empty(), consumers.pause("A", Optional.empty(), it.now).pauseRemaining());
+    assertEquals(
+        Optional.empty(),
+        new ConsumerAdmin(consumers).pause("A", Optional.empty(), it.now).pauseRemaining());
     assertEquals(List.of("paused", "resumed"), it.takeEvents());
   }
 
@@ -148,16 +151,24 @@ class StreamConsumersTest {
     publish("a");
     publish("a");
     create("A", Action.ANY, config -> config.durableName("A"));
-    assertEquals(1, consumers.reset("A", 0, new StartTimes(), it.now).sequence());
-    assertEquals(1, consumers.reset("A", 2, new StartTimes(), it.now).info().pending());
+    assertEquals(
+        1, new ConsumerAdmin(consumers).reset("A", 0, new StartTimes(), it.now).sequence());
+    assertEquals(
+        1, new ConsumerAdmin(consumers).reset("A", 2, new StartTimes(), it.now).info().pending());
     create(
         "B",
         Action.ANY,
         config -> config.deliverPolicy(DeliverPolicy.BY_START_SEQUENCE).optStartSeq(2));
-    assertEquals(10204, rejected(() -> consumers.reset("B", 1, new StartTimes(), it.now)));
+    assertEquals(
+        10204,
+        rejected(() -> new ConsumerAdmin(consumers).reset("B", 1, new StartTimes(), it.now)));
     create("C", Action.ANY, config -> config.deliverPolicy(DeliverPolicy.NEW));
-    assertEquals(10204, rejected(() -> consumers.reset("C", 1, new StartTimes(), it.now)));
-    assertEquals(10014, rejected(() -> consumers.reset("D", 1, new StartTimes(), it.now)));
+    assertEquals(
+        10204,
+        rejected(() -> new ConsumerAdmin(consumers).reset("C", 1, new StartTimes(), it.now)));
+    assertEquals(
+        10014,
+        rejected(() -> new ConsumerAdmin(consumers).reset("D", 1, new StartTimes(), it.now)));
   }
 
   @Test

@@ -1,0 +1,232 @@
+package io.natrium.jetstream.consumer;
+
+import static io.natrium.jetstream.consumer.StreamConsumers.filters;
+
+import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.config.ConsumerRules;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Retention;
+import io.natrium.jetstream.consumer.AccountConsumers.Action;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.StoredMessages;
+import io.natrium.spi.subject.AccountHash;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks and carries out the requests that create or change a stream's consumers. Owner: the shard.
+ */
+@NullMarked
+final class ConsumerAdmin {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ConsumerAdmin.class);
+  private static final Duration EPHEMERAL_THRESHOLD = Duration.ofSeconds(5);
+
+  private final StreamConsumers consumers;
+  private final ConsumerHost host;
+  private final ConsumerContext context;
+  private final StoredMessages messages;
+  private final ConsumerIndex index;
+  private final RetentionCheck retention;
+  private final WorkQueueRules workQueue;
+
+  ConsumerAdmin(StreamConsumers consumers) {
+    this.consumers = consumers;
+    host = consumers.host();
+    context = host.context();
+    messages = host.messages();
+    index = consumers.index();
+    retention = consumers.retention();
+    workQueue = new WorkQueueRules(consumers);
+  }
+
+  /** Does a slice of the lookups that {@link #create} needs. */
+  Lookup prepareCreation(ConsumerConfig wanted, StartTimes times, Waiter waiter) {
+    if (consumers.has(wanted.durableName().isEmpty() ? wanted.name() : wanted.durableName())) {
+      return Lookup.FOUND;
+    }
+    return times.find(wanted, messages, waiter) == Lookup.PENDING
+        ? Lookup.PENDING
+        : retention.finish(waiter);
+  }
+
+  /**
+   * Creates or changes a consumer. It is in effect at once, and stored with the next records.
+   *
+   * @param max how many consumers the stream may have, 0 for any number
+   * @return see {@link ScheduledConsumer#quickInfo}
+   * @throws ApiException if it is rejected
+   */
+  ConsumerInfo create(ConsumerConfig wanted, Action action, int max, StartTimes times, long now) {
+    host.touch(now);
+    String name = wanted.durableName().isEmpty() ? wanted.name() : wanted.durableName();
+    if (consumers.has(name)) {
+      ScheduledConsumer known = consumers.existing(name);
+      ConsumerConfig old = known.config();
+      // nats-server compares the request before it adds the threshold, and clients expect that.
+      ErrorCode.CONSUMER_ALREADY_EXISTS.when(
+          action == Action.CREATE && !wanted.inactiveThreshold().equals(old.inactiveThreshold()));
+      ConsumerConfig changed = wanted.sourcing() ? withStart(wanted, old) : wanted;
+      change(known, ConsumerRules.pause(complete(changed), old.pauseUntil()), action, now);
+      if (wanted.sourcing()) {
+        reset(name, 0, times, now); // what the copy has not acknowledged it may not have
+      }
+      return known.quickInfo(false, now);
+    }
+    if (action == Action.UPDATE) {
+      throw ErrorCode.CONSUMER_DOES_NOT_EXIST.exception();
+    }
+    while (name.isEmpty() || consumers.has(name)) {
+      name = AccountHash.of(context.ids().get());
+    }
+    ConsumerConfig complete = complete(wanted);
+    if (max > 0
+        && !complete.direct()
+        && !complete.sourcing()
+        && host.count() >= max
+        && consumers.all().stream().filter(ScheduledConsumer::isLimited).count() >= max) {
+      throw ErrorCode.MAXIMUM_CONSUMERS_LIMIT.exception();
+    }
+    workQueue.check(name, complete);
+    requireRoom(complete, 0);
+    boolean isOrdered = OrderSwitch.admits(host, null, complete);
+    retention.finishAtOnce();
+    FilterGroup group = index.group(filters(complete));
+    boolean onePerSubject = host.config().maxMsgsPerSubject() == 1;
+    Start start = Start.of(complete, messages, group.filter(), onePerSubject, times);
+    start.requireHeap(messages, group.filter(), context.heap());
+    ConsumerState state = new ConsumerState(complete.ackPolicy(), start);
+    ScheduledConsumer created = consumers.add(name, complete, isOrdered, now, state, now);
+    host.log().writeDefinition(created, now);
+    if (created.consumer().pausedUntil() > now) {
+      context.events().paused(name, complete.pauseUntil(), true);
+    }
+    return created.quickInfo(true, now);
+  }
+
+  /** The start that a request for a copy names is behind messages that it has not acknowledged. */
+  private static ConsumerConfig withStart(ConsumerConfig wanted, ConsumerConfig old) {
+    return wanted.toBuilder()
+        .deliverPolicy(old.deliverPolicy())
+        .optStartSeq(old.optStartSeq())
+        .optStartTime(old.optStartTime())
+        .build();
+  }
+
+  private static ConsumerConfig complete(ConsumerConfig wanted) {
+    if (!wanted.durableName().isEmpty()) {
+      return wanted.toBuilder().name(wanted.durableName()).build();
+    }
+    return wanted.inactiveThreshold().isZero()
+        ? wanted.toBuilder().inactiveThreshold(EPHEMERAL_THRESHOLD).build()
+        : wanted;
+  }
+
+  void change(ScheduledConsumer known, ConsumerConfig changed, Action action, long now) {
+    ConsumerConfig old = known.config();
+    if (changed.equals(old)) {
+      host.log().repeatDefinition(known, now);
+      return;
+    }
+    if (action == Action.CREATE) {
+      throw ErrorCode.CONSUMER_ALREADY_EXISTS.exception();
+    }
+    List<String> filters = filters(changed);
+    if (host.config().retention() == Retention.WORKQUEUE
+        && known.isLimited()
+        && !workQueue.isUnique(known.name(), filters)) {
+      throw ErrorCode.WORKQUEUE_CONSUMER_NOT_UNIQUE.exception();
+    }
+    ConsumerRules.change(old, changed);
+    Consumer consumer = known.consumer();
+    if (!changed.sourcing()
+        && !changed.deliverSubject().equals(old.deliverSubject())
+        && consumer.subscribers().checkInterest(now)) {
+      throw ErrorCode.CONSUMER_NAME_IN_USE.exception();
+    }
+    if (!old.priorityGroups().isEmpty() && changed.priorityGroups().isEmpty()) {
+      LOG.warn(
+          "{} > {}: an update removes the priority groups {}; its client may not know the field",
+          host.name(),
+          known.name(),
+          old.priorityGroups());
+    }
+    requireRoom(changed, ScheduledConsumer.weight(known.json()));
+    boolean isOrdered = OrderSwitch.admits(host, known, changed);
+    consumer.configure(changed, now);
+    known.configured(isOrdered, context.heap());
+    if (!changed.pauseUntil().equals(old.pauseUntil())) {
+      context.events().paused(known.name(), changed.pauseUntil(), consumer.pausedUntil() > now);
+    }
+    FilterGroup group = index.group(filters);
+    FilterGroup former = consumer.upcoming().group();
+    if (group != former) {
+      known.join(index, group);
+      retention.sweepInterest(former);
+    }
+    host.log().writeDefinition(known, now);
+    host.schedule().wake(known);
+  }
+
+  private void requireRoom(ConsumerConfig wanted, long freed) {
+    context.heap().require(ScheduledConsumer.weight(ConsumerRecord.json(wanted, false)) - freed);
+  }
+
+  /** Pauses a consumer, or has it go on. */
+  ConsumerInfo pause(String name, Optional<Instant> until, long now) {
+    ScheduledConsumer known = consumers.existing(name);
+    change(known, ConsumerRules.pause(known.config(), until), Action.UPDATE, now);
+    return known.quickInfo(false, now);
+  }
+
+  /** Takes a priority group from the client that is pinned. */
+  void unpin(String name, String group) {
+    ScheduledConsumer known = consumers.existing(name);
+    if (!known.config().priorityGroups().contains(group)) {
+      throw ErrorCode.CONSUMER_INVALID_PRIORITY_GROUP.exception();
+    }
+    known.consumer().pinned().unpin("admin");
+    host.schedule().wake(known);
+  }
+
+  /** Has a consumer deliver again from a sequence on, 0 for the first that is not settled. */
+  AccountConsumers.Reset reset(String name, long sequence, StartTimes times, long now) {
+    ScheduledConsumer known = consumers.existing(name);
+    Consumer consumer = known.consumer();
+    long first = sequence;
+    if (sequence == 0) {
+      first = consumer.state().floorSequence() + 1;
+    } else {
+      String problem = Start.resetProblem(known.config(), messages, sequence, times);
+      if (!problem.isEmpty()) {
+        throw ErrorCode.CONSUMER_INVALID_RESET.exception(problem);
+      }
+    }
+    consumer.reset(first);
+    known.order().restart();
+    retention.sweepInterest(consumer.upcoming().group());
+    host.log().writeAll(known, now);
+    host.schedule().wake(known);
+    return new AccountConsumers.Reset(known.quickInfo(false, now), first);
+  }
+
+  /** Creates the consumers of a backup, once its messages are there. */
+  void adopt(List<ConsumerSnapshot> snapshots, long now) {
+    for (ConsumerSnapshot each : snapshots) {
+      ConsumerConfig complete = complete(each.config());
+      ErrorCode.CONSUMER_NAME_IN_USE.when(consumers.has(complete.name()));
+      workQueue.check(complete.name(), complete);
+      requireRoom(complete, 0);
+      consumers.restore(
+          new ConsumerRecord(complete.name(), complete, now, new ConsumerState(each)), now);
+      host.log().writeAll(consumers.existing(complete.name()), now);
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package io.natrium.jetstream.consumer;
+
+import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.messages.StoredMessages;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stream as its running consumers need it: where they get turns, and where they are stored.
+ * Owner: the shard.
+ */
+@NullMarked
+final class ConsumerHost {
+
+  private final long number;
+  private final ConsumerContext context;
+  private final ConsumerSchedule schedule;
+  private StreamConfig config;
+  private ConsumerLog log;
+  private long latest;
+  private boolean isReplicated;
+  private final AtomicInteger count = new AtomicInteger();
+  private @Nullable Runnable onDurableChange;
+  private Supplier<Optional<String>> orderObstacle = Optional::empty;
+
+  ConsumerHost(
+      StreamConfig config,
+      long number,
+      ConsumerContext context,
+      ConsumerSchedule schedule,
+      ConsumerLog log) {
+    this.config = config;
+    this.number = number;
+    this.context = context;
+    this.schedule = schedule;
+    this.log = log;
+  }
+
+  ConsumerContext context() {
+    return context;
+  }
+
+  void configure(StreamConfig changed) {
+    config = changed;
+  }
+
+  /** Something happens now. */
+  void touch(long now) {
+    latest = now;
+  }
+
+  /** Configuration of the stream. */
+  StreamConfig config() {
+    return config;
+  }
+
+  /** Name of the stream. */
+  String name() {
+    return config.name();
+  }
+
+  /** Number of the stream in the log. */
+  long number() {
+    return number;
+  }
+
+  /** When something happened last, in ns since 1970. */
+  long latest() {
+    return latest;
+  }
+
+  /** Whether the log has the consumers. */
+  boolean isStored() {
+    return config.storage() == Storage.FILE;
+  }
+
+  /** Whether the group of the stream has the consumers, whatever their storage is. */
+  boolean isReplicated() {
+    return isReplicated;
+  }
+
+  /** Writes to a log of the stream's group from now on. */
+  void replicate(ConsumerLog ofGroup) {
+    log = ofGroup;
+    isReplicated = true;
+  }
+
+  ConsumerSchedule schedule() {
+    return schedule;
+  }
+
+  /** How many consumers there are but the direct ones. Thread: any; a snapshot. */
+  int count() {
+    return count.get();
+  }
+
+  /** Counts a consumer that comes (1) or goes (-1). */
+  void count(ConsumerConfig consumer, int delta) {
+    count.addAndGet(consumer.direct() ? 0 : delta);
+  }
+
+  /** Something may have happened to a consumer. */
+  void onChanged(ScheduledConsumer consumer, long now) {
+    latest = now;
+    log.onChanged(consumer, now);
+  }
+
+  /** Writes down what happens to the consumers. */
+  ConsumerLog log() {
+    return log;
+  }
+
+  /** The messages of the stream. */
+  StoredMessages messages() {
+    return context.messages();
+  }
+
+  /** Sends an empty answer, where need be once all is stored that has happened until now. */
+  void confirm(byte[] reply, boolean stored) {
+    if (stored) {
+      log.whenStored(
+          problem -> {
+            if (problem == null) {
+              Status.confirm(context.outlet(), reply);
+            } else {
+              Status.send(context.outlet(), reply, Status.NOT_CONFIRMED);
+            }
+          });
+    } else {
+      Status.confirm(context.outlet(), reply);
+    }
+  }
+
+  /** Whether a consumer is in the log. */
+  boolean stores(ConsumerConfig consumer) {
+    boolean isClusteredDurable = onDurableChange != null && !consumer.durableName().isEmpty();
+    boolean outlivesRestart = !consumer.memStorage() || isClusteredDurable;
+    return (isReplicated || (isStored() && outlivesRestart)) && !consumer.direct();
+  }
+
+  /** Sets who is told when a durable consumer comes, changes or goes. Only a cluster sets one. */
+  void onDurableChange(Runnable listener) {
+    onDurableChange = listener;
+  }
+
+  /** A consumer comes, changes or goes. */
+  void onDefinitionChanged(ConsumerConfig consumer) {
+    if (onDurableChange != null && !consumer.durableName().isEmpty()) {
+      onDurableChange.run();
+    }
+  }
+
+  void orderObstacle(Supplier<Optional<String>> obstacle) {
+    orderObstacle = obstacle;
+  }
+
+  /** Why a replica of the stream cannot keep the order of keys. */
+  Optional<String> orderObstacle() {
+    return isReplicated ? orderObstacle.get() : Optional.empty();
+  }
+}

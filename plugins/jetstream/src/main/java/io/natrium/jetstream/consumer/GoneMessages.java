@@ -1,0 +1,105 @@
+package io.natrium.jetstream.consumer;
+
+import io.natrium.jetstream.consumer.Progress.Step;
+import io.natrium.jetstream.index.Cursor;
+import io.natrium.jetstream.index.Lookup;
+import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.StoredMessages;
+import org.jspecify.annotations.NullMarked;
+
+/** Forgets the pending messages of a consumer that have left the stream. Owner: the shard. */
+@NullMarked
+final class GoneMessages {
+
+  private static final String DELETED = "Unacknowledged message was deleted";
+
+  private final StoredMessages messages;
+  private final ConsumerEvents events;
+  private final String consumer;
+  private final ConsumerState state;
+  private final PendingMessages pending;
+
+  GoneMessages(ConsumerContext context, String consumer, ConsumerState state) {
+    this.consumer = consumer;
+    this.state = state;
+    messages = context.messages();
+    events = context.events();
+    pending = state.pending();
+  }
+
+  /** Forgets a message that is gone from the stream. */
+  void drop(int slot, long now) {
+    long sequence = pending.sequence(slot);
+    long number = pending.number(slot);
+    int deliveries = pending.deliveries(slot);
+    boolean wasDelivered = !pending.isHeld(slot);
+    state.take(Step.ACKNOWLEDGED, sequence, now);
+    if (wasDelivered) {
+      events.terminated(consumer, sequence, number, deliveries, DELETED);
+    }
+  }
+
+  /** Forgets a message that is gone from the stream; gives whether it was pending. */
+  boolean onRemoved(long sequence, long now) {
+    int slot = pending.find(sequence);
+    if (slot >= 0) {
+      drop(slot, now);
+    }
+    return slot >= 0;
+  }
+
+  /** Forgets all that are known to be gone without a load. */
+  void dropAll(long now) {
+    dropAll(true, now);
+  }
+
+  /** Likewise, and with an advisory for each only if {@code tells}. */
+  void dropAll(boolean tells, long now) {
+    long first = messages.firstSequence();
+    int slot = mayHaveGone() ? pending.slots() : 0;
+    while (slot > 0) {
+      // Backwards: what is taken out there moves no slot before it.
+      slot = Math.min(slot, pending.slots()) - 1;
+      if (slot >= 0 && !pending.isHole(slot)) {
+        long sequence = pending.sequence(slot);
+        boolean isGone = sequence < first || !messages.mayContain(sequence);
+        if (isGone && tells) {
+          drop(slot, now);
+        } else if (isGone) {
+          state.take(Step.ACKNOWLEDGED, sequence, now);
+        }
+      }
+    }
+    state.givenUp().removeBelow(first);
+  }
+
+  private boolean mayHaveGone() {
+    int first = pending.slotFrom(0);
+    return first >= 0
+        && (messages.hasGaps()
+            || pending.sequence(first) < messages.firstSequence()
+            || state.next() > messages.lastSequence() + 1);
+  }
+
+  /** Forgets those from a cursor on that only a paged-out index knows to be gone. */
+  Lookup dropFrom(Cursor cursor, Waiter request, long now) {
+    int slot = messages.hasGaps() ? pending.slotFrom(cursor.sequence) : -1;
+    while (slot >= 0 && slot < pending.slots()) {
+      Lookup found =
+          pending.isHole(slot)
+              ? Lookup.FOUND
+              : messages.contains(cursor.at(pending.sequence(slot)).sequence, request);
+      if (found == Lookup.PENDING) {
+        return found;
+      }
+      if (found == Lookup.ABSENT) {
+        drop(slot, now);
+        slot = pending.slotFrom(cursor.sequence + 1);
+      } else {
+        slot++;
+      }
+    }
+    cursor.at(Long.MAX_VALUE);
+    return Lookup.FOUND;
+  }
+}
