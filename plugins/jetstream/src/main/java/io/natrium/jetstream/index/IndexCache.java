@@ -3,6 +3,8 @@ package io.natrium.jetstream.index;
 import io.natrium.shared.log.SealedChunk;
 import io.natrium.spi.memory.HeapCap;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Limits how many entries of sealed messages the streams of a shard keep in memory. The chunks that
@@ -71,6 +73,14 @@ public final class IndexCache {
   /** Whether a chunk can be read ahead without evicting the one that is in use. */
   boolean hasRoomAhead(SealedChunk chunk) {
     return used.max >= 3L * chunk.live();
+  }
+
+  /** The chunks of a stream whose entries it has. */
+  List<SealedChunk> chunksOf(IndexPages pages) {
+    return Stream.concat(fresh.residents.stream(), used.residents.stream())
+        .filter(each -> each.pages().equals(pages))
+        .map(Resident::chunk)
+        .toList();
   }
 
   void sealed(IndexPages pages, SealedChunk chunk) {

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -338,8 +339,13 @@ public final class IndexPages {
     resumeLater(pageIn);
   }
 
-  /** Ends all waits, because the index has no messages any more. */
-  public void cleared() {
+  /**
+   * Forgets all messages, and ends all waits.
+   *
+   * @param release takes the position of each message that is not released with its whole chunk
+   */
+  public void clear(LongConsumer release) {
+    new BulkRelease(blocks, cache.chunksOf(this)).run(release);
     pageIns.values().forEach(this::resumeLater);
     pageIns.clear();
   }

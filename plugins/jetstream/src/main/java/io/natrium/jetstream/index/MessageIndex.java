@@ -455,25 +455,6 @@ public final class MessageIndex {
     return at >= 0;
   }
 
-  /**
-   * Forgets all messages.
-   *
-   * @param release takes the position of each, except for paged chunks, which are released whole
-   */
-  public void clear(LongConsumer release) {
-    for (Block block : blocks.clear()) {
-      if (block instanceof PagedBlock paged) {
-        paged.chunk.releaseAll();
-        continue;
-      }
-      for (int at = 0; at < block.count(); at++) {
-        if (block.isLive(at)) {
-          release.accept(block.value(Block.POSITION, at));
-        }
-      }
-    }
-  }
-
   /** Gives a message whose entry is not paged out another position, if it is there. */
   public void move(long sequence, long position) {
     int number = locate(sequence);

@@ -368,8 +368,7 @@ public final class StreamMessages {
     long former = totals.count;
     isPurging = true;
     if (before > totals.last) {
-      index.clear(this::release);
-      pages.cleared();
+      pages.clear(this::release);
       search.invalidate();
       removal.forget();
       subjects.clear();
@@ -395,7 +394,10 @@ public final class StreamMessages {
     long max = keep == 0 ? totals.count : filter.count() - keep;
     long gone = 0;
     isPurging = true;
-    for (Cursor cursor = new Cursor().at(totals.first); gone < max; ) {
+    // The record behind the last batch of a purge must not load the chunks again to find nothing.
+    Cursor cursor =
+        new Cursor().at(Math.max(totals.first, pages.hasPaged() ? filter.lowerBound() : 0));
+    while (gone < max) {
       Lookup next = filter.seek(cursor, Long.MAX_VALUE);
       if (next == Lookup.ABSENT || cursor.sequence >= before) {
         break;

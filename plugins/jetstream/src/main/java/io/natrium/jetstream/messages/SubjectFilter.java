@@ -231,6 +231,21 @@ final class SubjectFilter implements StoredMessages.Filter, MessageIndex.Choice 
     return sum[0];
   }
 
+  /** No chosen message lies before this sequence, as far as the subject index can tell. */
+  long lowerBound() {
+    if (isAll) {
+      return 0;
+    }
+    long[] min = {search.totals().last + 1};
+    forEach(
+        subject -> {
+          if (subjects.has(subject)) {
+            min[0] = Math.min(min[0], subjects.first(subject));
+          }
+        });
+    return min[0];
+  }
+
   /** The last chosen message in a stream with a last sequence, 0 if there is none. */
   long last(long last) {
     if (!isLiteral && search.next(new Cursor().at(last), last, this) == Lookup.FOUND) {

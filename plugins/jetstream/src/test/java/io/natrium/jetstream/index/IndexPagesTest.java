@@ -322,7 +322,7 @@ class IndexPagesTest {
     }
     assertTrue(pageIns > 50, pageIns + " chunks were paged in");
     assertEquals(List.copyOf(model.keySet()), allSequences());
-    index.clear(this::release);
+    pages.clear(this::release);
     assertEquals(0, chunks.stream().mapToInt(TestChunk::live).sum());
   }
 
@@ -413,5 +413,22 @@ class IndexPagesTest {
     assertFalse(reader.isWaiting());
     assertEquals(1, pageIns);
     assertEquals(10_000, index.count(0));
+  }
+
+  @Test
+  void releasesAResidentChunkWholeUnlessTheLogStillNeedsAMessageOfIt() throws IOException {
+    pages.use(new IndexCache(5000, 5000), new ReadQueue(loads::add), () -> true);
+    for (int chunk = 0; chunk < 3; chunk++) {
+      restore(make(1000, false));
+      blocking.pageIn(last);
+    }
+    assertTrue(index.remove(1500, entry));
+    List<Long> singly = new ArrayList<>();
+
+    pages.clear(singly::add);
+    singly.forEach(this::release);
+
+    assertEquals(999, singly.size());
+    assertEquals(List.of(0, 1, 0), chunks.stream().map(TestChunk::live).toList());
   }
 }
