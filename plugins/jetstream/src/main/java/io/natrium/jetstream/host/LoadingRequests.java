@@ -66,7 +66,7 @@ final class LoadingRequests {
     private void resume() {
       count(place.stream(), -1);
       if (!result.isDone()) {
-        attempt(place.stream().holdsRequests() ? place::ask : place::now);
+        attempt(place.stream().holdsRequests() ? place::resume : place::now);
       }
     }
 

@@ -15,12 +15,24 @@ final class Expiries {
 
   /** Adds a message. */
   void add(long sequence, long time) {
+    insert(sequence, time, false);
+  }
+
+  /**
+   * Returns the message of the last {@link #poll} to the front, so that it finds what it has
+   * loaded.
+   */
+  void putBack(long sequence, long time) {
+    insert(sequence, time, true);
+  }
+
+  private void insert(long sequence, long time, boolean isFirst) {
     if (size == times.length) {
       times = Arrays.copyOf(times, size * 2);
       sequences = Arrays.copyOf(sequences, size * 2);
     }
     int at = size++;
-    while (at > 0 && times[(at - 1) / 2] > time) {
+    while (at > 0 && (isFirst || times[(at - 1) / 2] > time)) {
       set(at, (at - 1) / 2);
       at = (at - 1) / 2;
     }

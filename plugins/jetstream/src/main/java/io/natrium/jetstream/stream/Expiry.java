@@ -178,15 +178,18 @@ public final class Expiry {
   private boolean expireByTime(long now, Set<Long> expired) {
     int left = batch;
     while (dueByTtl() <= now && left > 0 && !waiter.isWaiting()) {
+      long due = expiries.due();
       long sequence = expiries.poll();
       if (messages.queries().prepareRemoval(sequence, waiter) == Lookup.PENDING) {
-        expiries.add(sequence, now);
+        expiries.putBack(sequence, due);
       } else if (!expired.contains(sequence)
           && messages.queries().find(sequence, entry, waiter) == Lookup.FOUND) {
         if (leave(sequence, entry.subject, now)) {
           expired.add(sequence);
+        } else if (waiter.isWaiting()) {
+          expiries.putBack(sequence, due);
         } else {
-          expiries.add(sequence, retryTime(now));
+          expiries.add(sequence, now + RETRY_DELAY);
         }
       }
       left--;

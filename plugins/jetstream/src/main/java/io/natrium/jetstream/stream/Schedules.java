@@ -203,7 +203,7 @@ final class Schedules {
   /** Tries a schedule again: when the load that it waits for has ended, or else later. */
   private void retry(long sequence, long time, long later) {
     if (waiter.isWaiting()) {
-      queue.add(sequence, time);
+      queue.putBack(sequence, time);
     } else {
       set(sequence, later);
     }

@@ -338,4 +338,49 @@ class PagedReadTest {
     server.store.isUnreadable = false;
     world.await("the expiry", () -> messages().count() == 0);
   }
+
+  @Test
+  void expiresByTtlInMoreChunksThanTheCacheHolds() {
+    create(stream -> stream.allowMsgTtl(true));
+    for (int run = 0; run < 3; run++) {
+      publish("S", "s.a", 1, RUN);
+      clients.request("s.b", "Nats-TTL: 30s", "", this::notePubAck);
+    }
+    publish("S", "s.a", 1, RUN);
+    publish("T", "t", 1, 4 * RUN);
+    server.store.isUnreadable = true;
+    world.pass(60 * SECOND);
+    assertEquals(4 * RUN + 3, messages().count());
+
+    server.store.isUnreadable = false;
+    world.await("the expiry", () -> messages().count() == 4 * RUN);
+  }
+
+  @Test
+  void sendsASnapshotWithItsGapsOnceItCanRead() {
+    SimulatedCluster cluster =
+        new SimulatedCluster(
+            world, SimulatedCluster.stream().build(), new GroupHost.Limits(0, 16 << 10));
+    cluster.found(3);
+    server = cluster.leader().orElseThrow();
+    await(server.streams.create(StreamConfig.builder().name("T").subjects(List.of("t")).build()));
+    fill();
+    String wiped =
+        cluster.members().stream()
+            .filter(each -> !each.equals(server))
+            .findFirst()
+            .orElseThrow()
+            .name();
+    cluster.members().forEach(each -> each.store.isUnreadable = true);
+
+    cluster.server(wiped).crash();
+    cluster.start(wiped, new SimulatedStore(world));
+    world.pass(10 * SECOND);
+    assertTrue(messages().pages().isPagedOut(1), "a read has blocked");
+
+    cluster.members().forEach(each -> each.store.isUnreadable = false);
+    cluster.awaitHealth();
+    assertEquals(4 * RUN - 1, cluster.server(wiped).messages().size());
+    assertEquals(server.messages(), cluster.server(wiped).messages());
+  }
 }
