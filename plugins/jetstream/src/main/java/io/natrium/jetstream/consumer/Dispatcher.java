@@ -163,7 +163,7 @@ final class Dispatcher {
     }
     Lookup next = upcoming.findFirst(waiter);
     long sequence = upcoming.first();
-    if (next != Lookup.FOUND || order != null && order.isStalledAt(sequence)) {
+    if (next != Lookup.FOUND || (order != null && order.isStalledAt(sequence))) {
       return next == Lookup.PENDING ? DeliveryResult.PENDING : DeliveryResult.NO_MESSAGE;
     }
     if (upcoming.count(waiter) == Lookup.PENDING) {
@@ -210,8 +210,8 @@ final class Dispatcher {
     int slot = pending.find(sequence);
     boolean isHeld = pending.isHeld(slot);
     int deliveries = pending.deliveries(slot) + (isHeld ? 0 : 1);
-    if (!isHeld && !settlement.mayRedeliver(sequence, deliveries, now)
-        || order != null && order.holdsAgain(slot, sequence)) {
+    if ((!isHeld && !settlement.mayRedeliver(sequence, deliveries, now))
+        || (order != null && order.holdsAgain(slot, sequence))) {
       return DeliveryResult.SKIPPED;
     }
     ReadResult read = reader.read(sequence, now);

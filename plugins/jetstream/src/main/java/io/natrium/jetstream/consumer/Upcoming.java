@@ -117,6 +117,9 @@ final class Upcoming {
 
   /** Looks for the next message, which is {@link #first} if it is found. */
   Lookup findFirst(Waiter waiter) {
+    if (counting != null && count(waiter) == Lookup.PENDING) {
+      return Lookup.PENDING; // the search could evict the chunk that the count has loaded
+    }
     if (state.resume() > 0) {
       if (findLasts(waiter) == Lookup.PENDING) {
         return Lookup.PENDING;

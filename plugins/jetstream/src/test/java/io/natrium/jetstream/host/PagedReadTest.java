@@ -383,4 +383,16 @@ class PagedReadTest {
     assertEquals(4 * RUN - 1, cluster.server(wiped).messages().size());
     assertEquals(server.messages(), cluster.server(wiped).messages());
   }
+
+  @Test
+  void deliversOnceItHasCountedOverOtherChunks() {
+    create(same -> same);
+    fill();
+    await(server.consumers.reset("S", "A", 2 * RUN));
+    await(server.streams.purge("S", new Purge("s.none", 0, 0))); // so that it counts again
+    world.subscribe(clients, "deliveries", each -> note(each.reply().replaceAll(".*\\.", "")));
+    String pull = "$JS.API.CONSUMER.MSG.NEXT.S.A";
+    world.publish(clients, pull, Message.of(pull, "deliveries", null, new byte[0]));
+    assertEquals("1499", answersAfter(1));
+  }
 }
