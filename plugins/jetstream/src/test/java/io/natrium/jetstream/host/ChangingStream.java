@@ -79,7 +79,7 @@ final class ChangingStream {
     config = anyConfig();
     world.note(
         label + " begins with " + config.retention() + " " + new TreeMap<>(config.metadata()));
-    publisher = new Publisher(stream, this::isEnding);
+    publisher = new Publisher(stream);
     gets = new Gets(stream);
     changes = new ContentChanges(stream, config);
     consumer = new ConsumerChanges(stream);

@@ -1,13 +1,11 @@
 package io.natrium.jetstream.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.host.StreamModel.Range;
 import io.natrium.spi.session.Message;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -18,14 +16,11 @@ final class Publisher {
   private final CheckedStream stream;
   private final StreamModel model;
 
-  /** Whether "stream not found" may come, which leaves open whether the message was stored. */
-  private final BooleanSupplier mayBeGone;
-
   private int count;
 
-  Publisher(CheckedStream stream, BooleanSupplier mayBeGone) {
+  Publisher(CheckedStream stream) {
     this.stream = stream;
-    this.mayBeGone = mayBeGone;
+
     model = stream.model();
   }
 
@@ -60,9 +55,7 @@ final class Publisher {
     Requests.Replies replies =
         reply -> {
           String text = new String(reply.payload(), UTF_8);
-          if (text.contains("\"err_code\":10059")) {
-            assertTrue(mayBeGone.getAsBoolean(), "a stream that exists is not found");
-          } else if (text.isEmpty() || text.contains("error")) {
+          if (text.isEmpty() || text.contains("error")) {
             model.rejected(payload);
           } else {
             long sequence = Long.parseLong(text, text.lastIndexOf(':') + 1, text.length() - 1, 10);

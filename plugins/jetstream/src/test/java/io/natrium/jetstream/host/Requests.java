@@ -91,7 +91,10 @@ final class Requests implements SimulatedWorld.Node {
     assertNotNull(
         sent,
         () -> "a second answer: " + HeaderBlock.of(reply) + new String(reply.payload(), UTF_8));
-    if (sent.replies().take(reply)) {
+    if (new String(reply.payload(), UTF_8).contains("\"err_code\":" + STREAM_NOT_FOUND)) {
+      assertMayBeGone(sent.server(), sent.time());
+      messages.remove(number); // other replicas may store the message until they are deleted too
+    } else if (sent.replies().take(reply)) {
       messages.remove(number);
     }
   }
@@ -125,11 +128,9 @@ final class Requests implements SimulatedWorld.Node {
                     () -> {
                       int error = failure == null ? 0 : errorCode(failure);
                       world.note(line + (error == 0 ? ": ok" : ": error " + error));
-                      assertTrue(
-                          error != STREAM_NOT_FOUND
-                              || isDeleted.getAsBoolean()
-                              || server.hasSteppedDown(stream, time),
-                          "a stream that exists is not found");
+                      if (error == STREAM_NOT_FOUND) {
+                        assertMayBeGone(server, time);
+                      }
                       if (error == 0) {
                         onSuccess.accept(result);
                       } else {
@@ -138,6 +139,12 @@ final class Requests implements SimulatedWorld.Node {
                     });
               }
             });
+  }
+
+  private void assertMayBeGone(SimulatedServer server, long askedAt) {
+    assertTrue(
+        isDeleted.getAsBoolean() || server.hasSteppedDown(stream, askedAt),
+        "a stream that exists is not found");
   }
 
   private static int errorCode(Throwable failure) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.raft.ConsensusGroup;
@@ -169,7 +168,7 @@ final class SimulatedGroup {
     if (stream.isPresent() && wanted.isEmpty()) {
       track(server, server.streams.delete(config.name()));
     } else if (stream.isPresent() && (!holds || isStale(stream.get()))) {
-      track(server, server.streams.onShard(config.name(), Shard::delete));
+      track(server, server.leave(config.name()));
     } else if (member(server).isPresent()) {
       founders.remove(server.store);
     } else if (holds) {

@@ -177,6 +177,16 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
     }
   }
 
+  /** Deletes a replica that has moved away, which ends its leadership if it has not noticed yet. */
+  CompletionStage<Long> leave(String stream) {
+    return streams.onShard(
+        stream,
+        (of, replica) -> {
+          steppedDown.put(stream, world.now());
+          return of.delete(replica);
+        });
+  }
+
   /** Whether its replica of a stream has been a follower since a time, a deletion aside. */
   boolean hasSteppedDown(String stream, long since) {
     return steppedDown.getOrDefault(stream, -1L) >= since;
