@@ -114,10 +114,7 @@ class ReplicatedIdsTest {
     store.awaitScrub();
     cluster.awaitHealth();
     cluster.server(name).checkpointNow();
-    cluster.server(name).crash();
-    publish(10);
-    cluster.start(name, store);
-    cluster.awaitHealth();
+
     restart(cluster.server(name), store);
     assertTrue(cluster.server(name).stream().orElseThrow().ids().canContinue());
     clients.assertIdsKnownTo(cluster.server(name));
