@@ -1,4 +1,4 @@
-"""Requests that need the index of an old chunk wait for a slow disk, and get an error from a failing one. No other stream waits with them."""
+"""Requests that need the index of an old chunk wait for a slow or failing disk alone. No other stream waits with them."""
 
 import json
 import time
@@ -83,9 +83,9 @@ with tampered(cluster, f"delay_enter={DELAY * 10**6}"):
     probe(waiting)
 collect(waiting)
 with tampered(cluster):
-    collect({"a deletion during errors": (slow.post("$JS.API.STREAM.MSG.DELETE.ERRORS", {"seq": 1500, "no_erase": True}), '"err_code":10051')})
-    probe({})
-collect({"the repeated deletion": (slow.post("$JS.API.STREAM.MSG.DELETE.ERRORS", {"seq": 1500, "no_erase": True}), '"success":true')})
+    waiting = {"a deletion during errors": (slow.post("$JS.API.STREAM.MSG.DELETE.ERRORS", {"seq": 1500, "no_erase": True}), '"success":true')}
+    probe(waiting)
+collect(waiting)
 check("the consumer delivers", [numbered(each)["seq"] for each in slow.take(deliveries)] == [1001])
 check("the limit holds", js.state("LIMIT")["first_seq"] == 2, js.state("LIMIT"))
 check("the rollup has removed its subject", js.state("ROLLUP")["messages"] == 2001, js.state("ROLLUP"))

@@ -21,7 +21,7 @@ final class BatchedRemoval {
   /** Complete unless a lookup of the plan is pending. */
   private CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
 
-  private final Waiter waiter = Waiter.failing(() -> resumed.complete(null));
+  private final Waiter waiter = Waiter.patient(() -> resumed.complete(null));
   private long batches;
   private long removed;
 

@@ -28,13 +28,15 @@ final class LoadingRequests {
   /**
    * Repeats a lookup for as long as it is pending, and then answers at once. On the shard.
    *
+   * @param kind makes its waiter
    * @param answer takes the result of the lookup
    */
   <T> CompletionStage<T> run(
       StreamPlace place,
+      Function<Runnable, Waiter> kind,
       Function<Waiter, Lookup> lookup,
       Function<Lookup, CompletionStage<T>> answer) {
-    Request<T> request = new Request<>(place, lookup, answer);
+    Request<T> request = new Request<>(place, kind, lookup, answer);
     request.attempt(place::now);
     return request.result;
   }
@@ -48,13 +50,15 @@ final class LoadingRequests {
     private final Function<Waiter, Lookup> lookup;
     private final Function<Lookup, CompletionStage<T>> answer;
     private final CompletableFuture<T> result;
-    private final Waiter waiter = Waiter.failing(this::resume);
+    private final Waiter waiter;
 
     Request(
         StreamPlace place,
+        Function<Runnable, Waiter> kind,
         Function<Waiter, Lookup> lookup,
         Function<Lookup, CompletionStage<T>> answer) {
       this.place = place;
+      waiter = kind.apply(this::resume);
       this.lookup = lookup;
       this.answer = answer;
       result = place.shard().newResult();

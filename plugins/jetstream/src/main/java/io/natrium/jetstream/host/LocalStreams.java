@@ -273,6 +273,7 @@ final class LocalStreams implements AccountStreams {
                 ? place.write(Kind.UPDATE, update)
                 : loading.run(
                     place,
+                    Waiter::failing,
                     waiter -> rewind.search(added.get(), waiter),
                     searched -> place.write(Kind.UPDATE, update));
     LimitPlan plan = new LimitPlan(stream, config);
@@ -306,6 +307,7 @@ final class LocalStreams implements AccountStreams {
     loading
         .run(
             place,
+            Waiter::failing,
             waiter -> messages.reader().loadTime(first, waiter),
             CompletableFuture::completedStage)
         .whenComplete((found, failure) -> loaded.complete(null));
@@ -320,7 +322,10 @@ final class LocalStreams implements AccountStreams {
     return preparation.equals(Preparation.NONE)
         ? answer.get()
         : loading.run(
-            place, waiter -> preparation.advance(messages, waiter), found -> answer.get());
+            place,
+            Waiter::failing,
+            waiter -> preparation.advance(messages, waiter),
+            found -> answer.get());
   }
 
   private static <T> CompletionStage<T> reading(Supplier<T> read) {
@@ -375,6 +380,7 @@ final class LocalStreams implements AccountStreams {
             place ->
                 loading.run(
                     place,
+                    Waiter::patient,
                     waiter -> prepareDeletion(place.stream(), sequence, waiter),
                     found ->
                         found == Lookup.FOUND
@@ -453,6 +459,7 @@ final class LocalStreams implements AccountStreams {
           MessageGet query = new MessageGet(place.stream(), get);
           return loading.run(
               place,
+              Waiter::failing,
               query::advance,
               found -> {
                 ErrorCode.NO_MESSAGE_FOUND.when(found == Lookup.ABSENT);

@@ -328,6 +328,7 @@ public final class IndexPages {
     int number = blocks.find(pageIn.block.first());
     blocks.replace(number, number + 1, pageIn.unpacking.blocks());
     pageIns.remove(pageIn.block);
+    pageIn.readers.forEach(Waiter::loaded);
     cache.pagedIn(this, chunk);
     return true;
   }

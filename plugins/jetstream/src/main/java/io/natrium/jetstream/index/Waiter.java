@@ -11,26 +11,27 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Waiter {
 
-  private enum OnError {
-    FAIL,
-    RETRY
-  }
+  /** With a quarter of a second between them, about eight seconds. */
+  private static final int PATIENT_RETRIES = 32;
 
   private enum State {
     IDLE,
     WAITING
   }
 
-  private final OnError onError;
+  private final long maxRetries;
   private final Runnable task;
   private final Runnable whenLoaded = () -> ReadQueue.resume(this);
   private State state = State.IDLE;
 
+  /** Loads that have failed in a row. */
+  private long failures;
+
   /** The block whose load has failed, until the reader has learned of that. */
   private @Nullable PagedBlock unreadable;
 
-  private Waiter(OnError onError, Runnable task) {
-    this.onError = onError;
+  private Waiter(long maxRetries, Runnable task) {
+    this.maxRetries = maxRetries;
     this.task = task;
   }
 
@@ -38,12 +39,20 @@ public final class Waiter {
    * For a request: if an index cannot be read, the repeated lookup throws an {@link ApiException}.
    */
   public static Waiter failing(Runnable resume) {
-    return new Waiter(OnError.FAIL, resume);
+    return new Waiter(0, resume);
+  }
+
+  /**
+   * For a request that removes messages, and should not end halfway: it fails only if the error
+   * lasts.
+   */
+  public static Waiter patient(Runnable resume) {
+    return new Waiter(PATIENT_RETRIES, resume);
   }
 
   /** For background work: a lookup stays pending until its index can be read. */
   public static Waiter retrying(Runnable resume) {
-    return new Waiter(OnError.RETRY, resume);
+    return new Waiter(Long.MAX_VALUE, resume);
   }
 
   /** For a caller that does without a pending answer. The load may help the next one. */
@@ -85,11 +94,16 @@ public final class Waiter {
   }
 
   boolean retries() {
-    return onError == OnError.RETRY;
+    return failures <= maxRetries;
   }
 
   void failedAt(PagedBlock block) {
     unreadable = block;
+    failures++;
+  }
+
+  void loaded() {
+    failures = 0;
   }
 
   /** Reports once that the load of a block has failed. */

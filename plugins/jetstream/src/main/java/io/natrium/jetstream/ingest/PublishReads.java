@@ -25,6 +25,7 @@ public final class PublishReads {
   private final Displaced displaced;
   private int loads;
   private final Waiter failing = Waiter.failing(() -> loads++);
+  private final Waiter patient = Waiter.patient(() -> loads++);
   private final Waiter retrying = Waiter.retrying(() -> loads++);
 
   PublishReads(StreamMessages messages, InFlight inFlight) {
@@ -39,7 +40,7 @@ public final class PublishReads {
   }
 
   boolean isWaiting() {
-    return failing.isWaiting() || retrying.isWaiting();
+    return failing.isWaiting() || patient.isWaiting() || retrying.isWaiting();
   }
 
   /** An attempt to decide has ended. */
@@ -47,6 +48,7 @@ public final class PublishReads {
     if (loads > 0 && !isWaiting()) {
       loads = 0;
       failing.forgetFailure();
+      patient.forgetFailure();
     }
   }
 
@@ -61,6 +63,6 @@ public final class PublishReads {
       displaced.restart();
     }
     return displaced.load(
-        inFlight.count(), inFlight.bytes(), config, message, headers, mayFail ? failing : retrying);
+        inFlight.count(), inFlight.bytes(), config, message, headers, mayFail ? patient : retrying);
   }
 }

@@ -237,6 +237,19 @@ class PagedReadTest {
   }
 
   @ParameterizedTest
+  @EnumSource(
+      names = {"DELETE_LAST_OF_SUBJECT", "PURGE_SUBJECT", "PURGE_KEEPING", "LOWER_LIMIT", "ROLLUP"})
+  void removesOnceAShortReadErrorIsOver(Request request) {
+    create(same -> same);
+    fill();
+    server.store.isUnreadable = true;
+    send(request);
+    assertEquals("", answersAfter(5));
+    server.store.isUnreadable = false;
+    assertEquals(request.answer, answersAfter(5));
+  }
+
+  @ParameterizedTest
   @EnumSource
   void failsAloneWithOneAnswerAndWaitsAloneForAHangingRead(Request request) {
     create(same -> same);
