@@ -77,6 +77,8 @@ final class SimulatedBucket {
 
     private <T> CompletionStage<T> request(Supplier<T> effect) {
       CompletableFuture<T> answer = new CompletableFuture<>();
+      // The real timeout of an open request would keep the whole run on the heap for minutes.
+      world.onClose(() -> answer.cancel(false));
       boolean fails = world.random.nextInt(100) < unreliability;
       boolean arrives = process.isUp() && (!fails || world.random.nextBoolean());
       world.after(
