@@ -3,8 +3,11 @@ package io.natrium.jetstream.ingest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamFixture;
+import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
 import org.junit.jupiter.api.Test;
 
@@ -87,9 +90,9 @@ class CountersTest {
     StreamFixture plain = new StreamFixture(config -> config);
     plain.store("s.1");
     Counters counters = new Counters(plain.stream.messages());
-    Message message =
-        Message.of("s.1", null, "NATS/1.0\r\nNats-Incr: 2\r\n\r\n".getBytes(UTF_8), new byte[0]);
+    Record stored = new Record();
     assertEquals(
-        10172, counters.count(message, new PublishHeaders().read(message), 1, 2).errCode());
+        ReadResult.FOUND, plain.stream.messages().queries().read(1, stored, Waiter.detached()));
+    assertEquals(10172, counters.learn(stored).errCode());
   }
 }
