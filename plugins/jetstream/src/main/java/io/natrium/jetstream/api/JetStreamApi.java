@@ -59,7 +59,7 @@ public final class JetStreamApi {
   private final Sessions sessions;
   private final ExecutorService executor;
   private final BackupWorkers backups;
-  private final MemoryBudget memory;
+
   private final Supplier<JetStreamOptions> options;
   private final ApiAccounts accounts;
   private final Map<Address, String> troubled;
@@ -100,7 +100,7 @@ public final class JetStreamApi {
     this.sessions = sessions;
     this.executor = executor;
     this.backups = backups;
-    this.memory = memory;
+
     this.options = options;
     this.accounts = new ApiAccounts(hosted::served);
     this.queue = new ApiQueue(executor, memory);

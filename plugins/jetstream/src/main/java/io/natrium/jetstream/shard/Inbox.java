@@ -173,7 +173,7 @@ final class Inbox {
     return HeapMeter.isFair(entrance.bytes, free - length);
   }
 
-  private Parcel reserve(Mailbox box, int length) {
+  private synchronized Parcel reserve(Mailbox box, int length) {
     Parcel last = box.last;
     if (last == null || last.room() < length) {
       Parcel added = pool.take(length, box.bytes);
@@ -256,7 +256,7 @@ final class Inbox {
     return resumed;
   }
 
-  private void empty(Mailbox box) {
+  private synchronized void empty(Mailbox box) {
     filledMailboxes--;
     waiting -= box.bytes;
     heap -= box.heap;
