@@ -56,6 +56,12 @@ final class ChronicleSegment {
   /** The mean size of batches from which zeros cost more than they save in a force. */
   private static final int BULK = 16 << 10;
 
+  /** So many of these share a document, since adding one costs more than writing a batch. */
+  private static final int BULK_BATCHES = 12;
+
+  /** From this mean size on each has its own, which leaves no gap. */
+  private static final int LARGE = 192 << 10;
+
   /** With less usable space, the disk is nearly full. */
   private static final long LOW_SPACE = 8L * AHEAD;
 
@@ -232,9 +238,9 @@ final class ChronicleSegment {
 
   /** Adds a document that has room for a batch. */
   private void makeRoom(int batch) throws IOException {
-    boolean isBulk = meanBatch >= BULK && hasRoomForBulk(batch);
-    int length = isBulk || usableSpace() < LOW_SPACE ? batch : Math.max(batch, SHARED);
-    if (!isBulk) {
+    int length = meanBatch < LARGE ? Math.max(batch, BULK_BATCHES * meanBatch & -PAGE) : batch;
+    if (meanBatch < BULK || !hasRoomForBulk(length)) {
+      length = usableSpace() < LOW_SPACE ? batch : Math.max(batch, SHARED);
       fill(documentEnd + length + OWN, batch);
     }
     try {
