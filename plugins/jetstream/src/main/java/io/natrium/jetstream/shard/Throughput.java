@@ -8,12 +8,12 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class Throughput {
-  static final long MIN_WINDOW = 128 << 10;
+  static final long MIN_WINDOW = 32 << 10;
 
-  private static final long TARGET_NANOS = 4_000_000;
+  private static final long TARGET_NANOS = 2_000_000;
 
   /** A slow disk gets time for so many of its fastest commits, or it would do little but fsyncs. */
-  private static final int TARGET_COMMITS = 6;
+  private static final int TARGET_COMMITS = 4;
 
   /** So many slow commits in a row show that the disk has become slower. */
   private static final int RENEWAL_SAMPLES = 64;
@@ -37,7 +37,7 @@ final class Throughput {
 
   Throughput(long maxWindow) {
     this.maxWindow = maxWindow;
-    window = Math.min(maxWindow, 1 << 20);
+    window = Math.min(maxWindow, MIN_WINDOW);
   }
 
   long window() {

@@ -3,6 +3,7 @@ package io.natrium.jetstream.shard;
 import io.natrium.shared.log.RecordLog;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides who may add to the log. Each write waits for the bytes in flight before it, so there are
@@ -29,11 +30,26 @@ final class WriteWindow {
 
   private static final long THROTTLED_BYTES = 1 << 20;
 
+  private static final long MIN_SHARE = 2 << 10;
+
+  /** Small commits cost throughput, so a stream that delays nobody gets so many windows. */
+  private static final int WINDOWS_ALONE = 32;
+
+  /** Two streams compete if they write within so many ns. */
+  private static final long OVERLAP_NANOS = 100_000_000;
+
+  /** For so long they are expected to do that again. */
+  private static final long COMPETITION_NANOS = 10_000_000_000L;
+
   private final RecordLog log;
   private final RecordLog journal;
   private final long maxBytes;
   private final Throughput throughput;
   private int writers = 2;
+  private long now;
+  private @Nullable Writer lastWriter;
+  private long lastWrite;
+  private long competitionEnd;
   private boolean isThrottled;
 
   /** Counts the times that the log was throttled. */
@@ -55,11 +71,15 @@ final class WriteWindow {
   }
 
   long size() {
-    return throughput.window();
+    return now < competitionEnd
+        ? throughput.window()
+        : Math.min(maxBytes, WINDOWS_ALONE * throughput.window());
   }
 
   /** Looks at the log, before and after the additions of a round. */
-  void observe(long now) {
+  void observe(long time) {
+    now = time;
+    lastWriter = now - lastWrite < OVERLAP_NANOS ? lastWriter : null;
     throughput.observe(journal.waiting(), now);
     if (isThrottled != journal.isThrottled()) {
       isThrottled = !isThrottled;
@@ -90,7 +110,15 @@ final class WriteWindow {
 
   /** Whether a stream may write a message now, which it then does. */
   boolean admit(Writer writer, long bytes) {
-    boolean fits = hasRoom() || writer.inFlight.getAsLong() < size() / writers && !isExhausted();
+    if (!writer.equals(lastWriter)) {
+      competitionEnd = lastWriter == null ? competitionEnd : now + COMPETITION_NANOS;
+      lastWriter = writer;
+    }
+    lastWrite = now;
+    boolean fits =
+        hasRoom()
+            || writer.inFlight.getAsLong() < Math.max(MIN_SHARE, size() / writers)
+                && !isExhausted();
     return fits && (!isThrottled || admitThrottled(writer, bytes));
   }
 

@@ -134,15 +134,35 @@ class StreamQueuesTest {
     Writer other = new Writer().send(1, 10);
     round();
     assertEquals(List.of(0), other.taken);
-    assertEquals(window.size(), upload.inFlight);
+    assertEquals(1 << 20, upload.inFlight);
+  }
+
+  @Test
+  void shouldNarrowTheWindowOnlyWhileStreamsCompete() {
+    Writer first = new Writer().send(1, 10);
+    round();
+    now += 1_000_000_000;
+    new Writer().send(1, 10);
+    round();
+    assertEquals(32 * Throughput.MIN_WINDOW, window.size());
+    first.send(1, 10);
+    round();
+    assertEquals(Throughput.MIN_WINDOW, window.size());
+    now += 10_000_000_000L;
+    round();
+    assertEquals(32 * Throughput.MIN_WINDOW, window.size());
   }
 
   @Test
   void shouldShareByBytesAndNotByMessages() {
     Writer large = new Writer().send(200, 32 << 10);
     Writer small = new Writer().send(3200, 2 << 10);
-    round();
-    assertEquals((double) large.inFlight, (double) small.inFlight, 64 << 10);
+    for (int i = 0; i < 30; i++) {
+      round();
+      large.inFlight = 0;
+      small.inFlight = 0;
+    }
+    assertEquals(large.taken.size(), small.taken.size() / 16.0, 2);
   }
 
   @Test

@@ -36,13 +36,13 @@ class ThroughputTest {
   void shouldKeepAFewMillisecondsInFlight(long bytesPerSecond) {
     commit(100, MILLISECOND / 5, bytesPerSecond);
     long latency = saturate(MILLISECOND / 5, bytesPerSecond);
-    assertTrue(latency > 2 * MILLISECOND && latency < 5 * MILLISECOND, "latency " + latency);
+    assertTrue(latency > MILLISECOND && latency < 3 * MILLISECOND, "latency " + latency);
   }
 
   @Test
   void shouldKeepMostOfTheBandwidthOfADiskWithSlowFsyncs() {
     commit(100, 10 * MILLISECOND, 100_000_000);
-    assertTrue(saturate(10 * MILLISECOND, 100_000_000) >= 50 * MILLISECOND);
+    assertTrue(saturate(10 * MILLISECOND, 100_000_000) >= 39 * MILLISECOND);
   }
 
   @Test
