@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Backpressure {
 
-  /** What becomes of new messages. Each review decides anew. */
+  /** What becomes of new messages. Each review decides again. */
   enum Admission {
     OPEN,
     /** They wait, because space is being freed. */

@@ -28,7 +28,7 @@ import java.util.WeakHashMap;
  * reaches that too. Segments are searched by a worker, again and again until that succeeds.
  *
  * <p>A search is stored nowhere. Checkpoints wait for it instead, so that a start replays the
- * erasure and searches anew. Owner: the log's thread.
+ * erasure and searches again. Owner: the log's thread.
  */
 final class FormerCopies {
 
