@@ -1,6 +1,5 @@
 package io.natrium.jetstream.consumer;
 
-
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.DeliverPolicy;
