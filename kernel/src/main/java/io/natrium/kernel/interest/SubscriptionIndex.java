@@ -281,8 +281,16 @@ public final class SubscriptionIndex {
     match(buffer, offset, length, SubjectHash.of(buffer, offset, length), found);
     for (int i = 0; i < found.count(); i++) {
       byte[] queue = found.get(i).queueBytes();
-      if (found.get(i).link() != null
-          && except.stream().noneMatch(it -> Arrays.equals(it, queue))) {
+      if (found.get(i).link() != null && !isAmong(queue, except)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isAmong(byte[] queue, List<byte[]> queues) {
+    for (int i = 0; i < queues.size(); i++) {
+      if (Arrays.equals(queues.get(i), queue)) {
         return true;
       }
     }

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.NullMarked;
@@ -79,7 +78,12 @@ final class Queues {
   void end(ChronicleSegment full) throws IOException {
     finishClosing();
     if (full.hasAmpleSpace()) {
-      closing = start(Executors.callable(() -> discard(full)));
+      closing =
+          start(
+              () -> {
+                discard(full);
+                return full;
+              });
     } else {
       full.close();
     }
