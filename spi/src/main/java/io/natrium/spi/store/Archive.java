@@ -14,6 +14,7 @@ import java.util.OptionalLong;
  * @param uploadDelay how long messages that are due may wait for an object to fill, and changes for
  *     a manifest
  * @param sweepInterval the time between two searches of a stream for orphaned and missing objects
+ * @param deleteAfter how long an object stays once no stream needs it; since 1.1
  */
 @Preview
 public record Archive(
@@ -21,11 +22,25 @@ public record Archive(
     Map<String, Long> accounts,
     int chunkSize,
     Duration uploadDelay,
-    Duration sweepInterval) {
+    Duration sweepInterval,
+    Duration deleteAfter) {
+
+  /** The default of {@link #deleteAfter}. */
+  public static final Duration DELETE_AFTER = Duration.ofHours(24);
 
   /** Copies the accounts. */
   public Archive {
     accounts = Map.copyOf(accounts);
+  }
+
+  /** Makes an archive with {@link #DELETE_AFTER}. */
+  public Archive(
+      ArchiveStore store,
+      Map<String, Long> accounts,
+      int chunkSize,
+      Duration uploadDelay,
+      Duration sweepInterval) {
+    this(store, accounts, chunkSize, uploadDelay, sweepInterval, DELETE_AFTER);
   }
 
   /** The max bytes of an account, -1 for any; empty if it may not upload. */

@@ -58,4 +58,13 @@ public interface ArchiveStore {
 
   /** Deletes an object. Succeeds if it is not there. */
   CompletionStage<Void> delete(String name);
+
+  /**
+   * Empty if the store cannot replace an object on a condition.
+   *
+   * @since 1.1
+   */
+  default Optional<ConditionalWrites> conditionalWrites() {
+    return Optional.empty();
+  }
 }
