@@ -16,7 +16,8 @@ record ArchiveOptions(
     Map<String, Long> accounts,
     int chunkSize,
     Duration uploadDelay,
-    Duration sweepInterval) {
+    Duration sweepInterval,
+    Duration deleteAfter) {
 
   private static final long MIN_CHUNK = 16 << 10;
   private static final long MAX_CHUNK = 128 << 20;
@@ -27,12 +28,18 @@ record ArchiveOptions(
     if (chunkSize < MIN_CHUNK || chunkSize > MAX_CHUNK) {
       fields.error("chunk_size", "chunk_size is from 16KB to 128MB");
     }
+    Duration deleteAfter = fields.duration("delete_after").orElse(Archive.DELETE_AFTER);
+    if (deleteAfter.isNegative() || deleteAfter.compareTo(MAX_DURATION) > 0) {
+      fields.error(
+          "delete_after", "delete_after is a duration from \"0s\" to a year, such as \"24h\"");
+    }
     return new ArchiveOptions(
         Place.read(fields, environment),
         accounts(fields),
         (int) chunkSize,
         duration(fields, "upload_delay", Duration.ofSeconds(10)),
-        duration(fields, "sweep_interval", Duration.ofMinutes(10)));
+        duration(fields, "sweep_interval", Duration.ofMinutes(10)),
+        deleteAfter);
   }
 
   private static Duration duration(ConfigFields fields, String key, Duration otherwise) {
@@ -67,6 +74,8 @@ record ArchiveOptions(
   Function<Requests, Archive> prepare() throws IOException {
     return place
         .prepare()
-        .andThen(store -> new Archive(store, accounts, chunkSize, uploadDelay, sweepInterval));
+        .andThen(
+            store ->
+                new Archive(store, accounts, chunkSize, uploadDelay, sweepInterval, deleteAfter));
   }
 }
