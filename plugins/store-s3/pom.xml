@@ -87,6 +87,11 @@
             </exclusion>
           </exclusions>
         </dependency>
+        <dependency>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
       <build>
         <plugins>

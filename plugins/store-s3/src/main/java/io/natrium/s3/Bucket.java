@@ -7,9 +7,9 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
-import javax.net.ssl.SSLSocketFactory;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A bucket of S3. There is no default endpoint, so the server contacts only what the operator has
@@ -21,25 +21,45 @@ import javax.net.ssl.SSLSocketFactory;
  * @param timeout for how long the server may be silent
  */
 record Bucket(
-    String url, String region, String prefix, String caFile, Duration timeout, Login login)
+    String url,
+    String region,
+    String prefix,
+    String caFile,
+    Duration timeout,
+    Login login,
+    ServerEncryption encryption)
     implements Place {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(2);
   private static final int MAX_PREFIX = 256;
+  private static final Pattern ENDPOINT =
+      Pattern.compile(
+          "(?<origin>https?://([a-zA-Z0-9][a-zA-Z0-9.-]*|\\[[0-9a-fA-F:]+])(:[0-9]{1,5})?)"
+              + "(?<path>(/[\\w~-][\\w.~-]*){0,32})/?");
 
   static Bucket read(ConfigFields fields, Map<String, String> environment) {
     String name = required(fields, "bucket", "");
-    if (!name.isEmpty() && !name.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
-      fields.error("bucket", "bucket is 3 to 63 lower-case letters, digits, dots and hyphens");
+    if (!name.isEmpty() && !name.matches("[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]")) {
+      fields.error(
+          "bucket", "bucket is 3 to 63 lower-case letters, digits, dots, hyphens and underscores");
     }
     URI endpoint = endpoint(fields, "endpoint");
     boolean isAmazon = String.valueOf(endpoint.getHost()).endsWith(".amazonaws.com");
-    boolean isPathStyle = fields.bool("path_style").orElse(!isAmazon || name.contains("."));
+    boolean isPathStyle =
+        fields.bool("path_style").orElse(!isAmazon || name.contains(".") || name.contains("_"));
+    if (!isPathStyle && name.contains("_")) {
+      fields.error("path_style", "a bucket with an underscore needs path_style: true");
+    }
     String url =
         isPathStyle
             ? endpoint + name + "/"
-            : endpoint.getScheme() + "://" + name + "." + endpoint.getRawAuthority() + "/";
+            : endpoint.getScheme()
+                + "://"
+                + name
+                + "."
+                + endpoint.getRawAuthority()
+                + endpoint.getRawPath();
     String prefix = fields.text("prefix").orElse("").replaceFirst("/$", "");
     if (!prefix.isEmpty() && (!ObjectNames.isValid(prefix) || prefix.length() > MAX_PREFIX)) {
       fields.error("prefix", "prefix is a path of letters, digits and -_., such as \"nats/east\"");
@@ -57,7 +77,8 @@ record Bucket(
         prefix.isEmpty() ? "" : prefix + "/",
         fields.text("ca_file").orElse(""),
         timeout,
-        Login.read(fields, environment));
+        Login.read(fields, environment),
+        ServerEncryption.read(fields));
   }
 
   static String required(ConfigFields fields, String key, String otherwise) {
@@ -71,24 +92,26 @@ record Bucket(
   /** Leaves a default port out, as the header Host does that the signature covers. */
   static URI endpoint(ConfigFields fields, String key) {
     String text = fields.text(key).orElse("");
-    if (text.matches("https?://([a-zA-Z0-9][a-zA-Z0-9.-]*|\\[[0-9a-fA-F:]+])(:[0-9]{1,5})?/?")) {
+    Matcher url = ENDPOINT.matcher(text);
+    if (url.matches()) {
       try {
-        String defaultPort = text.startsWith("https") ? "(:443)?/?$" : "(:80)?/?$";
-        return new URI(text.replaceFirst(defaultPort, "/"));
+        String defaultPort = text.startsWith("https") ? ":443$" : ":80$";
+        return new URI(url.group("origin").replaceFirst(defaultPort, "") + url.group("path") + "/");
       } catch (URISyntaxException malformed) {
         // reported below, without the text, which may have a password
       }
     }
-    fields.error(key, key + " is a URL without a path, such as \"https://s3.example.com:9000\"");
+    fields.error(
+        key, key + " is a URL without a user or query, such as \"https://s3.example.com:9000\"");
     return URI.create("invalid:/");
   }
 
   @Override
   public Function<Requests, ArchiveStore> prepare() throws IOException {
-    Optional<SSLSocketFactory> tls = Http.trusting(caFile);
+    TlsSockets tls = TlsSockets.trusting(caFile);
     return requests -> {
-      Http http = new Http(tls, requests);
-      return new S3Store(this, http, login.identity(http, timeout));
+      Http http = new Http(tls, requests, new Uplink());
+      return new S3Store(new S3Client(this, http, login.identity(http, timeout)), requests);
     };
   }
 }

@@ -44,6 +44,7 @@ public final class CommandOpener implements ArchiveOpener {
       throw new IOException(
           problems.errors().stream().map(Problem::text).collect(Collectors.joining("; ")));
     }
-    return Optional.of(place.prepare().apply(new Requests(workers, workers)));
+    return Optional.of(
+        place.prepare().apply(new Requests(workers, workers, workers, Requests.BASE_LIMIT)));
   }
 }

@@ -63,7 +63,7 @@ final class DirectoryStore implements ArchiveStore {
 
   @Override
   public CompletionStage<Void> put(String name, byte[] content) {
-    return requests.run(() -> write(file(name), content)).thenRun(() -> {});
+    return requests.upload(content.length, () -> write(file(name), content)).thenRun(() -> {});
   }
 
   private Path write(Path file, byte[] content) throws IOException {
@@ -113,7 +113,7 @@ final class DirectoryStore implements ArchiveStore {
 
   @Override
   public CompletionStage<Optional<byte[]>> get(String name, long offset, int length) {
-    return requests.run(() -> read(file(name), offset, length));
+    return requests.download(length, () -> read(file(name), offset, length));
   }
 
   private Optional<byte[]> read(Path file, long offset, int length) throws IOException {

@@ -2,70 +2,39 @@ package io.natrium.s3;
 
 import com.github.davidmoten.aws.lw.client.HttpClient;
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
-import io.natrium.spi.config.TextFile;
 import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.URL;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries the requests of the S3 library. Unlike that library's own client it keeps connections,
  * follows no redirect, and reads each response whole, so that one that is cut off is retried.
  * Thread: any that may block.
  */
-record Http(Optional<SSLSocketFactory> tls, Requests requests) implements HttpClient {
-  private static final Logger LOG = LoggerFactory.getLogger(Http.class);
+record Http(TlsSockets tls, Requests requests, Uplink uplink) implements HttpClient {
 
   /** Connecting cannot be aborted, so it ends before the server stops waiting for the thread. */
   private static final int CONNECT_MILLIS = 3000;
 
-  /** A transfer gets its timeout, and the time that it takes at this rate. */
-  private static final int MIN_BYTES_PER_MILLI = 256;
+  private static final List<String> PASSED_HEADERS =
+      List.of("Content-Range", "ETag", ServerEncryption.HEADER);
 
   private static final int MAX_DOCUMENT = 8 << 20;
   private static final int PIECE = 64 << 10;
   private static final Pattern RANGE = Pattern.compile("bytes=(\\d+)-(\\d+)");
-
-  /** Reads the authorities of a file; empty without one. */
-  static Optional<SSLSocketFactory> trusting(String caFile) throws IOException {
-    if (caFile.isEmpty()) {
-      return Optional.empty();
-    }
-    try {
-      KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
-      authorities.load(null, null);
-      for (Certificate each : TextFile.readCertificates(Path.of(caFile), LOG::warn)) {
-        authorities.setCertificateEntry("ca" + authorities.size(), each);
-      }
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(authorities);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return Optional.of(context.getSocketFactory());
-    } catch (IOException | GeneralSecurityException e) {
-      throw new IOException("ca_file cannot be read: " + e, e);
-    }
-  }
 
   /** The body of a response, without the copies of {@code readAllBytes}. */
   static byte[] body(ResponseInputStream response) throws IOException {
@@ -103,10 +72,11 @@ record Http(Optional<SSLSocketFactory> tls, Requests requests) implements HttpCl
       throws IOException {
     HttpURLConnection http = (HttpURLConnection) url.openConnection();
     if (http instanceof HttpsURLConnection https) {
-      tls.ifPresent(https::setSSLSocketFactory);
+      https.setSSLSocketFactory(tls);
     }
     http.setConnectTimeout(Math.min(connectMillis, CONNECT_MILLIS));
-    http.setReadTimeout(readMillis);
+    int length = body == null ? 0 : body.length;
+    http.setReadTimeout(readMillis + (int) uplink.drainMillis(length));
     http.setInstanceFollowRedirects(false);
     http.setUseCaches(false);
     http.setRequestMethod(method);
@@ -115,45 +85,77 @@ record Http(Optional<SSLSocketFactory> tls, Requests requests) implements HttpCl
     Matcher range = RANGE.matcher(headers.getOrDefault("Range", ""));
     long asked =
         range.matches() ? Long.parseLong(range.group(2)) - Long.parseLong(range.group(1)) + 1 : 0;
-    long millis = readMillis + (asked + (body == null ? 0 : body.length)) / MIN_BYTES_PER_MILLI;
     try {
-      return requests.within(
-          millis,
-          http::disconnect,
-          () -> exchange(http, body, Math.max(asked, MAX_DOCUMENT), bodies));
-    } catch (IOException | RuntimeException e) {
-      http.disconnect();
-      // A disconnect from another thread can make the JDK fail in any way.
-      throw e instanceof IOException known ? known : new IOException(e);
+      return requests.watch(
+          asked + length,
+          readMillis,
+          () -> disconnect(http),
+          watchdog -> exchange(http, body, Math.max(asked, MAX_DOCUMENT), bodies, watchdog));
+    } catch (IOException e) {
+      disconnect(http);
+      uplink.failed();
+      throw e;
     }
   }
 
-  private static ResponseInputStream exchange(
-      HttpURLConnection http, byte @Nullable [] body, long max, Consumer<byte[]> bodies)
+  /** The JDK fails if the timer and the exchange's thread disconnect at once. */
+  private static void disconnect(HttpURLConnection http) {
+    synchronized (http) {
+      http.disconnect();
+    }
+  }
+
+  private ResponseInputStream exchange(
+      HttpURLConnection http,
+      byte @Nullable [] body,
+      long max,
+      Consumer<byte[]> bodies,
+      Watchdog watchdog)
       throws IOException {
     if (body != null) {
       http.setDoOutput(true);
       http.setFixedLengthStreamingMode(body.length);
       try (OutputStream out = http.getOutputStream()) {
         for (int at = 0; at < body.length; at += PIECE) {
-          out.write(body, at, Math.min(PIECE, body.length - at));
+          int piece = Math.min(PIECE, body.length - at);
+          watchdog.sent(uplink.drainMillis(at + piece));
+          out.write(body, at, piece);
         }
       }
+      watchdog.sent(uplink.drainMillis(body.length));
     }
     int status = http.getResponseCode();
+    watchdog.received();
+    if (body != null && status == HttpURLConnection.HTTP_OK) {
+      uplink.carried(body.length, watchdog.elapsedMillis());
+    }
     byte[] content;
     try (InputStream in =
         status < HttpURLConnection.HTTP_BAD_REQUEST
             ? http.getInputStream()
             : http.getErrorStream()) {
-      content = in == null ? new byte[0] : read(in, http.getContentLengthLong(), max);
+      content =
+          in == null ? new byte[0] : read(watched(in, watchdog), http.getContentLengthLong(), max);
     }
     bodies.accept(content);
     Map<String, List<String>> known = new HashMap<>();
     known.put("Content-Length", List.of(Integer.toString(content.length)));
-    known.put("Content-Range", List.of(String.valueOf(http.getHeaderField("Content-Range"))));
-    known.put(S3Store.ERROR_CODE, List.of(S3Store.errorCode(status, content)));
+    for (String name : PASSED_HEADERS) {
+      known.put(name, List.of(Objects.requireNonNullElse(http.getHeaderField(name), "")));
+    }
+    boolean isData = status / 100 == 2 && http.getRequestMethod().equals("GET");
+    known.put(S3Client.ERROR_CODE, List.of(isData ? "" : S3Client.errorCode(content)));
     return new ResponseInputStream(() -> {}, status, known, new ByteArrayInputStream(content));
+  }
+
+  private static InputStream watched(InputStream body, Watchdog watchdog) {
+    return new FilterInputStream(body) {
+      @Override
+      public int read(byte[] into, int offset, int length) throws IOException {
+        watchdog.received();
+        return super.read(into, offset, length);
+      }
+    };
   }
 
   private static byte[] read(InputStream in, long announced, long max) throws IOException {

@@ -1,7 +1,7 @@
 package io.natrium.s3;
 
 import java.io.IOException;
-import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -11,38 +11,70 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Runs the blocking requests of one archive, and ends each of them in time. Thread: any. */
 final class Requests {
-  /** Also covers a hung mount, and the wait for a thread. */
-  private static final long MAX_MINUTES = 10;
+  /**
+   * The time limit of a request without content. Covers a hung mount, and the wait for a thread.
+   */
+  static final Duration BASE_LIMIT = Duration.ofMinutes(10);
+
+  /** Content adds the time that it takes at this rate. */
+  private static final int MIN_BYTES_PER_MILLI = 4;
+
+  /** Less than the time for which JetStream waits. */
+  private static final Duration MAX_LIMIT = Duration.ofHours(5);
+
+  /** Downloads have their own threads, because clients decide how many there are. */
+  private final Executor downloaders;
 
   private final Executor workers;
+  private final Duration baseLimit;
   private final ScheduledExecutorService timer;
   private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
-  private final Set<Runnable> aborts = ConcurrentHashMap.newKeySet();
+  private final Set<Watchdog> watchdogs = ConcurrentHashMap.newKeySet();
   private volatile boolean isClosed;
 
-  Requests(Executor workers, ScheduledExecutorService timer) {
+  Requests(
+      Executor downloaders, Executor workers, ScheduledExecutorService timer, Duration baseLimit) {
+    this.downloaders = downloaders;
+    this.baseLimit = baseLimit;
     this.workers = workers;
     this.timer = timer;
   }
 
-  @SuppressWarnings("UndefinedEquals") // A CompletableFuture equals only itself, as the set needs.
+  <T> CompletionStage<T> download(long bytes, Callable<T> request) {
+    return submit(downloaders, bytes, request);
+  }
+
+  <T> CompletionStage<T> upload(long bytes, Callable<T> request) {
+    return submit(workers, bytes, request);
+  }
+
+  /** Runs a request with little or no content. */
   <T> CompletionStage<T> run(Callable<T> request) {
+    return submit(workers, 0, request);
+  }
+
+  private long limitMillis(long bytes) {
+    return Math.min(baseLimit.toMillis() + bytes / MIN_BYTES_PER_MILLI, MAX_LIMIT.toMillis());
+  }
+
+  @SuppressWarnings("UndefinedEquals") // A CompletableFuture equals only itself, as the set needs.
+  private <T> CompletionStage<T> submit(Executor pool, long bytes, Callable<T> request) {
     CompletableFuture<T> result = new CompletableFuture<>();
     pending.add(result);
     result.whenComplete((value, failure) -> pending.remove(result));
     try {
       requireOpen();
       Future<?> timeout =
-          timer.schedule(() -> fail(result, "it took too long"), MAX_MINUTES, TimeUnit.MINUTES);
+          timer.schedule(
+              () -> fail(result, Watchdog.OVERDUE), limitMillis(bytes), TimeUnit.MILLISECONDS);
       result.whenComplete((value, failure) -> timeout.cancel(false));
-      workers.execute(() -> call(request, result));
+      pool.execute(() -> call(request, result));
     } catch (RejectedExecutionException | IOException stopped) {
-      fail(result, "the plugin has stopped");
+      fail(result, Watchdog.STOPPED);
     }
     return result;
   }
@@ -66,43 +98,38 @@ final class Requests {
 
   private void requireOpen() throws IOException {
     if (isClosed) {
-      throw new Refusal("the plugin has stopped");
+      throw new Refusal(Watchdog.STOPPED);
     }
   }
 
-  /** Runs a task that {@code abort} ends from another thread, after a time or at the close. */
-  <T> T within(long millis, Runnable abort, Exchange<T> task) throws IOException {
-    aborts.add(abort);
-    ScheduledFuture<?> timeout = null;
+  /** Runs an exchange that {@code abort} ends from another thread, if it stalls or at the close. */
+  <T> T watch(long bytes, long timeoutMillis, Runnable abort, Exchange<T> exchange)
+      throws IOException {
+    Watchdog watchdog = new Watchdog(timeoutMillis, limitMillis(bytes), abort);
+    long period = timeoutMillis / 8 + 1;
+    Future<?> checks =
+        timer.scheduleWithFixedDelay(watchdog::check, period, period, TimeUnit.MILLISECONDS);
+    watchdogs.add(watchdog);
     try {
       requireOpen();
-      timeout = timer.schedule(abort, millis, TimeUnit.MILLISECONDS);
-      return task.run();
+      return exchange.run(watchdog);
     } catch (IOException | RuntimeException e) {
-      if (e instanceof SocketTimeoutException
-          || (timeout != null && timeout.getDelay(TimeUnit.NANOSECONDS) <= 0)) {
-        Refusal late = new Refusal("the server does not respond in time");
-        late.initCause(e);
-        throw late;
-      }
-      throw e;
+      throw watchdog.explain(e);
     } finally {
-      aborts.remove(abort);
-      if (timeout != null) {
-        timeout.cancel(false);
-      }
+      watchdogs.remove(watchdog);
+      checks.cancel(false);
     }
   }
 
   /** A request that blocks. */
   @FunctionalInterface
   interface Exchange<T> {
-    T run() throws IOException;
+    T run(Watchdog watchdog) throws IOException;
   }
 
   void close() {
     isClosed = true;
-    pending.forEach(result -> fail(result, "the plugin has stopped"));
-    aborts.forEach(Runnable::run);
+    pending.forEach(result -> fail(result, Watchdog.STOPPED));
+    watchdogs.forEach(Watchdog::stop);
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Offers the configured buckets and directories as archives. Thread: the plugin's control thread.
  */
 public final class S3Plugin implements ServerPlugin {
-  /** Requests that one archive has under way at most. A thread begins when it is first needed. */
+  /** The size of each of the two pools of an archive. A thread begins when it is first needed. */
   private static final int THREADS = 48;
 
   private final Map<String, Requests> requests = new HashMap<>();
@@ -55,7 +55,12 @@ public final class S3Plugin implements ServerPlugin {
     }
     Map<String, Archive> opened = new HashMap<>();
     Function<String, Requests> pool =
-        name -> new Requests(threads.elastic("archive-" + name, THREADS), timeouts);
+        name ->
+            new Requests(
+                threads.elastic("archive-" + name + "-get", THREADS),
+                threads.elastic("archive-" + name, THREADS),
+                timeouts,
+                Requests.BASE_LIMIT);
     prepared.forEach(
         (name, archive) -> opened.put(name, archive.apply(requests.computeIfAbsent(name, pool))));
     archives = Map.copyOf(opened);

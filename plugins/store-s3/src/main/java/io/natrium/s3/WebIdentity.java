@@ -87,7 +87,7 @@ final class WebIdentity implements Identity {
             timeoutMillis,
             timeoutMillis);
     if (response.statusCode() != HttpURLConnection.HTTP_OK) {
-      throw new Refusal(S3Store.describe(response));
+      throw new Refusal(S3Client.describe(response));
     }
     XmlElement given =
         XmlElement.parse(new String(Http.body(response), UTF_8))

@@ -1,5 +1,6 @@
 package io.natrium.s3;
 
+import static io.natrium.s3.Stores.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,9 @@ import io.natrium.spi.store.ArchiveStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterAll;
@@ -91,6 +95,32 @@ class S3ProxyTest extends ArchiveStoreContract {
   @Override
   protected ArchiveStore absentStore() throws IOException {
     return open("absent", "secret");
+  }
+
+  @Override
+  protected boolean serverEnforcesConditions() {
+    return false;
+  }
+
+  @Test
+  void signsInAnyLocale() throws Exception {
+    Locale before = Locale.getDefault();
+    try {
+      for (String tag : List.of("th-TH", "ar-EG-u-nu-arab", "tr-TR", "ja-JP-u-ca-japanese")) {
+        Locale.setDefault(Locale.forLanguageTag(tag));
+        ArchiveStore store = store();
+        String name = "LOCALE-I/" + tag;
+        assertTrue(
+            await(store.conditionalWrites().orElseThrow().replace(name, Optional.empty(), "abc")));
+        assertEquals(2, await(store.get(name, 1, 2)).orElseThrow().length);
+        assertEquals(
+            List.of(new ArchiveStore.Item(name, 3)),
+            await(store.list("LOCALE-I/", "nats/east/A")).items());
+        await(store.delete(name));
+      }
+    } finally {
+      Locale.setDefault(before);
+    }
   }
 
   @Test

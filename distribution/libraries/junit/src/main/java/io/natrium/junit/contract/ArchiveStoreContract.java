@@ -1,13 +1,19 @@
 package io.natrium.junit.contract;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.natrium.spi.Preview;
 import io.natrium.spi.store.ArchiveStore;
+import io.natrium.spi.store.ConditionalWrites;
+import io.natrium.spi.store.ConditionalWrites.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -41,6 +47,14 @@ public abstract class ArchiveStoreContract {
 
   /** A store of the same kind whose bucket, directory or the like does not exist. */
   protected abstract ArchiveStore absentStore() throws Exception;
+
+  /**
+   * False if the store offers {@link ConditionalWrites}, but the server of this test lacks them. A
+   * store that offers none skips their tests anyway.
+   */
+  protected boolean serverEnforcesConditions() {
+    return true;
+  }
 
   private static <T> T await(CompletionStage<T> stage) throws Exception {
     return stage.toCompletableFuture().get();
@@ -141,5 +155,98 @@ public abstract class ArchiveStoreContract {
     assertThrows(ExecutionException.class, () -> await(absent.get("never", 0, 1)));
     assertThrows(ExecutionException.class, () -> await(absent.list("", "")));
     assertThrows(ExecutionException.class, () -> await(absent.put("a/b", new byte[1])));
+  }
+
+  private ConditionalWrites offeredWrites() throws Exception {
+    Optional<ConditionalWrites> writes = store().conditionalWrites();
+    assumeTrue(writes.isPresent(), "the store has no conditional writes");
+    return writes.orElseThrow();
+  }
+
+  private ConditionalWrites enforcedWrites() throws Exception {
+    assumeTrue(serverEnforcesConditions(), "the server has no conditional writes");
+    return offeredWrites();
+  }
+
+  @Test
+  void replacesATextThatIsUnchanged() throws Exception {
+    ConditionalWrites writes = offeredWrites();
+    String name = folder + "text";
+    Optional<Version> last = await(writes.read(name));
+    assertTrue(last.isEmpty());
+    for (String text : List.of("one", "", "two", "six")) {
+      assertTrue(await(writes.replace(name, last, text)));
+      Optional<Version> next = await(writes.read(name));
+      assertEquals(text, next.orElseThrow().text());
+      assertNotEquals(last.map(Version::tag), next.map(Version::tag));
+      last = next;
+    }
+    assertEquals(Map.of("text", 3L), list(""));
+    await(store().delete(name));
+    assertTrue(await(writes.read(name)).isEmpty());
+  }
+
+  @Test
+  void readsOnlyTheStartOfALongText() throws Exception {
+    ConditionalWrites writes = offeredWrites();
+    String start = "a".repeat(ConditionalWrites.MAX_LENGTH);
+    await(store().put(folder + "long", (start + "more").getBytes(US_ASCII)));
+    assertEquals(start, await(writes.read(folder + "long")).orElseThrow().text());
+  }
+
+  @Test
+  void keepsATextThatHasChanged() throws Exception {
+    ConditionalWrites writes = enforcedWrites();
+    String name = folder + "text";
+    assertTrue(await(writes.replace(name, Optional.empty(), "one")));
+    assertFalse(await(writes.replace(name, Optional.empty(), "late")));
+    Optional<Version> first = await(writes.read(name));
+    assertTrue(await(writes.replace(name, first, "two")));
+    assertFalse(await(writes.replace(name, first, "late")));
+    assertEquals("two", await(writes.read(name)).orElseThrow().text());
+  }
+
+  @Test
+  void doesNotBringADeletedTextBack() throws Exception {
+    ConditionalWrites writes = enforcedWrites();
+    String name = folder + "text";
+    assertTrue(await(writes.replace(name, Optional.empty(), "one")));
+    Optional<Version> deleted = await(writes.read(name));
+    await(store().delete(name));
+    assertFalse(await(writes.replace(name, deleted, "late")));
+    assertTrue(await(writes.read(name)).isEmpty());
+  }
+
+  @Test
+  void letsAtMostOneOfConcurrentWritersWin() throws Exception {
+    ConditionalWrites writes = enforcedWrites();
+    String name = folder + "text";
+    for (int round = 0; round < 5; round++) {
+      Optional<Version> before = await(writes.read(name));
+      Map<String, CompletionStage<Boolean>> attempts = new HashMap<>();
+      for (int writer = 0; writer < 6; writer++) {
+        String text = round + "-" + writer;
+        attempts.put(text, writes.replace(name, before, text));
+      }
+      List<String> winners = new ArrayList<>();
+      for (Map.Entry<String, CompletionStage<Boolean>> attempt : attempts.entrySet()) {
+        if (await(attempt.getValue())) {
+          winners.add(attempt.getKey());
+        }
+      }
+      String stored = await(writes.read(name)).orElseThrow().text();
+      assertTrue(attempts.containsKey(stored), stored);
+      assertTrue(winners.stream().allMatch(stored::equals), winners + " won, but it is " + stored);
+    }
+  }
+
+  @Test
+  void tellsAMissingOrChangedTextFromAFailure() throws Exception {
+    Optional<ConditionalWrites> writes = absentStore().conditionalWrites();
+    assumeTrue(writes.isPresent(), "the store has no conditional writes");
+    ConditionalWrites absent = writes.orElseThrow();
+    assertThrows(ExecutionException.class, () -> await(absent.read("text")));
+    assertThrows(
+        ExecutionException.class, () -> await(absent.replace("text", Optional.empty(), "one")));
   }
 }

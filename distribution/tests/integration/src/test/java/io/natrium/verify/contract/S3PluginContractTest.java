@@ -31,12 +31,15 @@ class S3PluginContractTest extends PluginContractTest {
     return List.of(
         ConfigCase.refused(
             archive("endpoint: \"http://user:secret@127.0.0.1:1\", bucket: orders" + keys),
-            "2:2: endpoint is a URL without a path, such as \"https://s3.example.com:9000\""),
+            "2:2: endpoint is a URL without a user or query, such as \"https://s3.example.com:9000\""),
         ConfigCase.refused(
             archive("bucket: \"a/b\", endpoint: \"http://127.0.0.1:1\"" + keys),
-            "2:2: bucket is 3 to 63 lower-case letters, digits, dots and hyphens"),
+            "2:2: bucket is 3 to 63 lower-case letters, digits, dots, hyphens and underscores"),
         ConfigCase.refused(
             archive("chunk_size: 1, directory: a"), "2:2: chunk_size is from 16KB to 128MB"),
+        ConfigCase.refused(
+            archive("delete_after: \"-1s\", directory: a"),
+            "2:2: delete_after is a duration from \"0s\" to a year, such as \"24h\""),
         ConfigCase.refused(
             archive("bucket: orders, directory: a"), "2:2: unknown field \"bucket\""));
   }
