@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 /**
  * Requests that wait, and those that are being answered, of which there are only so many at a time.
  * Requests that do something come before questions. One stream gets at most half of the places that
- * the others leave, so requests that wait for it hold up no other stream. Thread: any.
+ * the others leave, so requests that wait for it hold up no other stream. Gets that have met a
+ * stalled archive wait in a queue of that archive, which has places of its own. Thread: any.
  */
 final class ApiQueue {
 
@@ -42,11 +43,19 @@ final class ApiQueue {
     }
   }
 
+  /** The gets that wait for one archive. */
+  private static final class Stalled {
+    final Deque<Runnable> waiting = new ArrayDeque<>();
+    long bytes;
+    int busy;
+  }
+
   private final Executor executor;
   private final long maxAtATime;
 
   private final Map<Lane, Deque<Request>> waiting = new EnumMap<>(Lane.class);
   private final Map<Object, Share> shares = new HashMap<>();
+  private final Map<String, Stalled> stalled = new HashMap<>();
   private CompletableFuture<Void> idle = CompletableFuture.completedFuture(null);
   private int busy;
 
@@ -100,10 +109,56 @@ final class ApiQueue {
     return 0;
   }
 
+  /** Adds a get that has met a stalled archive; false if too many wait for that. */
+  boolean addStalled(String archive, int length, Supplier<CompletionStage<?>> answer) {
+    long size = 2L * length + OVERHEAD;
+    Stalled gets;
+    synchronized (waiting) {
+      gets = stalled.computeIfAbsent(archive, any -> new Stalled());
+      if (gets.bytes + size > heap.free() / 2) {
+        return false;
+      }
+      gets.bytes += size;
+      heap.add(size);
+      gets.waiting.add(
+          () -> answer.get().whenComplete((sent, failure) -> endedStalled(gets, size)));
+    }
+    nextStalled(gets);
+    return true;
+  }
+
+  private void nextStalled(Stalled gets) {
+    Runnable get;
+    synchronized (waiting) {
+      if (gets.waiting.isEmpty() || gets.busy >= maxAtATime / 2) {
+        return;
+      }
+      gets.busy++;
+      get = gets.waiting.remove();
+    }
+    executor.execute(get);
+  }
+
+  private void endedStalled(Stalled gets, long size) {
+    CompletableFuture<Void> reached;
+    synchronized (waiting) {
+      gets.busy--;
+      gets.bytes -= size;
+      reached = heap.add(-size) == 0 ? idle : null;
+    }
+    if (reached == null) {
+      nextStalled(gets);
+    } else {
+      reached.complete(null);
+    }
+  }
+
   /** Requests that have no answer yet. */
   int inFlight() {
     synchronized (waiting) {
-      return busy + waiting.values().stream().mapToInt(Deque::size).sum();
+      return busy
+          + waiting.values().stream().mapToInt(Deque::size).sum()
+          + stalled.values().stream().mapToInt(gets -> gets.busy + gets.waiting.size()).sum();
     }
   }
 

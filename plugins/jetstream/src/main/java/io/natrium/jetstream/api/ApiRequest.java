@@ -17,8 +17,9 @@ import java.util.Objects;
  * @param reply where the answer goes, null for nowhere
  * @param headers its header block, empty for none
  * @param body its payload
+ * @param maxStallMillis how long a get may wait for a stalled archive
  */
-record ApiRequest(String subject, String reply, String headers, String body) {
+record ApiRequest(String subject, String reply, String headers, String body, long maxStallMillis) {
 
   /** The header by which a server describes the client. */
   static final String WHO_ASKS = "Nats-Request-Info";
@@ -28,12 +29,16 @@ record ApiRequest(String subject, String reply, String headers, String body) {
     String body =
         new String(message.buffer(), message.payloadOffset(), message.payloadLength(), UTF_8);
     return new ApiRequest(
-        message.subject().substring(prefix), message.reply(), HeaderBlock.of(message), body);
+        message.subject().substring(prefix), message.reply(), HeaderBlock.of(message), body, 0);
+  }
+
+  ApiRequest withMaxStall(long millis) {
+    return new ApiRequest(subject, reply, headers, body, millis);
   }
 
   /** The same request of somebody who may read no stored message. */
   ApiRequest readingNothing() {
-    return new ApiRequest(subject, reply, ReadLimit.NOTHING.addTo(headers), body);
+    return new ApiRequest(subject, reply, ReadLimit.NOTHING.addTo(headers), body, maxStallMillis);
   }
 
   /**

@@ -41,6 +41,11 @@ final class ClusterResponder implements Responder {
           "CONSUMER.CREATE.", "CONSUMER.DURABLE.CREATE.", "CONSUMER.DELETE.", "CONSUMER.PAUSE.");
   private static final Duration LONGEST_INTEREST = Duration.ofMillis(500);
 
+  private static final String MAX_STALL = "max_stall_millis";
+
+  /** Ends before the deadline of the call, so that the client learns the reason. */
+  private static final long MAX_STALL_MILLIS = 3_500;
+
   private final JetStreamCluster cluster;
   private final ApiAccounts accounts;
   private final LocalResponder local;
@@ -185,6 +190,8 @@ final class ClusterResponder implements Responder {
         request.headers(),
         "body",
         request.body(),
+        MAX_STALL,
+        Math.min(MAX_STALL_MILLIS, request.maxStallMillis()),
         ReadLimit.APPLIED,
         true);
   }
@@ -218,7 +225,12 @@ final class ClusterResponder implements Responder {
   /** Answers for another server, in whose queue the request has waited already. */
   private CompletionStage<Map<String, Object>> forwarded(JsonObject fields, Responder responder) {
     ApiRequest request =
-        new ApiRequest(fields.text("subject"), null, fields.text("headers"), fields.text("body"));
+        new ApiRequest(
+            fields.text("subject"),
+            null,
+            fields.text("headers"),
+            fields.text("body"),
+            fields.has(MAX_STALL) ? fields.number(MAX_STALL) : MAX_STALL_MILLIS);
     return resolve(fields.text("account"))
         .thenComposeAsync(
             account ->

@@ -7,6 +7,7 @@ import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
+import io.natrium.jetstream.messages.StallError;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.OpenResults;
 import io.natrium.spi.Registration;
@@ -54,6 +55,9 @@ public final class JetStreamApi {
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamApi.class);
+
+  /** For about so long a get waits for a stalled archive, with its time in the queue. */
+  private static final long MAX_STALL_MILLIS = 60_000;
 
   private final ServerIdentity server;
   private final Sessions sessions;
@@ -284,17 +288,44 @@ public final class JetStreamApi {
           .thenApply(
               taken -> accounts.limited(account, taken, !taken.mayBeRelayedRead(found.endpoint())))
           .thenCompose(taken -> responder.answer(account, taken, found))
-          .exceptionally(failure -> Reply.error(found.endpoint(), failure))
-          .thenAccept(result::complete);
+          .thenApply(result::complete)
+          .exceptionally(result::completeExceptionally);
     }
     return result
-        .exceptionally(failure -> Reply.error(found.endpoint(), failure))
-        .thenAcceptAsync(reply -> send(account, request, reply, via), executor)
+        .thenApply(Optional::of)
+        .exceptionally(failure -> requeueOrReject(account, request, found, via, failure))
+        .thenAcceptAsync(
+            reply -> reply.ifPresent(known -> send(account, request, known, via)), executor)
         .exceptionally(
             failure -> {
               LOG.warn("JetStream API cannot answer {}", request.subject(), failure);
               return null;
             });
+  }
+
+  /** The answer after a failure; empty for a get that goes on in the queue of a stalled archive. */
+  private Optional<Reply> requeueOrReject(
+      ApiAccount account,
+      ApiRequest request,
+      Endpoints.Match found,
+      ApiAccount via,
+      Throwable failure) {
+    Endpoint endpoint = found.endpoint();
+    Optional<String> archive = StallError.archiveOf(failure);
+    if (archive.isEmpty()
+        || request.maxStallMillis() > 0
+        || !endpoint.type().equals(MessageEndpoints.GET_TYPE)) {
+      return Optional.of(Reply.error(endpoint, failure));
+    }
+    long start = System.nanoTime();
+    Supplier<CompletionStage<?>> again =
+        () -> {
+          long left = MAX_STALL_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+          return answer(account, request.withMaxStall(Math.max(1, left)), found, via);
+        };
+    return queue.addStalled(archive.get(), request.length(), again)
+        ? Optional.empty()
+        : Optional.of(Reply.error(endpoint, ErrorCode.STREAM_TOO_MANY_REQUESTS.exception()));
   }
 
   private void send(ApiAccount account, ApiRequest request, Reply reply, ApiAccount via) {

@@ -16,11 +16,13 @@ import java.util.function.Consumer;
 /** Requests about single messages of a stream. Thread: any. */
 final class MessageEndpoints {
 
+  static final String GET_TYPE = "stream_msg_get";
+
   private MessageEndpoints() {}
 
   static List<Endpoint> all() {
     return List.of(
-        Endpoint.request("STREAM.MSG.GET", 1, "stream_msg_get", MessageEndpoints::get),
+        Endpoint.request("STREAM.MSG.GET", 1, GET_TYPE, MessageEndpoints::get),
         Endpoint.request("STREAM.MSG.DELETE", 1, "stream_msg_delete", MessageEndpoints::delete));
   }
 
@@ -48,8 +50,9 @@ final class MessageEndpoints {
           : starts == 0 && nextOf.isEmpty();
     }
 
-    Get get() {
-      return new Get(sequence, lastOf, nextOf, since.map(Request::nanos).orElse(0L));
+    Get get(long maxStallMillis) {
+      return new Get(
+          sequence, lastOf, nextOf, since.map(Request::nanos).orElse(0L), maxStallMillis);
     }
 
     private static long nanos(Instant time) {
@@ -78,7 +81,7 @@ final class MessageEndpoints {
     StreamEndpoints.config(call);
     return call.served()
         .streams()
-        .get(call.stream(), request.get(), Found::new)
+        .get(call.stream(), request.get(call.request().maxStallMillis()), Found::new)
         .thenApply(found -> out -> found.write(request.withHeaders(), out));
   }
 

@@ -10,6 +10,7 @@ import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.ReadQueue;
 import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.StallError;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.AccountStreams;
@@ -60,6 +61,8 @@ public final class StreamBackup {
    * backup from ending.
    */
   private static final int MOST_NEWER = 100_000;
+
+  private static final long MAX_READ_MILLIS = 60_000;
 
   private final AccountStreams streams;
   private final StreamInfo info;
@@ -181,7 +184,7 @@ public final class StreamBackup {
         .peek(info.config().name(), messages -> add(messages, from, piece))
         .thenCompose(Function.identity())
         .toCompletableFuture()
-        .orTimeout(1, TimeUnit.MINUTES);
+        .orTimeout(MAX_READ_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Adds some messages; gives where to go on once that is loaded, 0 at the end. */
@@ -206,6 +209,7 @@ public final class StreamBackup {
         next = messages.seek(cursor.at(sequence + 1), all, ReadQueue.SLICE_STEPS, waiter);
       }
       if (next == Lookup.PENDING) {
+        StallError.throwAfter(MAX_READ_MILLIS, waiter);
         return resumed.thenApply(done -> cursor.sequence);
       }
     }

@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -37,7 +39,37 @@ public final class ColdReads {
   /** Spans in one request at most. A request costs as much CPU time as a megabyte does. */
   private static final int MAX_RUN = 4;
 
-  private static final class Span {
+  /** The time between two checks of the reads that have no answer. */
+  private static final long CHECK_MILLIS = 250;
+
+  /** A read is overdue at its second check. */
+  private static final long OVERDUE_MILLIS = 2 * CHECK_MILLIS;
+
+  /** A request fails if those before it hold it up for so long. */
+  private static final long MAX_QUEUED_MILLIS = 60_000;
+
+  /** The reads from one archive. They wait for those of no other. */
+  private static final class Lane {
+    final String archive;
+
+    /** The requests that wait, each for spans that follow each other in one chunk. */
+    final ArrayDeque<List<Span>> queued = new ArrayDeque<>();
+
+    /** The spans that are queued or in flight. */
+    final Set<Span> pending = new LinkedHashSet<>();
+
+    long inFlight;
+
+    /** Whether a read is overdue, and none has succeeded since the last check. */
+    boolean isStalled;
+
+    Lane(String archive) {
+      this.archive = archive;
+    }
+  }
+
+  private static final class Span implements ArchiveRead {
+    final Lane lane;
     final Catalog catalog;
     final ArchivedChunk chunk;
     final int number;
@@ -55,14 +87,31 @@ public final class ColdReads {
     /** How many spans in a row were read up to this one; 0 until it is read. */
     int streak;
 
+    long waitedMillis;
     boolean isDone;
     boolean isIdle;
 
-    Span(Catalog catalog, ArchivedChunk chunk, int number) {
+    Span(Lane lane, Catalog catalog, ArchivedChunk chunk, int number) {
+      this.lane = lane;
       this.catalog = catalog;
       this.chunk = chunk;
       this.number = number;
       cost = Math.max(Spans.BYTES, chunk.spans.length(number));
+    }
+
+    @Override
+    public String archive() {
+      return lane.archive;
+    }
+
+    @Override
+    public long millis() {
+      return waitedMillis;
+    }
+
+    @Override
+    public boolean isStalled() {
+      return !isDone && (lane.isStalled || waitedMillis >= OVERDUE_MILLIS);
     }
 
     boolean has(ArchivedChunk of, int ordinal) {
@@ -95,8 +144,8 @@ public final class ColdReads {
   /** The least recently used first. */
   private final Map<Key, Span> spans = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** The requests that wait, each for spans that follow each other in one chunk. */
-  private final ArrayDeque<List<Span>> queued = new ArrayDeque<>();
+  /** By the name of the archive. */
+  private final Map<String, Lane> lanes = new LinkedHashMap<>();
 
   private final ChunkMessage found = new ChunkMessage();
   private @Nullable Span recent;
@@ -107,6 +156,7 @@ public final class ColdReads {
   private long inFlight;
   private long unread;
   private boolean isTidyScheduled;
+  private boolean isCheckScheduled;
 
   /** Makes the cache of one of so many shards. */
   public ColdReads(Buckets buckets, Executor shard, int shards, long heap) {
@@ -151,6 +201,11 @@ public final class ColdReads {
       span.waiting.add(whenLoaded);
     }
     return span.isDone;
+  }
+
+  /** The read that {@link Catalog#load} has just left a reader waiting for. */
+  public static ArchiveRead pending(Catalog catalog, long position) {
+    return catalog.reads().want(catalog, position);
   }
 
   boolean read(Catalog catalog, long position, Record into) {
@@ -203,7 +258,7 @@ public final class ColdReads {
   private void readAhead(Span current) {
     Key next = neighbour(current.catalog, current.key(), 1);
     for (int left = Math.min(MAX_AHEAD, 4 * (current.streak - 1));
-        left > 0 && next != null && inFlight + unread + (long) run * Spans.BYTES <= capacity / 2;
+        left > 0 && next != null && unread + (long) run * Spans.BYTES <= room(current.lane);
         left--) {
       if (!spans.containsKey(next)) {
         request(current.catalog, next, run);
@@ -216,25 +271,38 @@ public final class ColdReads {
   private List<Span> request(Catalog catalog, Key first, int max) {
     List<Span> wanted = new ArrayList<>(max);
     ArchivedChunk chunk = first.chunk();
+    Lane lane = lanes.computeIfAbsent(chunk.object().archive(), Lane::new);
     int end = Math.min(first.span() + max, chunk.spans.size());
     long bytes = 0;
     for (int number = first.span(); number < end && bytes < (long) max * Spans.BYTES; number++) {
-      Span span = new Span(catalog, chunk, number);
+      Span span = new Span(lane, catalog, chunk, number);
       if (spans.putIfAbsent(span.key(), span) != null) {
         break;
       }
       wanted.add(span);
       bytes += span.cost;
     }
-    queued.add(wanted);
-    start();
+    lane.pending.addAll(wanted);
+    lane.queued.add(wanted);
+    start(lane);
+    checkLater();
     return wanted;
   }
 
-  private void start() {
-    while (!queued.isEmpty() && inFlight < capacity / 2) {
-      fetch(queued.remove());
+  /** Bytes that an archive may still request. It gets half of the cache that the others leave. */
+  private long room(Lane lane) {
+    return (capacity - (inFlight - lane.inFlight)) / 2 - lane.inFlight;
+  }
+
+  private void start(Lane lane) {
+    while (!lane.queued.isEmpty() && (lane.inFlight == 0 || room(lane) > 0)) {
+      fetch(lane.queued.remove());
     }
+  }
+
+  private void countInFlight(Lane lane, long bytes) {
+    lane.inFlight += bytes;
+    inFlight += bytes;
   }
 
   /** Each span is decoded by itself, so that damage in one does not take the others. */
@@ -244,8 +312,8 @@ public final class ColdReads {
     Spans all = first.chunk.spans;
     int offset = all.offset(first.number);
     int length = all.offset(first.number + wanted.size()) - offset;
-    wanted.forEach(span -> inFlight += span.cost);
-    CompletableFuture<byte[]> stored = buckets.get(object.archive(), name(first), offset, length);
+    wanted.forEach(span -> countInFlight(span.lane, span.cost));
+    CompletableFuture<byte[]> stored = buckets.get(first.archive(), name(first), offset, length);
     for (Span span : wanted) {
       int from = all.offset(span.number) - offset;
       onShard(
@@ -271,7 +339,8 @@ public final class ColdReads {
   }
 
   private void loaded(Span span, List<MessageBlock> blocks) {
-    inFlight -= span.cost;
+    countInFlight(span.lane, -span.cost);
+    span.lane.isStalled = false;
     span.cost = blocks.stream().mapToLong(block -> 64L + block.bytes().length).sum();
     if (size + span.cost > capacity) {
       for (Span oldest : List.copyOf(spans.values())) {
@@ -292,10 +361,11 @@ public final class ColdReads {
     }
     tidyLater();
     end(span);
+    start(span.lane);
   }
 
   private void failed(Span span, Throwable failure, boolean wasAlone) {
-    inFlight -= span.cost;
+    countInFlight(span.lane, -span.cost);
     Throwable cause = Buckets.cause(failure);
     if (Buckets.missing(name(span)).equals(cause.getMessage())) {
       if (wasAlone) {
@@ -304,19 +374,64 @@ public final class ColdReads {
     } else if (cause instanceof DamagedObjectException || cause instanceof CorruptChunkException) {
       span.catalog.damaged(span.chunk, damage(span));
     } // else the buckets have reported it
-    if (span.streak == 0 || !wasAlone) { // the next try tells whether it is this span's fault
-      remove(span);
-    } else {
+    // After a request for several spans, the next try tells whether it is this span's fault.
+    endUnloaded(span, span.streak > 0 && wasAlone);
+    start(span.lane);
+  }
+
+  private void endUnloaded(Span span, boolean failsReaders) {
+    if (failsReaders) {
       later(FAILURE_MILLIS, () -> remove(span));
+    } else {
+      remove(span);
     }
     end(span);
   }
 
   private void end(Span span) {
     span.isDone = true;
-    start();
+    span.lane.pending.remove(span);
+    span.lane.isStalled &= !span.lane.pending.isEmpty();
+    resumeReaders(span);
+  }
+
+  private void resumeReaders(Span span) {
     span.waiting.forEach(shard::execute); // each apart, so that one that fails strands no other
     span.waiting.clear();
+  }
+
+  private void checkLater() {
+    if (!isCheckScheduled) {
+      isCheckScheduled = true;
+      later(CHECK_MILLIS, this::check);
+    }
+  }
+
+  private void check() {
+    isCheckScheduled = false;
+    for (Lane lane : lanes.values()) {
+      lane.queued.removeIf(this::abandon);
+      for (Span span : lane.pending) {
+        span.waitedMillis += CHECK_MILLIS;
+        lane.isStalled |= span.waitedMillis >= OVERDUE_MILLIS;
+        if (span.isStalled()) {
+          resumeReaders(span);
+        }
+        checkLater();
+      }
+    }
+  }
+
+  /** Ends a queued request that has waited too long, or to which no reader has come back. */
+  private boolean abandon(List<Span> request) {
+    long waited = request.get(0).waitedMillis;
+    boolean isLate = waited >= MAX_QUEUED_MILLIS;
+    boolean isUnwanted =
+        waited >= OVERDUE_MILLIS && request.stream().allMatch(span -> span.waiting.isEmpty());
+    if (isLate || isUnwanted) {
+      request.forEach(span -> endUnloaded(span, isLate));
+    }
+    return isLate || isUnwanted;
   }
 
   private void remove(Span span) {

@@ -169,7 +169,12 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   @Override
   public void refuse(Message request) {
-    status(request, "429 Too Many Requests");
+    refuse(DirectAnswer.reply(request));
+  }
+
+  @Override
+  public void refuse(byte[] reply) {
+    reply(answer.status(reply, mayAnswer() ? "429 Too Many Requests" : NO_RESPONDERS));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.direct;
 
+import io.natrium.jetstream.cold.ArchiveRead;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.ByteKey;
 import io.natrium.jetstream.ingest.ScratchBuffer;
@@ -13,8 +14,9 @@ import java.util.Map;
 
 /**
  * The direct gets of one stream whose answers are not finished, with the later gets of the same
- * requesters behind them. A requester is known by its reply subject without the last token. Owner:
- * the shard.
+ * requesters behind them. A requester is known by its reply subject without the last token. A get
+ * whose archive has stalled steps aside, and holds up only gets with its whole reply subject, whose
+ * answers a client could not tell from its own. Owner: the shard.
  */
 final class WaitingGets {
 
@@ -39,7 +41,7 @@ final class WaitingGets {
     void prefetch(Message request);
 
     /** Tells a requester that too much waits. */
-    void refuse(Message request);
+    void refuse(byte[] reply);
 
     /** Tells a requester that the answer has failed. A read changes nothing, so others go on. */
     void failed(byte[] reply, Throwable cause);
@@ -54,18 +56,26 @@ final class WaitingGets {
   /** Waiting gets that are answered before others have their turn. */
   private static final int AT_ONCE = 256;
 
-  /** The gets of one requester. */
+  private static final Rest NOTHING = waiter -> null;
+
+  /** The gets of one requester, or of one reply subject once it has stepped aside. */
   private final class Lane {
 
     private final Waiter waiter = Waiter.failing(this::resume);
 
-    private final ArrayDeque<Message> requests = new ArrayDeque<>();
+    private ArrayDeque<Message> requests = new ArrayDeque<>(0);
     private ByteKey key;
     private long reserved;
     private Rest rest;
 
     /** The reply subject of the get that {@link #rest} belongs to. */
     private byte[] reply;
+
+    /** The size of that get. */
+    private long requestBytes;
+
+    /** The archive for which it has stepped aside, null if it has not. */
+    private String archive;
 
     private void resume() {
       Rest first = rest;
@@ -74,22 +84,72 @@ final class WaitingGets {
         rest = first.resume(waiter);
         for (int left = AT_ONCE; left > 0 && rest == null && !requests.isEmpty(); left--) {
           Message request = requests.remove();
-          count(-Parking.size(request));
-          reply = DirectAnswer.reply(request);
-          waiter.forgetFailure();
-          rest = answerer.answer(request, waiter);
+          release(Parking.size(request));
+          if (archive != null || !followStalled(request)) {
+            reply = DirectAnswer.reply(request);
+            requestBytes = Parking.size(request);
+            waiter.forgetFailure();
+            rest = answerer.answer(request, waiter);
+          }
         }
       } catch (RuntimeException | Error e) {
         answerer.failed(reply, e);
       } finally { // after an exception too, or the requester would never be answered again
-        if (rest == null && requests.isEmpty()) {
-          lanes.remove(key);
-          count(-reserved);
-        } else if (rest == null) {
-          rest = same -> null;
-          messages.defer(waiter);
+        if (rest != null) {
+          stepAsideIfStalled();
+        } else {
+          endOrDefer();
         }
       }
+    }
+
+    private void endOrDefer() {
+      if (requests.isEmpty()) {
+        (archive == null ? lanes : stalled).remove(key, this);
+        release(reserved);
+      } else {
+        rest = NOTHING;
+        messages.defer(waiter);
+      }
+    }
+
+    private void release(long size) {
+      if (archive == null) {
+        count(-size);
+      } else {
+        shard.parking().stallBudget().release(archive, size);
+      }
+    }
+
+    private void stepAsideIfStalled() {
+      ArchiveRead read = waiter.stalledRead();
+      if (read == null || archive != null) {
+        return;
+      }
+      handOver();
+      archive = read.archive();
+      key = new ByteKey(reply, 0, reply.length);
+      reserved = LANE_BYTES + requestBytes;
+      if (shard.parking().stallBudget().tryAdd(archive, reserved)) {
+        stalled.put(key, this);
+      } else {
+        reserved = 0;
+        rest = NOTHING;
+        answerer.refuse(reply);
+      }
+    }
+
+    /**
+     * The unfinished answer is tied to this lane's waiter, so the other gets move to a new lane.
+     */
+    private void handOver() {
+      Lane next = new Lane();
+      next.key = key;
+      next.reserved = reserved;
+      next.requests = requests;
+      requests = new ArrayDeque<>(0);
+      lanes.put(key, next);
+      next.endOrDefer();
     }
   }
 
@@ -97,6 +157,7 @@ final class WaitingGets {
   private final StoredMessages messages;
   private final Answerer answerer;
   private final Map<ByteKey, Lane> lanes = new HashMap<>();
+  private final Map<ByteKey, Lane> stalled = new HashMap<>();
   private final ByteKey probe = new ByteKey();
 
   /** For the next request, so that one that need not wait allocates nothing. */
@@ -111,16 +172,19 @@ final class WaitingGets {
   }
 
   boolean isEmpty() {
-    return lanes.isEmpty();
+    return lanes.isEmpty() && stalled.isEmpty();
   }
 
   /** Answers a request, now or in its turn. */
   void receive(Message request) {
-    Lane lane = lanes.isEmpty() ? null : find(request);
+    Lane lane = lanes.isEmpty() ? null : find(lanes, request, requesterLength(request));
+    if (lane == null && followStalled(request)) {
+      return;
+    }
     long size = Parking.size(request) + (lane == null ? LANE_BYTES : 0);
     if (!shard.parking().hasRoom(bytes, size)) {
       if (lane != null || !answerer.answerFromCache(request)) {
-        answerer.refuse(request);
+        answerer.refuse(DirectAnswer.reply(request));
       }
     } else if (lane != null) {
       lane.requests.add(request.copy());
@@ -131,19 +195,36 @@ final class WaitingGets {
     } else {
       spare.rest = answerer.answer(request, spare.waiter);
       if (spare.rest != null) {
-        spare.reply = DirectAnswer.reply(request);
-        spare.key = new ByteKey(spare.reply, 0, requesterLength(request));
-        spare.reserved = size;
-        count(size);
-        lanes.put(spare.key, spare);
+        Lane begun = spare;
         spare = new Lane();
+        begun.reply = DirectAnswer.reply(request);
+        begun.requestBytes = Parking.size(request);
+        begun.key = new ByteKey(begun.reply, 0, requesterLength(request));
+        begun.reserved = size;
+        count(size);
+        lanes.put(begun.key, begun);
+        begun.stepAsideIfStalled();
       }
     }
   }
 
-  private Lane find(Message request) {
+  /** Queues or refuses a get that has the reply subject of a stalled one; false for other gets. */
+  private boolean followStalled(Message request) {
+    Lane lane = stalled.isEmpty() ? null : find(stalled, request, request.replyLength());
+    if (lane == null) {
+      return false;
+    }
+    if (shard.parking().stallBudget().tryAdd(lane.archive, Parking.size(request))) {
+      lane.requests.add(request.copy());
+    } else {
+      answerer.refuse(lane.reply);
+    }
+    return true;
+  }
+
+  private Lane find(Map<ByteKey, Lane> among, Message request, int keyLength) {
     int from = request.replyOffset();
-    Lane lane = lanes.get(probe.set(request.buffer(), from, from + requesterLength(request)));
+    Lane lane = among.get(probe.set(request.buffer(), from, from + keyLength));
     probe.set(ScratchBuffer.NONE, 0, 0);
     return lane;
   }

@@ -3,6 +3,7 @@ package io.natrium.jetstream.host;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.StallError;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.log.StoreError;
 import java.util.Map;
@@ -18,6 +19,11 @@ import org.jspecify.annotations.NullMarked;
 final class LoadingRequests {
 
   private static final int MAX_OF_STREAM = 1024;
+
+  /**
+   * A request keeps its place in the API, and perhaps the turn of its account, so it fails soon.
+   */
+  private static final long MAX_STALL_MILLIS = 3_000;
 
   private final Map<Stream, Integer> waiting = new ConcurrentHashMap<>();
 
@@ -36,7 +42,17 @@ final class LoadingRequests {
       Function<Runnable, Waiter> kind,
       Function<Waiter, Lookup> lookup,
       Function<Lookup, CompletionStage<T>> answer) {
-    Request<T> request = new Request<>(place, kind, lookup, answer);
+    return run(place, kind, MAX_STALL_MILLIS, lookup, answer);
+  }
+
+  /** Likewise, but fails only once a stalled read of an archive has taken so long. */
+  <T> CompletionStage<T> run(
+      StreamPlace place,
+      Function<Runnable, Waiter> kind,
+      long maxStallMillis,
+      Function<Waiter, Lookup> lookup,
+      Function<Lookup, CompletionStage<T>> answer) {
+    Request<T> request = new Request<>(place, kind, maxStallMillis, lookup, answer);
     request.attempt(place::now);
     return request.result;
   }
@@ -51,13 +67,19 @@ final class LoadingRequests {
     private final Function<Lookup, CompletionStage<T>> answer;
     private final CompletableFuture<T> result;
     private final Waiter waiter;
+    private final long maxStallMillis;
+
+    /** Those that wait for a stalled archive take no room from the others; the API bounds them. */
+    private boolean isCounted;
 
     Request(
         StreamPlace place,
         Function<Runnable, Waiter> kind,
+        long maxStallMillis,
         Function<Waiter, Lookup> lookup,
         Function<Lookup, CompletionStage<T>> answer) {
       this.place = place;
+      this.maxStallMillis = maxStallMillis;
       waiter = kind.apply(this::resume);
       this.lookup = lookup;
       this.answer = answer;
@@ -68,7 +90,9 @@ final class LoadingRequests {
      * It has followed the earlier publishes already, and must use a load before that is evicted.
      */
     private void resume() {
-      count(place.stream(), -1);
+      if (isCounted) {
+        count(place.stream(), -1);
+      }
       if (!result.isDone()) {
         attempt(place.stream().holdsRequests() ? place::resume : place::now);
       }
@@ -89,10 +113,12 @@ final class LoadingRequests {
       } catch (Error e) {
         return CompletableFuture.failedStage(e); // a read changes nothing, so only it fails
       } finally {
-        if (waiter.isWaiting()) {
+        isCounted = waiter.isWaiting() && waiter.stalledRead() == null;
+        if (isCounted) {
           count(place.stream(), 1);
         }
       }
+      StallError.throwAfter(maxStallMillis, waiter);
       return found == Lookup.PENDING
           ? CompletableFuture.completedStage(false)
           : answer.apply(found).thenApply(result::complete);

@@ -460,6 +460,7 @@ final class LocalStreams implements AccountStreams {
           return loading.run(
               place,
               Waiter::failing,
+              get.maxStallMillis(),
               query::advance,
               found -> {
                 ErrorCode.NO_MESSAGE_FOUND.when(found == Lookup.ABSENT);

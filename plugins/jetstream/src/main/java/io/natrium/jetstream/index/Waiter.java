@@ -1,5 +1,6 @@
 package io.natrium.jetstream.index;
 
+import io.natrium.jetstream.cold.ArchiveRead;
 import io.natrium.jetstream.config.ApiException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ public final class Waiter {
 
   /** The block whose load has failed, until the reader has learned of that. */
   private @Nullable PagedBlock unreadable;
+
+  /** Null unless it waits for an archive. */
+  private @Nullable ArchiveRead archiveRead;
 
   private Waiter(long maxRetries, Runnable task) {
     this.maxRetries = maxRetries;
@@ -76,6 +80,17 @@ public final class Waiter {
     forgetFailure();
   }
 
+  /** Begins a wait for an archive. */
+  public void suspend(ArchiveRead read) {
+    suspend();
+    archiveRead = read;
+  }
+
+  /** The read that it waits for, if that has stalled. It should hold nobody else up then. */
+  public @Nullable ArchiveRead stalledRead() {
+    return archiveRead != null && archiveRead.isStalled() ? archiveRead : null;
+  }
+
   /** Keeps a failed load from being reported to the next request that uses this waiter. */
   public void forgetFailure() {
     unreadable = null;
@@ -83,6 +98,7 @@ public final class Waiter {
 
   void resume() {
     move(State.WAITING, State.IDLE);
+    archiveRead = null;
     task.run();
   }
 

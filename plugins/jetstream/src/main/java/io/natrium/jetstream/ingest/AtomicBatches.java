@@ -132,6 +132,17 @@ final class AtomicBatches {
     return Outcome.ANSWER;
   }
 
+  /** The messages that have come for the batch of a publish. */
+  List<Message> staged(PublishHeaders of) {
+    // A lookup by key would change the order in which the batches expire.
+    String id = of.text(BATCH_ID);
+    return open.values().stream()
+        .filter(batch -> batch.id().equals(id))
+        .findFirst()
+        .map(AtomicBatch::messages)
+        .orElse(List.of());
+  }
+
   /** Lets go of the last message, whose array may be large. */
   void release() {
     headers.release();

@@ -147,6 +147,34 @@ public final class Ingest {
     return true;
   }
 
+  /**
+   * What a publish must not overtake. Allocates, so it is only for a stream with a stalled read.
+   */
+  public PublishOrder order(Message publish) {
+    PublishOrder order = new PublishOrder();
+    String publisher = PublishOrder.publisher(publish);
+    Message stored = transform(clean(publish));
+    headers.read(stored);
+    Message asked = FastReply.isIn(publish) ? publish : withOriginalReply(publish);
+    FastReply reply = new FastReply();
+    if (FastReply.isIn(asked) && reply.read(asked)) {
+      order.addBatch(reply.id());
+      order.addMessage(stored, headers, publisher);
+    } else if (headers.has(PublishHeader.BATCH_ID)) {
+      order.addBatch(headers.text(PublishHeader.BATCH_ID));
+      if (headers.has(PublishHeader.BATCH_COMMIT)) { // until then, nothing is stored
+        order.addMessage(stored, headers, publisher);
+        atomic
+            .staged(headers)
+            .forEach(each -> order.addMessage(each, headers.read(each), publisher));
+      }
+    } else {
+      order.addMessage(stored, headers, publisher);
+    }
+    release();
+    return order;
+  }
+
   /** A message with the reply subject that the publisher chose, before any service import. */
   private Message withOriginalReply(Message message) {
     Requester requester = Requester.of(message);
@@ -194,6 +222,14 @@ public final class Ingest {
     byte[] body = new Answer().rejected(ErrorCode.STREAM_TOO_MANY_REQUESTS.with()).body(stream);
     byte[] block = "NATS/1.0 429 Too Many Requests\r\n\r\n".getBytes(UTF_8);
     stream.outbox().send(Message.of(publish.reply(), null, block, body));
+  }
+
+  /** Tells a publisher "no responders", after which clients try the next leader. */
+  public void redirect(Message publish) {
+    if (publish.replyLength() > 0 && stream.outbox() != null) {
+      byte[] block = "NATS/1.0 503\r\n\r\n".getBytes(UTF_8);
+      stream.outbox().send(Message.of(publish.reply(), null, block, new byte[0]));
+    }
   }
 
   /** Rejects a publish without looking at it, behind the answers to earlier ones. */

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.ingest;
 
+import io.natrium.jetstream.cold.ArchiveRead;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
@@ -8,7 +9,9 @@ import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The reads that the decision on a publish needs. While one is pending the publish waits, and the
@@ -20,11 +23,27 @@ public final class PublishReads {
   /** After so many loads a publish fails: its batch needs more than the cache holds. */
   private static final int MAX_LOADS = 10_000;
 
+  private final class Reader {
+    final Waiter failing = Waiter.failing(this::resume);
+    @Nullable Stall stall;
+
+    private void resume() {
+      if (stall == null) {
+        loads++;
+      } else {
+        stall.resumed().complete(null);
+      }
+    }
+  }
+
   private final StoredMessages messages;
   private final InFlight inFlight;
   private final Displaced displaced;
   private int loads;
-  private final Waiter failing = Waiter.failing(() -> loads++);
+
+  /** Of the waiters, only this one reads messages, and so may wait for an archive. */
+  private Reader reader = new Reader();
+
   private final Waiter patient = Waiter.patient(() -> loads++);
   private final Waiter retrying = Waiter.retrying(() -> loads++);
 
@@ -36,24 +55,37 @@ public final class PublishReads {
 
   /** For lookups whose failure rejects the publish. */
   public Waiter waiter() {
-    return failing;
+    return reader.failing;
   }
 
   boolean isWaiting() {
-    return failing.isWaiting() || patient.isWaiting() || retrying.isWaiting();
+    return reader.failing.isWaiting() || patient.isWaiting() || retrying.isWaiting();
+  }
+
+  /** Leaves a stalled read to the caller, so that other publishes can read; null without one. */
+  public @Nullable Stall takeStall() {
+    ArchiveRead read = reader.failing.stalledRead();
+    if (read == null) {
+      return null;
+    }
+    Stall stall = new Stall(read, new CompletableFuture<>());
+    reader.stall = stall;
+    reader = new Reader();
+    release();
+    return stall;
   }
 
   /** An attempt to decide has ended. */
   void release() {
     if (loads > 0 && !isWaiting()) {
       loads = 0;
-      failing.forgetFailure();
+      reader.failing.forgetFailure();
       patient.forgetFailure();
     }
   }
 
   ReadResult read(long sequence, Record into) {
-    return loads >= MAX_LOADS ? ReadResult.FAILED : messages.read(sequence, into, failing);
+    return loads >= MAX_LOADS ? ReadResult.FAILED : messages.read(sequence, into, reader.failing);
   }
 
   /** See {@link PublishCheck#loadDisplaced}. */

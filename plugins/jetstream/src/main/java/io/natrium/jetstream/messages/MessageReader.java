@@ -1,6 +1,7 @@
 package io.natrium.jetstream.messages;
 
 import io.natrium.jetstream.cold.Catalog;
+import io.natrium.jetstream.cold.ColdReads;
 import io.natrium.jetstream.index.IndexPages;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
@@ -68,7 +69,9 @@ public final class MessageReader {
         Catalog.holds(position)
             ? catalog.load(position, waiter.whenLoaded())
             : log.load(position, waiter.whenLoaded());
-    if (!isLoaded) {
+    if (!isLoaded && Catalog.holds(position)) {
+      waiter.suspend(ColdReads.pending(catalog, position));
+    } else if (!isLoaded) {
       waiter.suspend();
     }
     return isLoaded;

@@ -3,7 +3,9 @@ package io.natrium.jetstream.shard;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.ingest.Answers;
+import io.natrium.jetstream.ingest.PublishOrder;
 import io.natrium.jetstream.ingest.Receiver;
+import io.natrium.jetstream.ingest.Stall;
 import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.log.StoreError;
@@ -56,6 +58,35 @@ final class Intake implements Receiver, Parking.Target {
   @Override
   public boolean isLoading() {
     return stream.copying().isLoading();
+  }
+
+  @Override
+  public Stall takeStall() {
+    return stream.copying().takeStall();
+  }
+
+  @Override
+  public PublishOrder order(Message publish) {
+    return stream.ingest().order(publish);
+  }
+
+  @Override
+  public boolean isOnlyReceiver() {
+    return stream.isLatest();
+  }
+
+  @Override
+  public boolean redirect(Message publish) {
+    Replica replica = stream.replica();
+    boolean isDeposed =
+        replica != null
+            && !replica.decides()
+            && !replica.takesPublishes()
+            && !stream.lifecycle().isEnding();
+    if (isDeposed) {
+      stream.ingest().redirect(publish);
+    }
+    return isDeposed;
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.natrium.jetstream.shard;
 
 import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.ingest.PublishOrder;
+import io.natrium.jetstream.ingest.Stall;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.Message;
@@ -14,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Messages that wait for a read or for what is in flight, or behind one that does. They wait here
  * and not in their stream's queue, so that its acknowledgements, pulls and gets go on. It also
- * bounds the heap of whatever else waits for a read. Owner: the shard.
+ * bounds the heap of whatever else waits for a read. A message whose archive has stalled moves on
+ * to a {@link StalledLine}. Owner: the shard.
  */
 public final class Parking {
 
@@ -32,6 +35,26 @@ public final class Parking {
 
     /** Answers a message with an error, if its sender waits for one. */
     void fail(Message message, ApiError error);
+
+    /** Takes the read that it waits for off the target, if that has stalled; else null. */
+    default Stall takeStall() {
+      return null;
+    }
+
+    /** Which stalled messages a message must not overtake. */
+    default PublishOrder order(Message message) {
+      return PublishOrder.TOTAL;
+    }
+
+    /** Whether no other server can have taken the messages that have come so far. */
+    default boolean isOnlyReceiver() {
+      return true;
+    }
+
+    /** Tells a sender to try again if another server takes the messages by now; else false. */
+    default boolean redirect(Message message) {
+      return false;
+    }
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Parking.class);
@@ -45,31 +68,41 @@ public final class Parking {
   /** A message, or a request that must not overtake the messages before it. */
   private record Parked(Target target, Message message, Runnable request) {}
 
-  private static final class Line {
+  private final class Line {
+    final Object key;
     final ArrayDeque<Parked> parked = new ArrayDeque<>();
     final WriteWindow.Writer writer;
     long bytes;
     long passed;
 
-    Line(WriteWindow.Writer writer) {
+    Line(Object key, WriteWindow.Writer writer) {
+      this.key = key;
       this.writer = writer;
     }
 
     /** Whether the first one waits for what is in flight, and not for a read. */
     boolean awaitsCommit() {
       Target first = parked.element().target();
-      return first == null || !first.isLoading();
+      return first == null || !isLoading(key, first);
     }
   }
 
   private final long maxBytes;
   private final HeapMeter meter;
   private final Map<Object, Line> lines = new LinkedHashMap<>();
+  private final Map<Object, StalledLine> stalled = new LinkedHashMap<>();
+  private final StallBudget stallBudget;
   private long bytes;
 
   Parking(long maxBytes, HeapMeter meter) {
     this.meter = meter;
     this.maxBytes = maxBytes;
+    stallBudget = new StallBudget(maxBytes / 2, meter);
+  }
+
+  /** The room for what waits for a stalled archive, which leaves the rest to local reads. */
+  public StallBudget stallBudget() {
+    return stallBudget;
   }
 
   /** Bytes of heap that a copy of a message takes. */
@@ -103,22 +136,45 @@ public final class Parking {
    */
   boolean receive(Object key, WriteWindow.Writer writer, Target target, Message message, long now) {
     Line line = lines.isEmpty() ? null : lines.get(key);
-    if (line == null && target.offer(message, now)) {
+    if (line == null && offer(key, writer, target, message, now)) {
       return true;
     }
     long size = size(message);
     if (hasRoom(line == null ? 0 : line.bytes, size)) {
-      line = lines.computeIfAbsent(key, any -> new Line(writer));
+      line = lines.computeIfAbsent(key, any -> new Line(key, writer));
       line.parked.add(new Parked(target, message.copy(), null));
       line.bytes += size;
       count(size);
-    } else if (message.replyLength() == 0 || !target.isLoading()) {
+    } else if (message.replyLength() == 0 || !isLoading(key, target)) {
       return false; // the wait is short, or nobody could be told: publishers are slowed down
       // instead
     } else {
       target.refuse(message);
     }
     return true;
+  }
+
+  private boolean offer(
+      Object key, WriteWindow.Writer writer, Target target, Message message, long now) {
+    StalledLine line = stalled.isEmpty() ? null : stalled.get(key);
+    return line != null
+        ? line.offer(target, message, now)
+        : target.offer(message, now) || stepAside(key, writer, target, message);
+  }
+
+  private boolean stepAside(Object key, WriteWindow.Writer writer, Target target, Message message) {
+    Stall stall = target.takeStall();
+    if (stall == null) {
+      return false;
+    }
+    StalledLine line = new StalledLine(stallBudget, writer, stall);
+    stalled.put(key, line);
+    return line.add(target, message, target.order(message), stall);
+  }
+
+  private boolean isLoading(Object key, Target target) {
+    StalledLine line = stalled.get(key);
+    return target.isLoading() || (line != null && line.isFull());
   }
 
   /**
@@ -139,6 +195,10 @@ public final class Parking {
 
   /** Offers the parked messages again, as far as the window has room. */
   void run(long now, WriteWindow window) {
+    if (!stalled.isEmpty()) {
+      stalled.values().forEach(line -> line.run(now, window));
+      stalled.values().removeIf(StalledLine::isFinished);
+    }
     if (lines.isEmpty()) {
       return;
     }
@@ -156,7 +216,8 @@ public final class Parking {
 
   /** Whether some have to wait until what is in flight is applied. */
   boolean awaitsCommit() {
-    return !lines.isEmpty() && lines.values().stream().anyMatch(Line::awaitsCommit);
+    return (!lines.isEmpty() && lines.values().stream().anyMatch(Line::awaitsCommit))
+        || (!stalled.isEmpty() && stalled.values().stream().anyMatch(StalledLine::awaitsCommit));
   }
 
   /** Reports the publishes that wait for nothing but this server. Reads are reported by the log. */
@@ -176,6 +237,8 @@ public final class Parking {
 
   /** Answers all parked messages with an error, because the shard ends. */
   void failAll(ApiError error) {
+    stalled.values().forEach(line -> line.failAll(error));
+    stalled.clear();
     for (Line line : lines.values()) {
       for (Parked each : line.parked) {
         if (each.target() != null) {
@@ -193,7 +256,7 @@ public final class Parking {
         next.request().run();
       } else if (next.target().isLoading()
           || !window.admit(line.writer, size(next.message()))
-          || !next.target().offer(next.message(), now)) {
+          || !offer(line.key, line.writer, next.target(), next.message(), now)) {
         return false;
       }
     } catch (RuntimeException e) {

@@ -7,6 +7,7 @@ import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.ingest.Receiver;
+import io.natrium.jetstream.ingest.Stall;
 import io.natrium.jetstream.messages.SourceInfo;
 import io.natrium.jetstream.shard.Parking;
 import io.natrium.jetstream.shard.Shard;
@@ -341,6 +342,11 @@ final class OriginConsumer {
     @Override
     public boolean isLoading() {
       return copying.isLoading();
+    }
+
+    @Override
+    public Stall takeStall() {
+      return copying.takeStall();
     }
 
     @Override

@@ -37,8 +37,15 @@ public interface AccountStreams extends ConfiguredStreams {
    * @param lastOf subject whose last message it is, empty for none
    * @param nextOf subject whose next message it is, empty for none
    * @param since ns since 1970 at which to begin, 0 for none
+   * @param maxStallMillis how long a stalled read of an archive may take before the get fails
    */
-  record Get(long sequence, String lastOf, String nextOf, long since) {}
+  record Get(long sequence, String lastOf, String nextOf, long since, long maxStallMillis) {
+
+    /** A get that waits for an archive until the read fails. */
+    public Get(long sequence, String lastOf, String nextOf, long since) {
+      this(sequence, lastOf, nextOf, since, Long.MAX_VALUE);
+    }
+  }
 
   /**
    * What the streams of the account take.

@@ -10,6 +10,7 @@ import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.jetstream.ingest.ScratchBuffer;
+import io.natrium.jetstream.ingest.Stall;
 import io.natrium.jetstream.messages.Removal;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
@@ -182,6 +183,11 @@ public final class Copying implements CopyingStream {
   @Override
   public boolean isLoading() {
     return publishing.check().isLoading();
+  }
+
+  @Override
+  public Stall takeStall() {
+    return publishing.check().reads().takeStall();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.ingest.Stall;
 import io.natrium.spi.session.Message;
 
 /** A stream as what copies other streams into it uses it. Owner: the shard's thread. */
@@ -64,6 +65,9 @@ public interface CopyingStream {
 
   /** Whether a publish or a copy that has to wait does so for a read. */
   boolean isLoading();
+
+  /** Takes that read off the stream if it has stalled; null if it has not. */
+  Stall takeStall();
 
   /** Why the last copy was refused, null if it was not. */
   ApiError refusal();
