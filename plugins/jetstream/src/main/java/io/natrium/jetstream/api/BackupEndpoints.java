@@ -10,6 +10,7 @@ import io.natrium.jetstream.blocks.PartLimit;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
+import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
@@ -215,7 +216,10 @@ final class BackupEndpoints {
             .limits()
             .tier(config.numReplicas())
             .orElseThrow(ErrorCode.NO_LIMITS::exception);
-    long bytes = least(limits.max(config.storage()), call.options().limits().max(config.storage()));
+    long bytes =
+        ArchivePolicy.of(config).isPresent()
+            ? Long.MAX_VALUE
+            : least(limits.max(config.storage()), call.options().limits().max(config.storage()));
 
     // the blocks of a tar also have deleted messages
     long spooled = 2 * Math.min(bytes, Long.MAX_VALUE / 4) + (16 << 20);

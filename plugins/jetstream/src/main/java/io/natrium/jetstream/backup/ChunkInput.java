@@ -6,9 +6,13 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.session.Subscription;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Receives bytes in chunks, each a request that is answered once it is read: so no more than the
@@ -17,14 +21,32 @@ import java.util.concurrent.TimeUnit;
  */
 final class ChunkInput extends InputStream {
 
+  private static final Logger LOG = LoggerFactory.getLogger(ChunkInput.class);
+
   private static final long PATIENCE_SECONDS = 5;
+
+  /** The nats CLI waits five seconds for the answer to a chunk, and the Java client two. */
+  private static final long KEEP_ALIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
   private final InternalClient client;
   private final Subscription subscription;
   private final HeapMeter room;
   private final BlockingQueue<Message> chunks = new LinkedBlockingQueue<>();
+
+  /** Chunks that were answered before their turn. They still count against the room. */
+  private final Queue<Message> readAhead = new ArrayDeque<>();
+
+  private long readAheadBytes;
+  private long lastAnswer = System.nanoTime();
+
+  /** Whether the last answer was an early one, so that the next chunk may still be on its way. */
+  private boolean isAhead;
+
   private volatile boolean isOver;
+
+  /** The chunk that is being read, until it is answered. */
   private Message chunk;
+
   private byte[] bytes = {};
   private int at;
   private long received;
@@ -84,28 +106,65 @@ final class ChunkInput extends InputStream {
       if (chunk != null) {
         answer(new byte[0]);
       }
-      try {
-        chunk = chunks.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IOException("the server ends", e);
-      }
-      if (chunk == null) {
-        throw new IOException("no chunk came for " + PATIENCE_SECONDS + " s");
-      }
-      room.add(-size(chunk));
-      if (isOver) {
-        throw new IOException("more chunks came than can wait; wait for the answer to each");
-      }
-      if (chunk.replyLength() == 0) {
-        throw new IOException("a chunk has no reply subject");
-      }
-      bytes = chunk.payload();
+
+      bytes = (readAhead.isEmpty() ? awaitChunk() : takeReadAhead()).payload();
       at = 0;
       received += bytes.length;
       isAtEnd = bytes.length == 0;
     }
     return !isAtEnd;
+  }
+
+  private Message awaitChunk() throws IOException {
+    isAhead = false;
+    try {
+      chunk = chunks.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the server ends", e);
+    }
+    if (chunk == null) {
+      throw new IOException("no chunk came for " + PATIENCE_SECONDS + " s");
+    }
+    room.add(-size(chunk));
+    if (isOver) {
+      throw new IOException("more chunks came than can wait; wait for the answer to each");
+    }
+    if (chunk.replyLength() == 0) {
+      throw new IOException("a chunk has no reply subject");
+    }
+    return chunk;
+  }
+
+  private Message takeReadAhead() {
+    Message next = readAhead.remove();
+    readAheadBytes -= size(next);
+    room.add(-size(next));
+    keepAlive();
+    return next;
+  }
+
+  /**
+   * Keeps the sender from timing out while nothing is read: answers one chunk early now and then,
+   * as long as those take less than half of the room that others leave.
+   */
+  void keepAlive() {
+    Message next = chunk == null ? chunks.peek() : chunk;
+    if (next == null
+        || next.payloadLength() == 0
+        || next.replyLength() == 0
+        || isOver
+        || System.nanoTime() - lastAnswer < KEEP_ALIVE_NANOS
+        || readAheadBytes + size(next) > room.free()) {
+      return;
+    }
+    if (chunk == null) {
+      chunk = chunks.remove();
+      readAhead.add(chunk);
+      readAheadBytes += size(chunk);
+    }
+    answer(new byte[0]);
+    isAhead = true;
   }
 
   /** Reads up to the end, so that the last answer is the result. */
@@ -121,10 +180,18 @@ final class ChunkInput extends InputStream {
       client.publish(Message.of(chunk.reply(), null, null, body));
     }
     chunk = null;
+    lastAnswer = System.nanoTime();
   }
 
   /** Ends, and gives the result to the chunk that was read last and to all that wait. */
   void finish(byte[] result) {
+    if (isAhead) {
+      try {
+        awaitChunk();
+      } catch (IOException e) {
+        LOG.debug("The sender of a backup may not learn why its restore has failed", e);
+      }
+    }
     isOver = true;
     try {
       do {
@@ -141,6 +208,9 @@ final class ChunkInput extends InputStream {
   public synchronized void close() {
     client.unsubscribe(subscription);
     isOver = true;
+    room.add(-readAheadBytes);
+    readAheadBytes = 0;
+    readAhead.clear();
     for (Message left = chunks.poll(); left != null; left = chunks.poll()) {
       room.add(-size(left));
     }

@@ -58,7 +58,7 @@ public final class RestoreSession {
   private StreamInfo store(Runnable undo, Supplier<StreamInfo> end) throws IOException {
     boolean isStored = false;
     try {
-      restore.run(chunks);
+      restore.run(chunks, chunks::keepAlive);
       chunks.drain();
       StreamInfo info = end.get();
       isStored = true;

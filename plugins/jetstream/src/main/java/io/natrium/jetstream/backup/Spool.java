@@ -24,6 +24,7 @@ import javax.crypto.spec.SecretKeySpec;
 final class Spool implements AutoCloseable {
 
   private static final int BUFFER = 64 << 10;
+  private static final int CHECK_BYTES = 4 << 20;
 
   private final FileChannel file;
   private final SecretKey key;
@@ -49,11 +50,16 @@ final class Spool implements AutoCloseable {
    * @throws IOException also if it has more than the most bytes, or than half of the free space
    */
   void fill(InputStream in, long most) throws IOException {
-    long room = Math.min(most, folder.toFile().getUsableSpace() / 2);
+    long room = 0;
+    long nextCheck = 0;
     Cipher cipher = cipher();
     OutputStream out = Channels.newOutputStream(file);
     byte[] buffer = new byte[BUFFER];
     for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
+      if (file.position() >= nextCheck) { // others write to the disk meanwhile
+        room = Math.min(most, (file.position() + folder.toFile().getUsableSpace()) / 2);
+        nextCheck = file.position() + CHECK_BYTES;
+      }
       if (file.position() + count > room) {
         throw new IOException("the backup is larger than the storage that is left for it");
       }

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.natrium.jetstream.blocks.MessageTarget;
 import io.natrium.jetstream.blocks.PartLimit;
 import io.natrium.jetstream.blocks.StreamFiles;
+import io.natrium.jetstream.cold.ArchiveStatus;
+import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.StreamConfig;
@@ -19,8 +21,11 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -47,16 +52,30 @@ public final class StreamRestore {
 
   private static final long LAST_SEQUENCE = 1L << 62;
 
+  /** The time between two tries to store what has found no room. */
+  private static final long PAUSE_MILLIS = 50;
+
   private final AccountStreams streams;
   private final AccountConsumers consumers;
   private final StreamConfig config;
   private final UnaryOperator<List<ConsumerConfig>> rules;
   private final Bounds bounds;
-  private List<ArchiveEntry> piece = new ArrayList<>();
+
+  /** Empty unless the stream has an archive. */
+  private final Optional<UploadPacing> pacing;
+
+  private Runnable keepAlive = () -> {};
+  private Queue<ArchiveEntry> piece = new ArrayDeque<>();
   private long size;
   private long last;
 
-  /** The piece before, which is stored while the next one is read. */
+  /**
+   * What is left of the piece before, which is stored while the next one is read. The shard owns it
+   * until {@link #storing} completes.
+   */
+  private Queue<ArchiveEntry> unstored = new ArrayDeque<>();
+
+  private long unstoredUpTo;
   private CompletableFuture<Void> storing = CompletableFuture.completedFuture(null);
 
   /**
@@ -76,16 +95,19 @@ public final class StreamRestore {
     this.config = config;
     this.rules = rules;
     this.bounds = bounds;
+    pacing = ArchivePolicy.of(config).map(policy -> new UploadPacing(policy, System.nanoTime()));
   }
 
   /**
    * Reads a backup of either format, and stores what it has in the stream, which has been created
    * without subjects.
    *
+   * @param whileWaiting is called often while the restore waits for room, and reads nothing
    * @throws IOException if it is damaged, or does not come
    * @throws java.util.concurrent.CompletionException if something is not stored
    */
-  public void run(InputStream compressed) throws IOException {
+  public void run(InputStream compressed, Runnable whileWaiting) throws IOException {
+    keepAlive = whileWaiting;
     InputStream in = new BufferedInputStream(new S2InputStream(compressed));
     in.mark(ArchiveEntry.MAGIC.length());
     if (new String(in.readNBytes(ArchiveEntry.MAGIC.length()), US_ASCII)
@@ -176,40 +198,70 @@ public final class StreamRestore {
     return message.subjectLength() > 0;
   }
 
-  private void flush() {
-    List<ArchiveEntry> messages = piece;
-    long upTo = last;
-    piece = new ArrayList<>();
+  private void flush() throws IOException {
+    awaitStored();
+    unstored = piece;
+    unstoredUpTo = last;
+    piece = new ArrayDeque<>();
     size = 0;
+    storing = streams.copy(config.name(), this::store).toCompletableFuture();
+  }
+
+  private void awaitStored() throws IOException {
     storing.join();
-    storing =
-        streams.copy(config.name(), into -> store(messages, upTo, into)).toCompletableFuture();
+    while (!unstored.isEmpty()) {
+      keepAlive.run();
+      try {
+        Thread.sleep(PAUSE_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IOException("the server ends", e);
+      }
+      streams.copy(config.name(), this::store).toCompletableFuture().join();
+    }
   }
 
   /** The consumers come last, so that they find the messages that they wait for. */
-  private void finish(long lastSequence, List<ConsumerSnapshot> checked) {
+  private void finish(long lastSequence, List<ConsumerSnapshot> checked) throws IOException {
     last = Math.max(last, Math.min(LAST_SEQUENCE, lastSequence));
     flush();
-    storing.join();
+    awaitStored();
     consumers.restore(config.name(), checked).toCompletableFuture().join();
   }
 
-  /** Stores messages, and goes on behind a sequence. */
-  private static void store(List<ArchiveEntry> messages, long upTo, CopyingStream into) {
+  /** Stores as much of a piece as there is room for, and then goes on behind its last sequence. */
+  private void store(CopyingStream into) {
     ErrorCode.STREAM_RESTORE_FAILED.when(
         !into.config().isRestoring(), "the stream was changed meanwhile");
     long now = System.currentTimeMillis() * 1_000_000;
-    for (ArchiveEntry entry : messages) {
+    long nanos = System.nanoTime();
+    Optional<ArchiveStatus> archive = into.archive();
+    UploadPacing uploads = archive.isEmpty() ? null : pacing.orElse(null);
+    long allowance =
+        uploads == null
+            ? Long.MAX_VALUE
+            : uploads.allowance(archive.get(), into.freeBytes(now), nanos);
+    while (!unstored.isEmpty() && allowance > 0) {
+      ArchiveEntry entry = unstored.element();
       ErrorCode.STREAM_RESTORE_FAILED.when(
           entry.sequence() < into.next(), "a message is before the first sequence of the stream");
       CopyingStream.Copied copied =
           into.mirror(entry.message(), entry.sequence(), entry.time(), now);
+      if (copied == CopyingStream.Copied.REFUSED) {
+        ErrorCode.STREAM_RESTORE_FAILED.when(uploads == null, into.refusal().description());
+        uploads.refused(into.refusal());
+      }
       if (copied != CopyingStream.Copied.STORED) {
-        throw ErrorCode.STREAM_RESTORE_FAILED.exception(into.refusal().description());
+        return;
+      }
+      unstored.remove();
+      allowance -= entry.message().buffer().length + OVERHEAD;
+      if (uploads != null) {
+        uploads.stored(nanos);
       }
     }
-    if (upTo >= into.next()) {
-      into.skipTo(upTo);
+    if (unstored.isEmpty() && unstoredUpTo >= into.next()) {
+      into.skipTo(unstoredUpTo);
     }
   }
 }

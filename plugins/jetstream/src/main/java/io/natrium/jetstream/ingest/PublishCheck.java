@@ -121,6 +121,11 @@ public final class PublishCheck {
     return removals;
   }
 
+  /** See {@link StorageUsage#free}. */
+  public long freeBytes(long now) {
+    return usage.free(config, now);
+  }
+
   public StreamHeap heap() {
     return heap;
   }

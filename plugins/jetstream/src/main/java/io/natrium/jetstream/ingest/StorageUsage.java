@@ -132,6 +132,14 @@ public final class StorageUsage {
         || server != null && server.isCrowded(stream, now);
   }
 
+  /** Bytes that a stream may still store within the limits of its account and its server. */
+  long free(StreamConfig stream, long now) {
+    long limit = limit(stream, now);
+    int copies = billing == Billing.EACH_REPLICA ? Math.max(1, stream.numReplicas()) : 1;
+    long own = limit < 0 ? Long.MAX_VALUE : Math.max(0, limit - used(stream, 0)) / copies;
+    return server == null ? own : Math.min(own, server.free(stream, now));
+  }
+
   private boolean isOver(StreamConfig stream, long bytes, long now) {
     long limit = limit(stream, now);
     return limit >= 0 && used(stream, bytes) > limit;

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.cold.ArchiveStatus;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.Lookup;
@@ -15,6 +16,7 @@ import io.natrium.jetstream.messages.Removal;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
+import java.util.Optional;
 
 /** Stores what a stream copies from others. Owner: the shard. */
 public final class Copying implements CopyingStream {
@@ -188,6 +190,16 @@ public final class Copying implements CopyingStream {
   @Override
   public Stall takeStall() {
     return publishing.check().reads().takeStall();
+  }
+
+  @Override
+  public long freeBytes(long now) {
+    return publishing.check().freeBytes(now);
+  }
+
+  @Override
+  public Optional<ArchiveStatus> archive() {
+    return stream.messages().catalog().status(stream.messages().bytes());
   }
 
   @Override

@@ -1,9 +1,11 @@
 package io.natrium.jetstream.stream;
 
+import io.natrium.jetstream.cold.ArchiveStatus;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.Stall;
 import io.natrium.spi.session.Message;
+import java.util.Optional;
 
 /** A stream as what copies other streams into it uses it. Owner: the shard's thread. */
 public interface CopyingStream {
@@ -68,6 +70,12 @@ public interface CopyingStream {
 
   /** Takes that read off the stream if it has stalled; null if it has not. */
   Stall takeStall();
+
+  /** Bytes that the limits of its account and its server still have room for. */
+  long freeBytes(long now);
+
+  /** Empty if it does without an archive. */
+  Optional<ArchiveStatus> archive();
 
   /** Why the last copy was refused, null if it was not. */
   ApiError refusal();
