@@ -58,6 +58,12 @@
               <shadedArtifactAttached>true</shadedArtifactAttached>
               <shadedClassifierName>plugin</shadedClassifierName>
               <createDependencyReducedPom>false</createDependencyReducedPom>
+              <!-- The test kit brings Netty in a scope that would be packed. -->
+              <artifactSet>
+                <includes>
+                  <include>com.github.davidmoten:*</include>
+                </includes>
+              </artifactSet>
             </configuration>
           </execution>
         </executions>
