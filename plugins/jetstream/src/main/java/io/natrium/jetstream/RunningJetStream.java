@@ -169,6 +169,7 @@ final class RunningJetStream {
     streams
         .archiving()
         .replicas((account, name) -> joined.obstacle(new StreamId(account, name), Feature.ARCHIVE));
+    streams.archiving().allowLedgers(() -> joined.isSupportedByAll(Feature.ARCHIVE_LEDGER));
   }
 
   /** The streams to which the consumers of an account can send dead letters. */

@@ -33,6 +33,7 @@ enum ReadRule {
       "STREAM.LIST",
       "STREAM.DELETE",
       "STREAM.PURGE",
+      "STREAM.ARCHIVE.TAKEOVER",
       "STREAM.MSG.DELETE",
       "STREAM.LEADER.STEPDOWN",
       "STREAM.PEER.REMOVE",

@@ -61,6 +61,7 @@ final class StreamEndpoints {
         Endpoint.request("STREAM.UPDATE", 1, "stream_update", this::update),
         Endpoint.request("STREAM.DELETE", 1, "stream_delete", StreamEndpoints::delete),
         Endpoint.request("STREAM.PURGE", 1, "stream_purge", StreamEndpoints::purge),
+        Endpoint.request("STREAM.ARCHIVE.TAKEOVER", 1, "stream_archive_takeover", this::takeOver),
         Endpoint.info("STREAM.NAMES", 0, "stream_names", StreamEndpoints::names),
         Endpoint.info("STREAM.LIST", 0, "stream_list", this::list),
         Endpoint.info("STREAM.INFO", 1, "stream_info", this::info));
@@ -110,6 +111,14 @@ final class StreamEndpoints {
                 out.name("did_create").value(true);
               };
             });
+  }
+
+  private CompletionStage<Consumer<JsonOut>> takeOver(ApiCall call) {
+    call.requireNoBody();
+    return archiving
+        .takeOver(call.account().name(), config(call).name())
+        .thenApply(
+            missing -> out -> out.name("success").value(true).optional("missing_objects", missing));
   }
 
   private CompletionStage<Consumer<JsonOut>> update(ApiCall call) {

@@ -58,7 +58,7 @@ final class AccountShare {
     isListing = false;
     nextListing = System.nanoTime() + Math.max(pause.toNanos(), TimeUnit.SECONDS.toNanos(1));
     if (sizes != null) {
-      listed = sizes.values().stream().mapToLong(Long::longValue).sum();
+      listed = Folder.byStream(sizes).values().stream().mapToLong(UsageMarker::count).sum();
       added -= before;
       nextListing += DELAY_PER_OBJECT * sizes.size();
     }

@@ -2,14 +2,21 @@ package io.natrium.jetstream.archive;
 
 import io.natrium.jetstream.cold.ArchiveStatus;
 import io.natrium.jetstream.cold.Catalog;
-import io.natrium.jetstream.cold.ChunkObject;
+import io.natrium.jetstream.cold.Ledger;
+import io.natrium.jetstream.cold.LedgerChange;
+import io.natrium.jetstream.cold.LedgerEntry;
+import io.natrium.jetstream.cold.Lineage;
+import io.natrium.jetstream.cold.Location;
+import io.natrium.jetstream.cold.Standing;
 import io.natrium.jetstream.cold.Upkeep;
 import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.shard.Shard;
+import io.natrium.jetstream.stream.ArchiveRecord;
 import io.natrium.jetstream.stream.Replica;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.log.Record;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,12 +36,18 @@ final class Archiver implements Upkeep {
   private static final long BUSY_MILLIS = 20;
   private static final long IDLE_MILLIS = 250;
 
+  /** Clients, and the server that has forwarded the request, wait a little longer. */
+  private static final long TAKEOVER_MILLIS = 4_000;
+
   final Archiving server;
   final Shard shard;
   final Stream stream;
   final Catalog catalog;
   private final Uploads uploads;
   private final Sweeps sweeps;
+  private final Manifests manifests;
+  private final Deletions deletions;
+  private final Moves moves;
   private final Runnable onFailure;
 
   /** Whether chunks have keys that this server would put into a manifest in the clear. */
@@ -44,12 +57,14 @@ final class Archiver implements Upkeep {
   private @Nullable StreamConfig config;
   private String reported = "";
   private long seen;
+  private long seenErasures;
   private boolean isEnded;
 
   /** Set at once, so that no record follows one that is not stored. */
   private boolean isRejected;
 
   private volatile Optional<ArchiveStatus> status = Optional.empty();
+  private volatile Location location = Location.UNKNOWN;
 
   /**
    * Makes it.
@@ -67,6 +82,9 @@ final class Archiver implements Upkeep {
             && catalog.chunks().stream().anyMatch(chunk -> chunk.object().key() != null);
     uploads = new Uploads(this);
     sweeps = new Sweeps(this);
+    manifests = new Manifests(this);
+    deletions = new Deletions(this);
+    moves = new Moves(this);
   }
 
   void start() {
@@ -79,7 +97,7 @@ final class Archiver implements Upkeep {
     if (!stream.config().equals(config)) {
       config = stream.config();
       policy = ArchivePolicy.of(config);
-      sweeps.configured();
+      manifests.request();
     }
   }
 
@@ -87,6 +105,7 @@ final class Archiver implements Upkeep {
     isEnded = true;
     catalog.upkeep(null);
     uploads.abandonAll();
+    sweeps.refuseTakeover("the stream has lost its leader or was deleted");
   }
 
   Optional<ArchivePolicy> policy() {
@@ -101,6 +120,73 @@ final class Archiver implements Upkeep {
     return sweeps;
   }
 
+  Manifests manifests() {
+    return manifests;
+  }
+
+  Moves moves() {
+    return moves;
+  }
+
+  /** The archive in the metadata; empty for none. */
+  String named() {
+    return policy.map(ArchivePolicy::archive).orElse("");
+  }
+
+  /** The stream's objects in an archive. Before its first mark, each call draws another prefix. */
+  Optional<Folder> folder(String archive) {
+    Lineage lineage = catalog.lineage();
+    return archive.isEmpty()
+        ? Optional.empty()
+        : Folder.open(
+            server.buckets(),
+            archive,
+            lineage.exists()
+                ? lineage.prefix()
+                : Lineage.newPrefix(stream.account(), server.random()));
+  }
+
+  /** Thread: any. */
+  Location location() {
+    return location;
+  }
+
+  /**
+   * Makes the stream the owner of its objects; gives the number of those that are missing or
+   * damaged. Thread: any.
+   */
+  CompletionStage<Long> takeOver() {
+    CompletableFuture<Long> answer = new CompletableFuture<>();
+    server
+        .buckets()
+        .later(
+            TAKEOVER_MILLIS,
+            () ->
+                answer.completeExceptionally(
+                    Archiving.noTakeover(
+                        "the archive is slow, and the takeover may still succeed; repeat the request to find out")));
+    shard.execute(
+        () -> {
+          if (isEnded || lacksKey) {
+            answer.completeExceptionally(
+                Archiving.noTakeover(lacksKey ? obstacle() : Archiving.NO_ARCHIVE));
+            return;
+          }
+          sweeps
+              .takeOver()
+              .whenComplete(
+                  (done, failure) -> {
+                    if (failure == null) {
+                      observe();
+                      answer.complete(catalog.chunks().stream().filter(catalog::isDamaged).count());
+                    } else {
+                      answer.completeExceptionally(failure);
+                    }
+                  });
+        });
+    return answer;
+  }
+
   /** Thread: any. */
   Optional<ArchiveStatus> status() {
     return status;
@@ -110,10 +196,33 @@ final class Archiver implements Upkeep {
     long last = stream.messages().lastSequence();
     later(last == seen ? IDLE_MILLIS : BUSY_MILLIS, this::tick);
     seen = last;
-    if (!lacksKey && !stream.lifecycle().isEnding()) {
+    if (!lacksKey && !stream.lifecycle().isEnding() && server.isRecovered()) {
+      noteErasures();
       sweeps.proceed();
       uploads.proceed();
+      if (sweeps.standing() == Standing.OWNER) {
+        server.buckets().find(catalog.archive()).ifPresent(deletions::proceed);
+      }
     }
+    observe();
+  }
+
+  /** Only a listing shows whether an abandoned upload with an erased message has arrived. */
+  private void noteErasures() {
+    Ledger ledger = catalog.ledger();
+    if (seenErasures != ledger.erasures()) {
+      seenErasures = ledger.erasures();
+      if (ledger.entries(LedgerEntry.State.DROPPED).stream().anyMatch(LedgerEntry::hasErased)) {
+        manifests.request();
+      }
+      if (ledger.entries(LedgerEntry.State.UPLOADING).stream().anyMatch(LedgerEntry::hasErased)) {
+        sweeps.requestListing();
+      }
+    }
+  }
+
+  private void observe() {
+    location = catalog.ledger().location();
     status = catalog.status(stream.messages().bytes());
     String obstacle = obstacle();
     if (!obstacle.equals(reported) && !obstacle.isEmpty()) {
@@ -127,35 +236,51 @@ final class Archiver implements Upkeep {
     if (lacksKey) {
       return "its archive is encrypted, and this server has no key in the block jetstream";
     }
-    return sweeps.contest().isEmpty() ? uploads.refusal() : sweeps.contest();
+    return sweeps.problem().isEmpty() ? uploads.refusal() : sweeps.problem();
   }
 
   @Override
   public Progress progress() {
-    String failure = uploads.failure().isEmpty() ? sweeps.failure() : uploads.failure();
+    List<String> problems =
+        List.of(obstacle(), uploads.failure(), sweeps.failure(), deletions.failure());
     return new Progress(
-        policy.map(ArchivePolicy::archive).orElse(""),
+        named(),
         uploads.lagBytes(),
         uploads.lagNanos(),
-        obstacle().isEmpty() ? failure : obstacle(),
-        !sweeps.contest().isEmpty());
+        problems.stream().filter(text -> !text.isEmpty()).findFirst().orElse(""),
+        sweeps.standing());
   }
 
-  @Override
-  public void dropped(ChunkObject object) {
-    sweeps.dropped(object);
+  /** Gives the stream another lineage. */
+  CompletableFuture<Void> commit(Lineage lineage) {
+    return commit(ticket -> ArchiveRecord.lineage(stream.number(), ticket, lineage), true);
+  }
+
+  /** Changes the ledger; only that of this server until all servers know its records. */
+  CompletableFuture<Void> commit(List<LedgerChange> changes) {
+    CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+    for (LedgerChange change : changes) {
+      if (catalog.ledger().isStored() || server.allowsLedgers()) {
+        last = commit(ticket -> change.record(stream.number(), ticket), false);
+      } else {
+        catalog.ledger().apply(change);
+      }
+    }
+    return last;
   }
 
   /**
-   * Adds a record with a ticket, and goes on once it is applied.
+   * Adds a record with a ticket. The stage completes on the shard once the record is applied, and
+   * never if this archiver ends first.
    *
    * @param leadsToDeletion whether objects will be deleted because of it. Without replicas it is
    *     then written twice, or one flipped bit before the next checkpoint would take their messages
    */
-  void commit(LongFunction<Record> record, boolean leadsToDeletion, Runnable then) {
+  CompletableFuture<Void> commit(LongFunction<Record> record, boolean leadsToDeletion) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
     if (isRejected || !stream.decides()) {
       onFailure.run();
-      return;
+      return done;
     }
     CompletableFuture<Long> applied = new CompletableFuture<>();
     Replica replica = stream.replica();
@@ -167,8 +292,16 @@ final class Archiver implements Upkeep {
     shard.log().add(record.apply(ticket));
     after(
         applied.whenComplete((result, failure) -> isRejected |= failure != null),
-        any -> then.run(),
+        any -> done.complete(null),
         failure -> onFailure.run());
+    return done;
+  }
+
+  /** Completes on the shard, unless it has ended by then. */
+  <T> CompletableFuture<T> onShard(CompletionStage<T> stage) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    after(stage, result::complete, result::completeExceptionally);
+    return result;
   }
 
   /** Goes on in a later round, unless it has ended by then. */

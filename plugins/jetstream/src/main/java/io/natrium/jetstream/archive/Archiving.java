@@ -1,10 +1,12 @@
 package io.natrium.jetstream.archive;
 
-import io.natrium.jetstream.archive.Disposals.Duty;
 import io.natrium.jetstream.cold.ArchiveStatus;
-import io.natrium.jetstream.cold.ArchivedChunk;
 import io.natrium.jetstream.cold.Buckets;
+import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.cold.Lineage;
+import io.natrium.jetstream.cold.Location;
+import io.natrium.jetstream.cold.Standing;
+import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.OrphanConfig;
@@ -21,9 +23,11 @@ import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.store.Archives;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -34,7 +38,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
@@ -52,12 +58,23 @@ public final class Archiving implements HealthCheck {
         return drawn.getMostSignificantBits() ^ drawn.getLeastSignificantBits();
       };
 
+  /** The ns since 1970. */
+  public static final LongSupplier WALL_CLOCK =
+      () -> TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+
+  static final String NO_ARCHIVE = "the stream uses no archive, or has no leader";
+
+  /** A follower leaves the disposal of a deleted stream to its leader for up to twice as long. */
+  private static final long FOLLOWER_LAG_MILLIS = 2_000;
+
   private record Use(String archive, String account) {}
 
   private final Buckets buckets;
   private final Supplier<JetStreamOptions> options;
   private final Function<String, StorageUsage> usages;
   private final Disposals disposals;
+  private final BackupMarker backup;
+  private final LongSupplier clock;
   private final RandomGenerator random;
   private final ScheduledExecutorService workers;
   private final Map<String, Slots> slots = new ConcurrentHashMap<>();
@@ -68,6 +85,7 @@ public final class Archiving implements HealthCheck {
   private final Set<String> found = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isRecovered;
+  private volatile BooleanSupplier allowsLedgers = () -> true;
   private volatile BiFunction<String, String, Optional<String>> obstacles =
       (account, stream) -> Optional.empty();
 
@@ -78,6 +96,7 @@ public final class Archiving implements HealthCheck {
    * @param usages of each account
    * @param store the directory of streams in files
    * @param random for the names of objects and for jitter; used by all shards
+   * @param clock gives the ns since 1970 to any thread
    */
   public Archiving(
       Archives archives,
@@ -85,13 +104,25 @@ public final class Archiving implements HealthCheck {
       Supplier<JetStreamOptions> options,
       Function<String, StorageUsage> usages,
       Path store,
-      RandomGenerator random) {
+      RandomGenerator random,
+      LongSupplier clock) {
+    this.clock = clock;
     this.random = random;
     this.usages = usages;
     this.options = options;
     this.workers = workers;
     buckets = new Buckets(archives, workers);
-    disposals = new Disposals(store.resolve("disposals"), buckets);
+    disposals = new Disposals(store.resolve("disposals"), this);
+    backup = new BackupMarker(store, buckets);
+  }
+
+  /** Sets what says whether all servers know the records of a ledger. */
+  public void allowLedgers(BooleanSupplier condition) {
+    allowsLedgers = condition;
+  }
+
+  boolean allowsLedgers() {
+    return allowsLedgers.getAsBoolean();
   }
 
   /** Sets what says, by account and name, why a replica of a stream would not know archives. */
@@ -104,14 +135,22 @@ public final class Archiving implements HealthCheck {
     return new ShardArchivers(this, shard, next);
   }
 
-  void found(Lineage lineage) {
-    if (!isRecovered && lineage.exists()) {
-      found.add(lineage.prefix());
-    }
+  /** Whether it is the first time that the recovery has found a lineage. */
+  boolean found(Lineage lineage) {
+    return !isRecovered && lineage.exists() && found.add(lineage.prefix());
+  }
+
+  boolean isRecovered() {
+    return isRecovered;
   }
 
   /** Goes on deleting the objects of deleted streams, once all shards have recovered. Blocks. */
   public void recovered() {
+    try {
+      backup.open(found);
+    } catch (IOException e) {
+      LOG.error("Cannot update the marker of a store backup: {}", e.toString());
+    }
     try {
       disposals.resume(found::contains);
     } catch (IOException e) {
@@ -142,15 +181,29 @@ public final class Archiving implements HealthCheck {
     return options.get().encryption();
   }
 
-  long syncMillis() {
-    return options.get().syncInterval().toMillis();
+  Duration syncInterval() {
+    return options.get().syncInterval();
+  }
+
+  Disposals disposals() {
+    return disposals;
+  }
+
+  BackupMarker backup() {
+    return backup;
+  }
+
+  long now() {
+    return clock.getAsLong();
+  }
+
+  boolean isCrowded(Stream stream, long now) {
+    return usages.apply(stream.account()).isCrowded(stream.config(), now);
   }
 
   /** The default gives way in a store that it would fill. Limits that a user has set hold. */
   ArchivePolicy inForce(ArchivePolicy policy, Stream stream, long now) {
-    return policy.isDefault() && usages.apply(stream.account()).isCrowded(stream.config(), now)
-        ? policy.keepingNothing()
-        : policy;
+    return policy.isDefault() && isCrowded(stream, now) ? policy.keepingNothing() : policy;
   }
 
   Slots slots(String archive) {
@@ -198,10 +251,10 @@ public final class Archiving implements HealthCheck {
     if (max.isEmpty()) {
       return unknown(archive);
     }
-    // A restore reads one archive, and its stream would take the chunks in another for orphans.
-    NavigableSet<ArchivedChunk> chunks = stream.messages().catalog().chunks();
-    if (!chunks.isEmpty() && !chunks.first().object().archive().equals(archive)) {
-      return "it still has messages in archive " + chunks.first().object().archive();
+    // A restore reads one archive.
+    Catalog catalog = stream.messages().catalog();
+    if (!catalog.chunks().isEmpty() && !catalog.archive().equals(archive)) {
+      return "it still has messages in archive " + catalog.archive();
     }
     if (max.getAsLong() >= 0 && share(stream, archive).bytes() >= max.getAsLong()) {
       isCounted(stream, archive);
@@ -227,49 +280,105 @@ public final class Archiving implements HealthCheck {
     share(stream, archive).add(bytes);
   }
 
+  // ---- ownership
+
+  /** Whether streams on this server have their messages in an archive that has had other IDs. */
+  boolean expectsAnotherPlace(String archive, List<String> ids) {
+    List<String> expected =
+        working.stream()
+            .filter(archiver -> archiver.status().filter(status -> status.chunks() > 0).isPresent())
+            .map(Archiver::location)
+            .filter(location -> location.archive().equals(archive) && !location.id().isEmpty())
+            .map(Location::id)
+            .toList();
+    return !expected.isEmpty() && Collections.disjoint(expected, ids);
+  }
+
+  /**
+   * The name of a place: the former one while that is configured, else one by which a stream
+   * reaches it.
+   */
+  String nameOf(Location place) {
+    if (buckets.find(place.archive()).isPresent() || place.id().isEmpty()) {
+      return place.archive();
+    }
+    return working.stream()
+        .map(Archiver::location)
+        .filter(other -> other.id().equals(place.id()) && buckets.find(other.archive()).isPresent())
+        .map(Location::archive)
+        .min(Comparator.naturalOrder())
+        .orElse(place.archive());
+  }
+
+  /**
+   * Makes a stream that this server leads the owner of its objects; gives the number of those that
+   * are missing or damaged.
+   */
+  public CompletionStage<Long> takeOver(String account, String stream) {
+    return working.stream()
+        .filter(
+            archiver ->
+                archiver.stream.account().equals(account) && archiver.stream.name().equals(stream))
+        .findAny()
+        .map(Archiver::takeOver)
+        .orElseGet(() -> CompletableFuture.failedStage(noTakeover(NO_ARCHIVE)));
+  }
+
+  static ApiException noTakeover(String reason) {
+    return ErrorCode.STREAM_FAILED.exception("cannot take the archive over: " + reason);
+  }
+
   // ---- deletion
 
-  /** Deletes a stream for good, and then its objects. On the thread of its shard. */
+  /** Deletes a stream for good, and later its objects. On the thread of its shard. */
   public CompletionStage<Long> delete(Shard shard, Stream stream) {
-    List<Duty> duties = duties(stream);
-    if (duties.isEmpty()) {
+    Optional<Manifest> duty =
+        stream.messages().catalog().lineage().exists()
+            ? duty(stream, Manifest.of(stream, List.of()))
+            : Optional.empty();
+    if (duty.isEmpty()) {
       return shard.delete(stream);
     }
+    long lag = stream.decides() ? 0 : FOLLOWER_LAG_MILLIS + random.nextLong(FOLLOWER_LAG_MILLIS);
     return disposals
-        .note(duties)
+        .note(duty.get())
         .thenComposeAsync(
-            noted ->
-                shard.table().find(stream.number()) == stream
-                    ? shard.delete(stream)
-                    : CompletableFuture.<Long>failedStage(ErrorCode.STREAM_NOT_FOUND.exception()),
-            shard)
-        .whenCompleteAsync(
-            (count, failure) -> {
-              if (failure == null) {
-                dispose(shard, stream);
-              } else if (shard.table().find(stream.number()) == stream) {
-                disposals.forget(duties);
-              }
+            noted -> {
+              ErrorCode.STREAM_NOT_FOUND.when(shard.table().find(stream.number()) != stream);
+              Manifest before = Manifest.of(stream, List.of());
+              return shard
+                  .delete(stream)
+                  .whenCompleteAsync(
+                      (count, failure) -> {
+                        if (failure == null) {
+                          dispose(shard, stream, before, lag);
+                        } else if (shard.table().find(stream.number()) == stream) {
+                          disposals.forget(duty.get());
+                        }
+                      },
+                      shard);
             },
             shard);
   }
 
   /** An orphan is a stale copy of a stream that may live on. */
-  private static List<Duty> duties(Stream stream) {
+  private Optional<Manifest> duty(Stream stream, Manifest before) {
+    Manifest after = Manifest.of(stream, List.of());
     return OrphanConfig.isOrphan(stream.name())
-        ? List.of()
-        : Duty.of(stream.messages().catalog().lineage());
+        ? Optional.empty()
+        : disposals.duty(before, after, after.owned());
   }
 
-  /** Deletes the objects of a stream whose deletion is applied. On the thread of its shard. */
-  void dispose(Shard shard, Stream stream) {
-    List<Duty> duties = duties(stream);
-    if (!duties.isEmpty()) {
-      shard
-          .log()
-          .whenDurable(
-              () -> disposals.note(duties).thenRun(() -> duties.forEach(disposals::begin)));
-    }
+  /** Disposes of the objects of a stream whose deletion is applied. On the thread of its shard. */
+  void dispose(Shard shard, Stream stream, Manifest before, long lagMillis) {
+    duty(stream, before)
+        .ifPresent(
+            duty ->
+                shard
+                    .log()
+                    .whenDurable(
+                        () ->
+                            disposals.note(duty).thenRun(() -> disposals.begin(duty, lagMillis))));
   }
 
   // ---- monitoring
@@ -289,12 +398,18 @@ public final class Archiving implements HealthCheck {
     out.name("local_bytes").value(sum.applyAsLong(ArchiveStatus::localBytes));
     out.name("remote_bytes").value(sum.applyAsLong(ArchiveStatus::remoteBytes));
     out.name("stored_bytes").value(sum.applyAsLong(ArchiveStatus::storedBytes));
+    out.name("waiting_bytes").value(sum.applyAsLong(ArchiveStatus::waitingBytes));
     out.name("chunks").value(sum.applyAsLong(ArchiveStatus::chunks));
     out.name("lag_bytes").value(sum.applyAsLong(status -> status.progress().lagBytes()));
     long lag = all.stream().mapToLong(status -> status.progress().lagNanos()).max().orElse(0);
     out.name("lag_seconds").value(TimeUnit.NANOSECONDS.toSeconds(lag));
     out.name("stalled").value(sum.applyAsLong(it -> it.progress().problem().isEmpty() ? 0 : 1));
-    out.name("damaged").value(sum.applyAsLong(status -> status.damage().isEmpty() ? 0 : 1));
+    out.name("damaged")
+        .value(
+            sum.applyAsLong(
+                it -> it.damage().isEmpty() && !it.progress().standing().isCutOff() ? 0 : 1));
+    out.name("copies")
+        .value(sum.applyAsLong(it -> it.progress().standing() == Standing.COPY ? 1 : 0));
     out.name("disposals").value(disposals.count());
     buckets.writeCounts(out);
     out.endObject();
@@ -307,10 +422,14 @@ public final class Archiving implements HealthCheck {
       return Optional.empty();
     }
     for (ArchiveStatus status : statuses()) {
-      if (!status.damage().isEmpty()) {
+      if (status.progress().standing() == Standing.COPY) {
+        return problem(
+            status.progress().problem(),
+            "take over only if this copy is to go on; see the guide to archives");
+      } else if (status.progress().standing().isCutOff()) {
+        return problem(status.progress().problem(), "configure the archive as it was, and reload");
+      } else if (!status.damage().isEmpty()) {
         return problem(status.damage(), "put the object back, or delete its messages");
-      } else if (status.progress().isContested()) {
-        return problem(status.progress().problem(), "stop one copy; see the guide to archives");
       }
     }
     long lag = statuses().stream().mapToLong(status -> status.progress().lagBytes()).sum();

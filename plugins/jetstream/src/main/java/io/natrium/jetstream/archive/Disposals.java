@@ -1,9 +1,10 @@
 package io.natrium.jetstream.archive;
 
 import io.natrium.jetstream.cold.Buckets;
+import io.natrium.jetstream.cold.LedgerEntry;
 import io.natrium.jetstream.cold.Lineage;
+import io.natrium.jetstream.cold.Location;
 import io.natrium.shared.log.Packed;
-import io.natrium.spi.store.Archive;
 import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -21,51 +21,62 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the objects of deleted streams. A file for each stream keeps the duty through restarts
- * and outages. It is written before the stream is deleted, and so counts only once the stream is
- * gone. Thread: any.
+ * The deleted streams whose objects are still in an archive. A file with the last manifest of each
+ * keeps the duty through restarts and outages. It is written before the stream is deleted, and so
+ * counts only once the stream is gone. Thread: any.
  */
 final class Disposals {
   private static final Logger LOG = LoggerFactory.getLogger(Disposals.class);
-  private static final long RETRY_MILLIS = 5_000;
   private static final Pattern PREFIX = Pattern.compile("[0-9a-f]{24}/[0-9a-f-]{36}/");
-  private static final Pattern FILE = Pattern.compile("[0-9a-f]{24}_[0-9a-f-]{36}_([\\w-]+)");
 
-  /** The objects of a stream in one archive. Its file has the lineage. */
-  record Duty(Lineage lineage, String archive) {
-    String prefix() {
-      return lineage.prefix();
-    }
+  /** A file of release 0.3.0 ends in the name of the archive, and has only the lineage. */
+  private static final Pattern FILE =
+      Pattern.compile("([0-9a-f]{24}_[0-9a-f-]{36}_)([\\w-]+|\\.manifest)");
 
-    static List<Duty> of(Lineage lineage) {
-      return PREFIX.matcher(lineage.prefix()).matches()
-          ? lineage.archives().stream().map(name -> new Duty(lineage, name)).toList()
-          : List.of();
-    }
-  }
+  private static final String SUFFIX = ".manifest";
 
   private final Path folder;
-  private final Buckets buckets;
+  private final Archiving server;
   private final Set<Path> running = ConcurrentHashMap.newKeySet();
 
-  Disposals(Path folder, Buckets buckets) {
+  Disposals(Path folder, Archiving server) {
     this.folder = folder;
-    this.buckets = buckets;
+    this.server = server;
   }
 
-  private Path file(Duty duty) {
-    return folder.resolve(duty.prefix().replace('/', '_') + duty.archive());
+  private Path file(Manifest duty) {
+    return folder.resolve(duty.lineage().prefix().replace('/', '_') + SUFFIX);
   }
 
-  /** Number of streams and archives that are not done yet. */
+  /** Number of streams that are not done yet. */
   int count() {
     return running.size();
+  }
+
+  /**
+   * The last manifest of a stream; empty if the stream cannot be an owner.
+   *
+   * @param before what a restore is to bring back
+   * @param after has the latest lineage
+   * @param entries the objects to delete beside the chunks of {@code before}
+   */
+  Optional<Manifest> duty(Manifest before, Manifest after, List<LedgerEntry> entries) {
+    Lineage lineage = after.lineage();
+    if (!PREFIX.matcher(lineage.prefix()).matches()
+        || lineage.marks().isEmpty()
+        || server.backup().holds(lineage)) {
+      return Optional.empty();
+    }
+    String archive = (before.chunks().isEmpty() ? after : before).location().archive();
+    Location location = new Location(archive, after.location().id(), after.location().manifest());
+    return Optional.of(
+        before.with(
+            lineage.ended(), location, new Manifest.Unused(entries, List.of(), server.now(), 0)));
   }
 
   /**
@@ -80,68 +91,109 @@ final class Disposals {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
       for (Path file : StreamSupport.stream(files.spliterator(), false).sorted().toList()) {
         Matcher parts = FILE.matcher(file.getFileName().toString());
-        if (parts.matches()) {
-          Duty duty = new Duty(read(file), parts.group(1));
-          if (!file(duty).equals(file) || isLive.test(duty.prefix())) {
-            Files.delete(file);
-          } else {
-            begin(duty);
-          }
+        if (parts.matches() && isLive.test(parts.group(1).replace('_', '/'))) {
+          Files.delete(file);
+        } else if (parts.matches()) {
+          resume(file, parts.group(2));
         }
       }
     }
     SegmentFiles.forceDirectory(folder);
   }
 
-  private static Lineage read(Path file) throws IOException {
-    byte[] content = Files.readAllBytes(file);
+  private void resume(Path file, String suffix) {
     try {
-      return Lineage.read(new Packed(content, 0, content.length));
-    } catch (IllegalArgumentException e) {
-      LOG.error("{} is damaged, so the objects of a deleted stream stay", file);
-      return Lineage.NONE;
+      byte[] content = Files.readAllBytes(file);
+      if (suffix.equals(SUFFIX)) {
+        begin(Manifest.read(content, server.encryption()), 0);
+      } else {
+        convert(file, Lineage.read(new Packed(content, 0, content.length)), suffix);
+      }
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.error(
+          "The objects of a deleted stream stay, because {} cannot be read: {}",
+          file,
+          Buckets.describe(e));
     }
   }
 
-  private void write(Duty duty) throws IOException {
-    Packed content = new Packed();
-    duty.lineage().write(content);
-    Path draft = folder.resolve(file(duty).getFileName() + ".new");
+  /**
+   * Takes the objects for a file of release 0.3.0 from the stream's manifest, if that is still
+   * there.
+   */
+  private void convert(Path file, Lineage lineage, String archive) {
+    running.add(file);
+    CompletableFuture<Boolean> converted =
+        Folder.open(server.buckets(), archive, lineage.prefix())
+            .map(
+                objects ->
+                    objects
+                        .listManifests()
+                        .thenCompose(
+                            found ->
+                                lineage.hasMarkOf(found.newest()) && found.has(found.newest())
+                                    ? objects
+                                        .read(found, server.encryption())
+                                        .thenCompose(
+                                            last ->
+                                                adopt(
+                                                    last.with(
+                                                        lineage,
+                                                        new Location(archive, "", ""),
+                                                        last.unused())))
+                                    : CompletableFuture.completedFuture(true)))
+            .orElse(CompletableFuture.completedFuture(false));
+    converted.whenComplete(
+        (isDone, failure) -> {
+          if (failure == null && isDone) {
+            end(file);
+          } else {
+            LOG.debug("{} has to wait", file, failure);
+            server.buckets().later(Disposal.RETRY_MILLIS, () -> convert(file, lineage, archive));
+          }
+        });
+  }
+
+  private CompletableFuture<Boolean> adopt(Manifest last) {
+    return duty(last, last, List.of())
+        .map(duty -> note(duty).whenComplete((noted, failure) -> begin(duty, 0)))
+        .orElse(CompletableFuture.completedFuture(true));
+  }
+
+  /** Replaces a file, whole or not at all. The caller syncs its directory. */
+  static Path replace(Path file, byte[] content) throws IOException {
+    Path draft = file.resolveSibling(file.getFileName() + ".new");
     Files.write(
         draft,
-        content.toArray(),
+        content,
         StandardOpenOption.CREATE,
         StandardOpenOption.TRUNCATE_EXISTING,
         StandardOpenOption.SYNC);
-    Files.move(draft, file(duty), StandardCopyOption.ATOMIC_MOVE);
+    return Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Notes duties. Never fails, because a full disk must not keep a stream from being deleted. */
-  CompletableFuture<Boolean> note(List<Duty> duties) {
+  /** Notes a duty. Never fails, because a full disk must not keep a stream from being deleted. */
+  CompletableFuture<Boolean> note(Manifest duty) {
     return change(
         () -> {
           Files.createDirectories(folder);
           SegmentFiles.forceDirectory(folder.resolve(".."));
-          for (Duty duty : duties) {
-            write(duty);
-          }
-          return true;
+          return replace(file(duty), duty.write(server.encryption()));
         });
   }
 
-  /** Forgets duties that are done, or whose stream stays. Never fails. */
-  CompletableFuture<Boolean> forget(List<Duty> duties) {
-    return change(
-        () -> {
-          for (Duty duty : duties) {
-            Files.deleteIfExists(file(duty));
-          }
-          return true;
-        });
+  /** Forgets a duty that is done, or whose stream stays. */
+  void forget(Manifest duty) {
+    end(file(duty));
   }
 
-  private CompletableFuture<Boolean> change(Callable<Boolean> files) {
-    return buckets
+  private void end(Path file) {
+    change(() -> Files.deleteIfExists(file)).thenRun(() -> running.remove(file));
+  }
+
+  private CompletableFuture<Boolean> change(Callable<?> files) {
+    return server
+        .buckets()
         .work(
             () -> {
               synchronized (this) {
@@ -157,62 +209,14 @@ final class Disposals {
             });
   }
 
-  /** Deletes the objects of a stream that is gone for good. */
-  void begin(Duty duty) {
+  /**
+   * Disposes of the objects of a stream that is gone for good.
+   *
+   * @param lagMillis for how long to leave each step to a replica that may know more
+   */
+  void begin(Manifest duty, long lagMillis) {
     if (running.add(file(duty))) {
-      pass(duty, false);
+      new Disposal(server, duty, lagMillis).start();
     }
-  }
-
-  /** An upload that was under way may still arrive, so it ends only with a later, empty listing. */
-  private void pass(Duty duty, boolean mayEnd) {
-    Optional<Archive> archive = buckets.find(duty.archive());
-    if (archive.isEmpty()) {
-      buckets.later(RETRY_MILLIS, () -> pass(duty, mayEnd));
-      return;
-    }
-    buckets
-        .list(duty.archive(), duty.prefix())
-        .thenCompose(
-            found ->
-                isForeign(duty, found.keySet())
-                    ? CompletableFuture.completedFuture(true)
-                    : delete(duty, found.keySet()).thenApply(done -> mayEnd && found.isEmpty()))
-        .whenComplete(
-            (isDone, failure) -> {
-              if (failure != null) { // the buckets have reported it
-                buckets.later(RETRY_MILLIS, () -> pass(duty, mayEnd));
-              } else if (isDone) {
-                forget(List.of(duty)).thenRun(() -> running.remove(file(duty)));
-              } else {
-                buckets.later(archive.get().sweepInterval().toMillis(), () -> pass(duty, true));
-              }
-            });
-  }
-
-  /** A replica that was further does the work then, or a restored copy still needs the objects. */
-  private static boolean isForeign(Duty duty, Set<String> names) {
-    boolean isForeign =
-        names.stream()
-            .anyMatch(name -> duty.lineage().isForeign(name.substring(duty.prefix().length())));
-    if (isForeign) {
-      LOG.info(
-          "The objects {} in archive {} are left to another server, which has used them later",
-          duty.prefix(),
-          duty.archive());
-    }
-    return isForeign;
-  }
-
-  /** The manifests go first, so that no restore finds half a stream. */
-  private CompletableFuture<Void> delete(Duty duty, Set<String> names) {
-    Map<Boolean, List<String>> isManifest =
-        names.stream()
-            .collect(
-                Collectors.partitioningBy(it -> it.startsWith(duty.prefix() + Lineage.MANIFEST)));
-    return buckets
-        .deleteAll(duty.archive(), isManifest.getOrDefault(true, List.of()))
-        .thenCompose(
-            done -> buckets.deleteAll(duty.archive(), isManifest.getOrDefault(false, List.of())));
   }
 }

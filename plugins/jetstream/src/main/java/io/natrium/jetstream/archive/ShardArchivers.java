@@ -1,17 +1,28 @@
 package io.natrium.jetstream.archive;
 
+import io.natrium.jetstream.cold.Buckets;
 import io.natrium.jetstream.cold.ColdReads;
+import io.natrium.jetstream.cold.Lineage;
 import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
 import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.shared.raft.GroupStatus;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Gives each stream of a file shard an {@link Archiver} while it leads. Owner: the shard. */
 final class ShardArchivers implements StreamTable.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardArchivers.class);
   private static final long RESTART_MILLIS = 1_000;
+
+  /** A leader that has come with a backup has said so in its log long before. */
+  private static final long FOLLOWING_MILLIS = 1_000;
 
   private final Archiving server;
   private final Shard shard;
@@ -36,8 +47,50 @@ final class ShardArchivers implements StreamTable.Listener {
   @Override
   public void changed(Stream stream) {
     next.changed(stream);
-    server.found(stream.messages().catalog().lineage());
+    if (server.found(stream.messages().catalog().lineage())) {
+      watchFollowing(stream, Optional.empty());
+    }
     review(stream);
+  }
+
+  /**
+   * A replica from a store backup is no copy once it has followed a leader of the running stream.
+   */
+  private void watchFollowing(Stream stream, Optional<GroupStatus> before) {
+    Lineage lineage = stream.messages().catalog().lineage();
+    if (server.isRecovered()
+        && (!server.backup().holds(lineage) || shard.table().find(stream.number()) != stream)) {
+      return;
+    }
+    Optional<GroupStatus> now =
+        Optional.ofNullable(stream.replica())
+            .map(replica -> replica.group().handle().status())
+            .filter(
+                status ->
+                    server.isRecovered()
+                        && !status.leader().isEmpty()
+                        && !status.isLeader()
+                        && !status.isCatchingUp());
+    if (before.isPresent()
+        && now.isPresent()
+        && now.get().term() == before.get().term()
+        && now.get().applied() >= before.get().last()) {
+      server
+          .backup()
+          .release(lineage)
+          .exceptionally(
+              failure -> {
+                LOG.warn(
+                    "Stream {} still counts as a copy: {}",
+                    stream.name(),
+                    Buckets.describe(failure));
+                return null;
+              });
+    } else {
+      server
+          .buckets()
+          .later(FOLLOWING_MILLIS, () -> shard.execute(() -> watchFollowing(stream, now)));
+    }
   }
 
   private void review(Stream stream) {
@@ -83,7 +136,8 @@ final class ShardArchivers implements StreamTable.Listener {
     if (stream.lifecycle().isEnding()
         && stream.config().isRestoring()
         && stream.replica() == null) {
-      server.dispose(shard, stream); // a start deletes half a restore without a request
+      // A start deletes half a restore without a request.
+      server.dispose(shard, stream, Manifest.of(stream, List.of()), 0);
     }
     next.removed(stream);
   }

@@ -6,6 +6,9 @@ import io.natrium.jetstream.cold.ArchivedChunk;
 import io.natrium.jetstream.cold.Buckets;
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.cold.ChunkObject;
+import io.natrium.jetstream.cold.LedgerChange;
+import io.natrium.jetstream.cold.LedgerEntry;
+import io.natrium.jetstream.cold.Standing;
 import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ChunkCompression;
 import io.natrium.jetstream.stream.ArchiveRecord;
@@ -31,6 +34,9 @@ final class Uploads {
   private static final long SECOND = 1_000_000_000;
   private static final long MAX_BACKOFF = 8 * SECOND;
   private static final int RANDOM_ID_BITS = 24;
+
+  /** An upload of less than this part of a chunk counts for the {@link Trickle}. */
+  private static final int SMALL = 4;
 
   private enum Purpose {
     NEW,
@@ -72,6 +78,13 @@ final class Uploads {
 
   private final Archiver archiver;
   private final ArrayDeque<Upload> queue = new ArrayDeque<>();
+  private final Trickle trickle = new Trickle();
+
+  /**
+   * The chunks up to this id are not merged, so that a copy of the stopped store stays readable.
+   */
+  private final long inheritedId;
+
   private boolean isWaitingForSlot;
   private long lastId;
 
@@ -94,6 +107,22 @@ final class Uploads {
 
   Uploads(Archiver archiver) {
     this.archiver = archiver;
+    NavigableMap<Long, ArchivedChunk> known = archiver.catalog.byId();
+    inheritedId = known.isEmpty() ? 0 : known.lastKey();
+    lastId =
+        archiver.catalog.ledger().entries().stream()
+            .mapToLong(entry -> ChunkObject.idIn(entry.name()))
+            .max()
+            .orElse(0);
+  }
+
+  boolean isIdle() {
+    return queue.isEmpty();
+  }
+
+  private boolean mayUpload(String archive) {
+    return archiver.sweeps().standing() == Standing.OWNER
+        && archive.equals(archiver.catalog.archive());
   }
 
   String failure() {
@@ -176,13 +205,13 @@ final class Uploads {
     searchRewrite(now);
     ArchivedChunk replaced = rewritable();
     if (replaced != null) {
-      return Optional.of(replaced.object().archive());
+      return Optional.of(archiver.catalog.archive());
     }
     return policy
         .map(ArchivePolicy::archive)
         .filter(name -> backlog.bytes() > 0 && refusal.isEmpty() && now >= notBefore)
         .filter(name -> queue.stream().allMatch(upload -> upload.archive.equals(name)))
-        .filter(archiver.sweeps()::allowsUploads)
+        .filter(this::mayUpload)
         .filter(name -> archiver.server.buckets().find(name).filter(this::isWorthIt).isPresent())
         .filter(name -> archiver.server.isCounted(archiver.stream, name));
   }
@@ -199,7 +228,19 @@ final class Uploads {
   private boolean isWorthIt(Archive archive) {
     return backlog.bytes() >= chunkSize(archive)
         || backlog.count() >= ChunkDescriptor.MAX_COUNT
-        || queue.isEmpty() && lagNanos() >= archive.uploadDelay().toNanos();
+        || queue.isEmpty() && hasWaitedEnough(archive);
+  }
+
+  private boolean hasWaitedEnough(Archive archive) {
+    long delay = archive.uploadDelay().toNanos();
+    if (archiver.stream.config().isRestoring()) {
+      return lagNanos() >= Math.min(delay, SECOND / 4); // its client may be waiting for room
+    }
+    long now = archiver.shard.now();
+    return lagNanos() >= delay
+        && (trickle.allows(archive, now)
+            || backlog.bytes() >= chunkSize(archive) / SMALL
+            || archiver.server.isCrowded(archiver.stream, now));
   }
 
   /** Goes round, so that a chunk that cannot be read holds up no other. */
@@ -230,7 +271,7 @@ final class Uploads {
   private @Nullable ArchivedChunk rewritable() {
     return toRewrite != null
             && toRewrite.live() > 0
-            && archiver.sweeps().allowsUploads(toRewrite.object().archive())
+            && mayUpload(archiver.catalog.archive())
             && queue.stream().allMatch(upload -> upload.purpose == Purpose.NEW)
         ? toRewrite
         : null;
@@ -241,7 +282,7 @@ final class Uploads {
     rewrittenId = chunk.object().id();
     ChunkDescriptor range = chunk.descriptor();
     Extent extent = new Extent(range.first(), range.last() + 1, 0, maxChunk());
-    return new Upload(chunk.object().archive(), Purpose.REWRITE, extent);
+    return new Upload(archiver.catalog.archive(), Purpose.REWRITE, extent);
   }
 
   /** A slow stream takes its last chunks along while those are not much larger than the new one. */
@@ -250,10 +291,14 @@ final class Uploads {
     long from = firstFree();
     long bytes = backlog.bytes();
     long count = backlog.count();
+    if (bytes < size / SMALL) {
+      trickle.take();
+    }
     Purpose purpose = Purpose.NEW;
     for (ArchivedChunk chunk : archiver.catalog.chunks().descendingSet()) {
       count += chunk.live();
       if (isCareful
+          || chunk.object().id() <= inheritedId
           || !queue.isEmpty()
           || chunk.bytes() > Math.min(2 * bytes, size - bytes)
           || count > ChunkDescriptor.MAX_COUNT / 2) {
@@ -300,7 +345,7 @@ final class Uploads {
             .server
             .buckets()
             .work(() -> encoder.encode(upload.messages, upload.slots, id, upload.archive)),
-        encoded -> put(upload, encoded));
+        encoded -> checkOwner(upload, encoded));
   }
 
   private <T> void step(Upload upload, CompletableFuture<T> work, Consumer<T> then) {
@@ -315,20 +360,50 @@ final class Uploads {
         cause -> failed(upload, cause));
   }
 
-  private void put(Upload upload, Encoded encoded) {
-    ChunkObject object = encoded.object();
+  private void checkOwner(Upload upload, Encoded encoded) {
+    upload.object = encoded.object();
+    Optional<Folder> folder = archiver.folder(upload.archive);
+    if (folder.isEmpty()) {
+      abandonFrom(upload);
+      return;
+    }
+    Claim claim = Claim.of(archiver.catalog);
+    step(
+        upload,
+        folder.get().findOwner(claim::covers),
+        found -> {
+          if (archiver.sweeps().confirms(claim, found)) {
+            announce(upload, encoded, folder.get());
+          } else {
+            abandonFrom(upload);
+          }
+        });
+    proceed();
+  }
+
+  /**
+   * The entry in the ledger lets a later leader delete the object if the upload is never committed.
+   */
+  private void announce(Upload upload, Encoded encoded, Folder folder) {
+    LedgerEntry entry = LedgerEntry.uploading(encoded.object(), archiver.server.now());
+    archiver
+        .commit(LedgerChange.of(LedgerChange.Kind.ADD, List.of(entry)))
+        .thenRun(archiver.guarded(() -> put(upload, encoded, folder)));
+  }
+
+  private void put(Upload upload, Encoded encoded, Folder folder) {
+    if (!queue.contains(upload)) {
+      return;
+    }
     byte[] footer = encoded.footer();
-    upload.object = object;
-    String name = archiver.catalog.lineage().prefix() + object.name();
     archiver.server.uploading(archiver.stream, upload.archive, encoded.content().length);
     step(
         upload,
-        archiver.server.buckets().put(upload.archive, name, encoded.content()),
+        folder.put(encoded.object().name(), encoded.content()),
         done -> {
           upload.footer = footer;
           commitNext();
         });
-    proceed();
   }
 
   private void commitNext() {
@@ -339,10 +414,11 @@ final class Uploads {
         upload.footer = null;
         upload.releaseSlot();
         long number = archiver.stream.number();
-        archiver.commit(
-            ticket -> ArchiveRecord.commit(number, ticket, object, footer),
-            upload.purpose != Purpose.NEW,
-            () -> committed(upload));
+        archiver
+            .commit(
+                ticket -> ArchiveRecord.commit(number, ticket, object, footer),
+                upload.purpose != Purpose.NEW)
+            .thenRun(archiver.guarded(() -> committed(upload)));
       } else if (upload.hasSlot) {
         return;
       }
@@ -352,6 +428,7 @@ final class Uploads {
   private void committed(Upload upload) {
     queue.remove(upload);
     failure = "";
+    archiver.manifests().request();
     if (upload.purpose == Purpose.REWRITE) {
       nextSearch = 0;
     } else {
@@ -384,7 +461,9 @@ final class Uploads {
       Upload upload = queue.removeLast();
       upload.releaseSlot();
       if (upload.object != null) {
-        archiver.sweeps().dropped(upload.object);
+        archiver
+            .onShard(upload.busy)
+            .whenComplete((done, error) -> archiver.sweeps().requestListing());
       }
     }
     searchedChanges = -1;

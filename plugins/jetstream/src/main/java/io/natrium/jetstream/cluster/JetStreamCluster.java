@@ -306,6 +306,12 @@ public final class JetStreamCluster {
             () -> Optional.of(feature.key() + " needs the replicas of the stream to be known"));
   }
 
+  /** Whether all servers with JetStream support a feature. Thread: any. */
+  public boolean isSupportedByAll(Feature feature) {
+    List<String> all = node.state().members().stream().map(KnownServer::id).toList();
+    return !all.isEmpty() && node.obstacle(all, feature).isEmpty();
+  }
+
   /** If an operator has removed this server, the id of one that answers its clients. */
   public Optional<String> deputy() {
     return membership.isRemoved()

@@ -171,7 +171,7 @@ public final class ArchivedChunk implements SealedChunk {
     LOG.warn("The local footer of {} is damaged, and is fetched again", object.name());
     ColdReads reads = catalog.reads();
     reads.onShard(
-        object.fetchFooter(reads.buckets(), catalog.lineage().prefix()),
+        object.fetchFooter(reads.buckets(), catalog.archiveOf(object), catalog.lineage().prefix()),
         fetched -> {
           isFetching = false;
           if (live > 0) {

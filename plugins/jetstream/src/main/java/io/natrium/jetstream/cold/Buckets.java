@@ -4,6 +4,7 @@ import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.store.Archive;
 import io.natrium.spi.store.ArchiveStore;
 import io.natrium.spi.store.Archives;
+import io.natrium.spi.store.ConditionalWrites;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class Buckets {
   private static final Logger LOG = LoggerFactory.getLogger(Buckets.class);
 
   /** A store has to end its requests long before. */
-  private static final long MAX_MINUTES = 15;
+  private static final long MAX_HOURS = 6;
 
   /** For so long a failure counts unless a request of its kind succeeds. */
   private static final long FAILURE_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -57,10 +58,10 @@ public final class Buckets {
 
   private final Archives archives;
   private final ScheduledExecutorService workers;
-  private final Map<Kind, Failure> failures = new ConcurrentHashMap<>();
-  private final Map<Verb, LongAdder> requests = new ConcurrentHashMap<>();
-  private final LongAdder errors = new LongAdder();
-  private final AtomicLong silentUntil = new AtomicLong(System.nanoTime());
+  private final Map<Kind, Failure> failures;
+  private final Map<Verb, LongAdder> requests;
+  private final LongAdder errors;
+  private final AtomicLong silentUntil;
 
   /**
    * Begins.
@@ -70,6 +71,24 @@ public final class Buckets {
   public Buckets(Archives archives, ScheduledExecutorService workers) {
     this.archives = archives;
     this.workers = workers;
+    failures = new ConcurrentHashMap<>();
+    requests = new ConcurrentHashMap<>();
+    errors = new LongAdder();
+    silentUntil = new AtomicLong(System.nanoTime());
+  }
+
+  private Buckets(Buckets all, Archive only) {
+    archives = name -> Optional.of(only);
+    workers = all.workers;
+    failures = all.failures;
+    requests = all.requests;
+    errors = all.errors;
+    silentUntil = all.silentUntil;
+  }
+
+  /** A view whose requests go to one archive as it is now, whatever a reload does to its name. */
+  public Buckets pinnedTo(Archive archive) {
+    return new Buckets(this, archive);
   }
 
   /** The archive with a name, if a plugin offers it now. */
@@ -107,6 +126,20 @@ public final class Buckets {
   /** See {@link ArchiveStore#put}. */
   public CompletableFuture<Void> put(String archive, String name, byte[] content) {
     return call(archive, Verb.PUT, store -> store.put(name, content));
+  }
+
+  /** See {@link ConditionalWrites#read}. */
+  public CompletableFuture<Optional<ConditionalWrites.Version>> read(String archive, String name) {
+    return call(archive, Verb.GET, store -> store.conditionalWrites().orElseThrow().read(name));
+  }
+
+  /** See {@link ConditionalWrites#replace}. */
+  public CompletableFuture<Boolean> replace(
+      String archive, String name, Optional<ConditionalWrites.Version> expected, String text) {
+    return call(
+        archive,
+        Verb.PUT,
+        store -> store.conditionalWrites().orElseThrow().replace(name, expected, text));
   }
 
   /** See {@link ArchiveStore#delete}. */
@@ -183,7 +216,7 @@ public final class Buckets {
     }
     Kind kind = new Kind(archive, verb);
     return answer
-        .orTimeout(MAX_MINUTES, TimeUnit.MINUTES)
+        .orTimeout(MAX_HOURS, TimeUnit.HOURS)
         .handle(
             (result, failure) -> {
               if (failure != null) {

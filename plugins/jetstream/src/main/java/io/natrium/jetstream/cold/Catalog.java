@@ -45,6 +45,9 @@ public final class Catalog {
   /** Heap that a chunk takes here, roughly. */
   private static final int CHUNK_BYTES = 700;
 
+  /** Begins a checkpoint that has a ledger. One without begins with a prefix. */
+  private static final String WITH_LEDGER = "ledger";
+
   /** Takes a chunk of a checkpoint, whose messages the stream does not have yet. */
   @FunctionalInterface
   public interface Restorer {
@@ -68,6 +71,7 @@ public final class Catalog {
   /** While a checkpoint is restored: the positions of the footers by the ids of their chunks. */
   private final Map<Long, Long> restoredFooters = new HashMap<>();
 
+  private final Ledger ledger = new Ledger();
   private Lineage lineage = Lineage.NONE;
   private @Nullable ColdReads reads;
   private @Nullable Upkeep upkeep;
@@ -129,6 +133,46 @@ public final class Catalog {
     lineage = changed;
   }
 
+  /** Takes a lineage that does not go on from the present one. */
+  public void replaceLineage(Lineage other) {
+    if (other.prefix().equals(lineage.prefix())) {
+      ledger.inherit();
+    } else {
+      ledger.clear();
+    }
+    lineage = other;
+  }
+
+  public Ledger ledger() {
+    return ledger;
+  }
+
+  /** The name that the archive of an object has now. */
+  public String archiveOf(ChunkObject object) {
+    return storedArchive().isEmpty() ? object.archive() : storedArchive();
+  }
+
+  private String storedArchive() {
+    return ledger.isStored() ? ledger.location().archive() : "";
+  }
+
+  /** The name of the archive that has the objects; empty if there are none. */
+  public String archive() {
+    if (!ordered.isEmpty()) {
+      return archiveOf(ordered.first().object());
+    }
+    List<String> used = lineage.archives();
+    return !storedArchive().isEmpty() || used.isEmpty()
+        ? storedArchive()
+        : used.get(used.size() - 1);
+  }
+
+  /** Whether a name behind the prefix is that of one of the chunks. */
+  public boolean has(String name) {
+    ArchivedChunk chunk = byId.get(ChunkObject.idIn(name));
+    return chunk != null && chunk.object().name().equals(name);
+  }
+
   /** The highest sequence that was ever archived. */
   public long through() {
     return through;
@@ -146,7 +190,7 @@ public final class Catalog {
 
   /** Bytes of heap, roughly. */
   public long memory() {
-    return (long) CHUNK_BYTES * byId.size();
+    return (long) CHUNK_BYTES * byId.size() + ledger.memory();
   }
 
   /** Grows with each change of the chunks. */
@@ -188,6 +232,7 @@ public final class Catalog {
     ArchivedChunk chunk = new ArchivedChunk(this, freeSlots.remove(), state, spans);
     slots.set(chunk.slot, chunk);
     byId.put(object.id(), chunk);
+    ledger.remove(object.name());
     ordered.add(chunk);
     through = Math.max(through, object.descriptor().last());
     storedBytes += object.descriptor().length();
@@ -220,9 +265,7 @@ public final class Catalog {
       footerBytes -= chunk.object().footerLength();
       chunk.footer = null;
       moveFooter(chunk, -1);
-      if (upkeep != null) {
-        upkeep.dropped(chunk.object());
-      }
+      ledger.put(LedgerEntry.dropped(chunk.object(), chunk.hasErased()));
     }
   }
 
@@ -256,7 +299,7 @@ public final class Catalog {
           "Messages {} to {} cannot be read from archive {}: {}",
           chunk.descriptor().first(),
           chunk.descriptor().last(),
-          chunk.object().archive(),
+          archiveOf(chunk.object()),
           problem);
     }
   }
@@ -270,6 +313,11 @@ public final class Catalog {
   /** Takes {@link #damaged} back if it was for this problem. */
   public void mended(ArchivedChunk chunk, String problem) {
     damaged.remove(chunk, problem);
+  }
+
+  /** Whether the object of a chunk is known to be missing or damaged. */
+  public boolean isDamaged(ArchivedChunk chunk) {
+    return damaged.containsKey(chunk);
   }
 
   boolean hasDamage() {
@@ -288,7 +336,14 @@ public final class Catalog {
     }
     String damage = damaged.isEmpty() ? "" : damaged.values().iterator().next();
     return Optional.of(
-        new ArchiveStatus(allBytes - bytes, bytes, storedBytes, byId.size(), progress, damage));
+        new ArchiveStatus(
+            allBytes - bytes,
+            bytes,
+            storedBytes,
+            ledger.waitingBytes(),
+            byId.size(),
+            progress,
+            damage));
   }
 
   // ---- footers and checkpoints
@@ -360,6 +415,10 @@ public final class Catalog {
   /** What a checkpoint has; nothing for a stream that has never used an archive. */
   public byte[] checkpoint() {
     Packed to = new Packed();
+    if (ledger.isStored()) {
+      to.putText(WITH_LEDGER);
+      ledger.write(to);
+    }
     if (lineage.exists() || !byId.isEmpty()) {
       lineage.write(to);
       to.put(through);
@@ -389,6 +448,11 @@ public final class Catalog {
   public List<ChunkState> restore(byte[] checkpoint, Restorer restorer) throws IOException {
     List<ChunkState> lost = new ArrayList<>();
     Packed from = new Packed(checkpoint, 0, checkpoint.length);
+    if (from.getText().equals(WITH_LEDGER)) {
+      ledger.restore(from);
+    } else {
+      from = new Packed(checkpoint, 0, checkpoint.length);
+    }
     if (from.hasMore()) {
       lineage = Lineage.read(from);
       through = from.get();
@@ -431,7 +495,7 @@ public final class Catalog {
   private byte[] fetch(ChunkObject object) throws IOException {
     LOG.warn("The local footer of {} is damaged, and is fetched again", object.name());
     try {
-      return object.fetchFooter(reads().buckets(), lineage.prefix()).join();
+      return object.fetchFooter(reads().buckets(), archiveOf(object), lineage.prefix()).join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof DamagedObjectException lost) {
         LOG.error("The messages of an archived chunk are lost: {}", lost.getMessage());

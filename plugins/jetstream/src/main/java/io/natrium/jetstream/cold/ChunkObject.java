@@ -10,13 +10,15 @@ import io.natrium.shared.log.encryption.PortableKeys;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A chunk as an object of an archive. Immutable.
  *
  * @param id unique in its stream; later uploads have higher ones
- * @param archive name of the archive
+ * @param archive the name that its archive had at the upload
  * @param key a key of its own if it is encrypted
  * @param firstTime of its first message, in ns since 1970
  */
@@ -25,6 +27,23 @@ public record ChunkObject(
 
   /** What the names of chunks begin with, behind the prefix of their stream. */
   public static final String NAME_START = "chunk-";
+
+  private static final Pattern NAME =
+      Pattern.compile(NAME_START + "(0[0-9]{19})-(0[0-9]{19})-([0-9a-f]{1,15})-[0-9a-f]{8}");
+
+  /** The id in a name behind the prefix of a stream; 0 unless it is that of a chunk. */
+  public static long idIn(String name) {
+    Matcher parts = NAME.matcher(name);
+    return parts.matches() ? Long.parseLong(parts.group(3), 16) : 0;
+  }
+
+  /** Whether a name is that of a chunk whose range has one of some sequences. */
+  static boolean overlaps(String name, long first, long last) {
+    Matcher parts = NAME.matcher(name);
+    return parts.matches()
+        && Long.parseUnsignedLong(parts.group(1)) <= last
+        && first <= Long.parseUnsignedLong(parts.group(2));
+  }
 
   /** Its name behind the prefix of its stream. */
   public String name() {
@@ -57,10 +76,10 @@ public record ChunkObject(
     return new ChunkReader(descriptor, input, key, new Frames());
   }
 
-  /** Fetches its footer, and checks it. */
-  public CompletableFuture<byte[]> fetchFooter(Buckets buckets, String prefix) {
+  /** Fetches its footer from an archive, and checks it. */
+  public CompletableFuture<byte[]> fetchFooter(Buckets buckets, String from, String prefix) {
     return buckets
-        .get(archive, prefix + name(), descriptor.blocksLength(), footerLength())
+        .get(from, prefix + name(), descriptor.blocksLength(), footerLength())
         .thenCompose(footer -> buckets.work(() -> checked(footer)));
   }
 

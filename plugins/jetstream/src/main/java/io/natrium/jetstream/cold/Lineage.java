@@ -19,11 +19,12 @@ import java.util.regex.Pattern;
 /**
  * Where the objects of a stream are, and which manifests are its own. Each manifest is named after
  * a random mark that the stream has committed before. A copy of the stream, such as one from an old
- * backup, commits other marks, so neither takes the other's objects for its orphans. Immutable.
+ * backup, commits other marks, and only the one that has written the newest manifest owns the
+ * objects. Immutable.
  *
  * @param prefix what the names of its objects begin with; empty before the first mark
  * @param archives all that it has used
- * @param generation number of marks so far
+ * @param generation of the last mark; 0 in a copy that was made as one
  * @param marks the last ones, oldest first
  */
 public record Lineage(String prefix, List<String> archives, long generation, List<Long> marks) {
@@ -34,6 +35,12 @@ public record Lineage(String prefix, List<String> archives, long generation, Lis
   public static final String MANIFEST = "manifest-";
 
   private static final int MAX_MARKS = 64;
+
+  /**
+   * A takeover skips to the next multiple, behind any manifest that the former owner has in flight.
+   */
+  private static final long GENERATIONS_PER_OWNER = 1_000_000_000;
+
   private static final Pattern NAME = Pattern.compile(MANIFEST + "(0[0-8][0-9]{18})-[0-9a-f]{16}");
 
   /** What the names of all objects of an account begin with. */
@@ -84,14 +91,41 @@ public record Lineage(String prefix, List<String> archives, long generation, Lis
     return NAME.matcher(name).matches();
   }
 
-  /** Whether a name behind the prefix is that of a manifest that a copy of the stream wrote. */
-  public boolean isForeign(String name) {
-    Matcher parts = NAME.matcher(name);
-    if (!parts.matches()) {
-      return false;
-    }
-    long of = Long.parseLong(parts.group(1));
-    return of > generation || generation - of < marks.size() && !manifest(of).equals(name);
+  /** Whether a name behind the prefix is that of a manifest for one of its marks. */
+  public boolean hasMarkOf(String name) {
+    long of = generationOf(name);
+    return of <= generation && generation - of < marks.size() && manifest(of).equals(name);
+  }
+
+  private static long generationOf(String manifest) {
+    Matcher parts = NAME.matcher(manifest);
+    return parts.matches() ? Long.parseLong(parts.group(1)) : 0;
+  }
+
+  /** A number that grows with each takeover before a manifest. */
+  public static long epochOf(String manifest) {
+    return generationOf(manifest) / GENERATIONS_PER_OWNER;
+  }
+
+  /** That of a copy, which takes no manifest for its own. */
+  public Lineage disowned() {
+    return new Lineage(prefix, archives, 0, List.of());
+  }
+
+  /** Whether it is {@link #disowned}. */
+  public boolean isDisowned() {
+    return marks.isEmpty() && !archives.isEmpty();
+  }
+
+  /** That of a new owner, whose first manifest supersedes the newest one. */
+  public Lineage takingOver(String newest, long mark) {
+    long epoch = Math.max(epochOf(newest), generation / GENERATIONS_PER_OWNER) + 1;
+    return new Lineage(prefix, archives, epoch * GENERATIONS_PER_OWNER, List.of(mark));
+  }
+
+  /** With the mark for the last manifest of a deleted stream, which is the same on all replicas. */
+  public Lineage ended() {
+    return with(prefix, archives.get(0), ~marks.get(marks.size() - 1));
   }
 
   /** Writes it. */

@@ -9,15 +9,10 @@ public interface Upkeep {
    * @param lagBytes an estimate of the messages that are due and not uploaded
    * @param lagNanos for how long messages have been due without an upload
    * @param problem what holds the work up, empty for nothing
-   * @param isContested whether a copy of the stream uses the same objects
    */
-  record Progress(
-      String archive, long lagBytes, long lagNanos, String problem, boolean isContested) {
-    static final Progress NONE = new Progress("", 0, 0, "", false);
+  record Progress(String archive, long lagBytes, long lagNanos, String problem, Standing standing) {
+    static final Progress NONE = new Progress("", 0, 0, "", Standing.UNKNOWN);
   }
 
   Progress progress();
-
-  /** The stream needs an object no more. */
-  void dropped(ChunkObject object);
 }

@@ -10,6 +10,8 @@ import java.util.List;
 public enum Feature {
   /** Old messages in an archive. */
   ARCHIVE(ArchivePolicy.ARCHIVE, true),
+  /** Records of uploads and pending deletions. No metadata switches them on. */
+  ARCHIVE_LEDGER("natrium.archive_ledger", false),
 
   /** Consumers that keep the order of each key. */
   ORDER_BY("natrium.order_by", false),

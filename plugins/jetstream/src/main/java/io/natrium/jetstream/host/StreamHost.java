@@ -146,7 +146,8 @@ public final class StreamHost implements HealthCheck {
             options,
             name -> local(name).bytes(),
             directory,
-            Archiving.SECURE_RANDOM);
+            Archiving.SECURE_RANDOM,
+            Archiving.WALL_CLOCK);
     settings =
         new ShardSettings(
             options, budget, clients, this::local, batches, archiving, consumers, sources);

@@ -3,6 +3,8 @@ package io.natrium.jetstream.messages;
 import io.natrium.jetstream.cold.ArchivedChunk;
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.cold.ChunkState;
+import io.natrium.jetstream.cold.LedgerChange;
+import io.natrium.jetstream.cold.LedgerEntry;
 import io.natrium.jetstream.index.BlockingIndex;
 import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.shared.log.Record;
@@ -12,6 +14,7 @@ import io.natrium.shared.log.chunk.ChunkIndex;
 import io.natrium.shared.log.chunk.ChunkReader;
 import io.natrium.shared.log.chunk.ChunkSubjects;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -36,6 +39,29 @@ public final class ArchivedMessages {
     this.messages = messages;
     this.restorer = restorer;
     catalog = messages.catalog();
+  }
+
+  /** Takes a change of the ledger. An upload may have read a message before that was erased. */
+  public void change(LedgerChange change) {
+    List<LedgerEntry> entries =
+        change.entries().stream()
+            .map(
+                it ->
+                    it.state() == LedgerEntry.State.UPLOADING && overlapsErased(it)
+                        ? it.erased()
+                        : it)
+            .toList();
+    catalog.ledger().applyStored(new LedgerChange(change.kind(), change.location(), entries));
+  }
+
+  private boolean overlapsErased(LedgerEntry upload) {
+    Ranges erased = messages.erased();
+    for (int range = 0; range < erased.count(); range++) {
+      if (upload.overlaps(erased.first(range), erased.last(range))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Takes an upload: its messages move there, unless they have been removed since. */

@@ -21,6 +21,9 @@ record Positions(RecordLog log, long stream, Catalog catalog) {
    * @param erased its sequence if its data is to be overwritten, else 0
    */
   void release(long position, long erased) {
+    if (erased != 0) {
+      catalog.ledger().erased(erased);
+    }
     if (Catalog.holds(position)) {
       if (erased != 0) {
         catalog.at(position).erased();

@@ -3,6 +3,8 @@ package io.natrium.jetstream.replica;
 import io.natrium.jetstream.cold.ArchivedChunk;
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.cold.ChunkObject;
+import io.natrium.jetstream.cold.Ledger;
+import io.natrium.jetstream.cold.LedgerChange;
 import io.natrium.jetstream.stream.ArchiveRecord;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.log.Packed;
@@ -10,6 +12,7 @@ import io.natrium.shared.log.Record;
 import io.natrium.shared.raft.PieceSource.Outcome;
 import io.natrium.shared.raft.Records;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,9 @@ final class ChunkTransfer {
   /** The listing in the present piece. */
   private Map<Long, Boolean> listed = Map.of();
 
+  /** The ledger in the present piece. */
+  private final List<LedgerChange> listedLedger = new ArrayList<>();
+
   ChunkTransfer(Stream stream) {
     this.stream = stream;
     catalog = stream.messages().catalog();
@@ -58,10 +64,15 @@ final class ChunkTransfer {
     return new Wanted(IdTransfer.behind(wish));
   }
 
-  /** Adds the lineage and the ids of all chunks to the last piece. */
+  /** Adds the lineage, the ledger and the ids of all chunks to the last piece. */
   void list(Records piece) {
     if (catalog.lineage().exists()) {
       piece.add(ArchiveRecord.listing(0, catalog.lineage(), catalog.chunks()));
+    }
+    Ledger ledger = catalog.ledger();
+    if (ledger.isStored()) {
+      LedgerChange.snapshot(ledger.location(), ledger.entries())
+          .forEach(change -> piece.add(change.record(0, 0)));
     }
   }
 
@@ -71,6 +82,11 @@ final class ChunkTransfer {
     chunk.ifPresentOrElse(
         object -> lacking.remove(object.id()), () -> listed = ArchiveRecord.listed(record));
     return chunk;
+  }
+
+  /** Notes a part of the leader's ledger. */
+  void installed(LedgerChange change) {
+    listedLedger.add(change);
   }
 
   /** Ends the last piece: removes the chunks that the leader does not have, with their messages. */
@@ -83,6 +99,9 @@ final class ChunkTransfer {
         chunk.erased();
       }
     }
+    // A chunk that the leader does not know may be lost there, which is no reason to delete it.
+    listedLedger.forEach(catalog.ledger()::apply);
+    listedLedger.clear();
     lacking.clear();
     listed.keySet().stream().filter(id -> !catalog.byId().containsKey(id)).forEach(lacking::add);
     listed = Map.of();

@@ -2,6 +2,7 @@ package io.natrium.jetstream.replica;
 
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.cold.ChunkObject;
+import io.natrium.jetstream.cold.LedgerChange;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.jetstream.index.Waiter;
@@ -192,6 +193,9 @@ final class StreamSnapshot {
     } else if (stored.type() == RecordType.ARCHIVE) {
       table.put(stream, stored, position);
       chunks.installed(stored).ifPresent(this::received);
+    } else if (stored.type() == RecordType.ARCHIVE_LEDGER) {
+      table.put(stream, stored, position);
+      chunks.installed(LedgerChange.read(stored));
     } else if (stored.type() != RecordType.STREAM) {
       consumers.apply(stored);
     } else if (listed != null) {

@@ -31,7 +31,7 @@ public final class ArchiveRecord {
     COMMIT,
     /** A chunk of a snapshot or of a restored stream. It brings its messages. */
     CHUNK,
-    /** The lineage in a snapshot or of a restored stream, then the ids of all its chunks. */
+    /** A lineage that replaces the stream's; in a snapshot, then the ids of all its chunks. */
     LISTING
   }
 
@@ -71,6 +71,13 @@ public final class ArchiveRecord {
     to.put(footer);
     to.putText(prefix);
     return finish(to, stream, 0);
+  }
+
+  /** Makes the record that gives a stream another lineage. */
+  public static Record lineage(long stream, long ticket, Lineage lineage) {
+    Packed to = begin(Kind.LISTING);
+    lineage.write(to);
+    return finish(to, stream, ticket);
   }
 
   /** Makes the record of a lineage and of the ids of chunks. */
@@ -129,7 +136,7 @@ public final class ArchiveRecord {
                 new Lineage(from.getText(), List.of(chunk.object().archive()), 0, List.of()));
           }
         }
-        case LISTING -> catalog.lineage(Lineage.read(from));
+        case LISTING -> catalog.replaceLineage(Lineage.read(from));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -2,7 +2,10 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.cold.ChunkState;
+import io.natrium.jetstream.cold.LedgerChange;
+import io.natrium.jetstream.cold.LedgerEntry;
 import io.natrium.jetstream.cold.Lineage;
+import io.natrium.jetstream.cold.Location;
 import io.natrium.jetstream.config.Compression;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.messages.Removal;
@@ -52,9 +55,16 @@ public final class NewStream {
     count++;
   }
 
-  /** Writes where the stream's objects are, before its archived chunks. */
-  public void lineage(Lineage lineage) throws IOException {
-    store.add(ArchiveRecord.listing(number, lineage, List.of()));
+  /**
+   * Writes where the stream's objects are and which of them it will delete, before its archived
+   * chunks.
+   */
+  public void archive(Lineage lineage, Location location, List<LedgerEntry> entries)
+      throws IOException {
+    store.add(ArchiveRecord.lineage(number, 0, lineage));
+    for (LedgerChange change : LedgerChange.snapshot(location, entries)) {
+      store.add(change.record(number, 0));
+    }
   }
 
   /** Writes an archived chunk. */

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.advisory.Advisories;
+import io.natrium.jetstream.cold.LedgerChange;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.DuplicateWindow;
@@ -342,6 +343,7 @@ public final class Stream implements PublishTarget {
       case STREAM -> configure(StreamState.read(stored));
       case STREAM_DELETED -> delete();
       case ARCHIVE -> ArchiveRecord.apply(stored, messages.catalog(), applied.archived());
+      case ARCHIVE_LEDGER -> applied.archived().change(LedgerChange.read(stored));
       default -> throw new IllegalArgumentException("No record of a stream: " + stored.type());
     }
     applied.endRecord();

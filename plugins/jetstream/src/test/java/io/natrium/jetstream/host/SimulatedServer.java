@@ -62,6 +62,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   final SimulatedStore store;
   final LocalStreams streams;
   final AccountConsumers consumers;
+  final Archiving archiving;
 
   /** The ns by which the wall clock is ahead. */
   long ahead;
@@ -90,7 +91,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
   private final Replicas.Listener listener;
   private final ConsumerDirectory directory = new ConsumerDirectory();
   private final Shard shard;
-  private final Archiving archiving;
+
   private final Map<String, Long> steppedDown = new HashMap<>();
   private final List<Runnable> afterCrash = new ArrayList<>();
   private long alarm = Long.MAX_VALUE;
@@ -127,7 +128,8 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
             () -> JetStreamOptions.DISABLED,
             account -> usage,
             store.directory,
-            world.random);
+            world.random,
+            () -> EPOCH + world.now());
     streams =
         new LocalStreams(
             "A",

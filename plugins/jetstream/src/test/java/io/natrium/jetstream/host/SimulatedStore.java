@@ -8,8 +8,11 @@ import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.DiskBudget;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -33,6 +36,9 @@ final class SimulatedStore {
   final SimulatedDisk disk = new SimulatedDisk();
   final LogProbe probe;
   final Path directory;
+
+  /** The configured archives, each with its prefix in the bucket. */
+  final Map<String, String> archives = new TreeMap<>(Map.of(SimulatedBucket.ARCHIVE, ""));
 
   /** The max ns of an fsync, a sealing or a deletion. */
   long slowness = 4 * MILLISECOND;
@@ -63,6 +69,23 @@ final class SimulatedStore {
     probe = new LogProbe(world);
     directory = world.newDirectory();
     world.onClose(this::unlock);
+  }
+
+  /** A copy of the directory as it is now. */
+  SimulatedStore copy() throws IOException {
+    SimulatedStore copy = new SimulatedStore(world);
+    disk.copyTo(copy.disk, directory, copy.directory);
+    archives.keySet().forEach(name -> copy.archives.put(name, ""));
+    try (var files = Files.walk(directory)) {
+      for (Path file :
+          files
+              .skip(1)
+              .filter(each -> !each.endsWith("LOCK") && !each.endsWith("RESERVE"))
+              .toList()) {
+        Files.copy(file, copy.directory.resolve(directory.relativize(file)));
+      }
+    }
+    return copy;
   }
 
   /** Opens the log for a new process. */

@@ -245,6 +245,14 @@ final class SimulatedWorld implements Closeable {
     return PublishResult.DELIVERED;
   }
 
+  /** Sends a message to the subscribers in one process. */
+  void sendTo(Node node, Message message) {
+    interests(message.subject()).keySet().stream()
+        .filter(interest -> interest.node() == node)
+        .toList()
+        .forEach(interest -> interest.deliver(message));
+  }
+
   /** Sends a request to one of its subscribers, and returns that; empty for "no responders". */
   Optional<Node> request(Message request) {
     List<Interest> matching = new ArrayList<>();

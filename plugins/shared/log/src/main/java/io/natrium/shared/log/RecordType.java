@@ -23,5 +23,7 @@ public enum RecordType {
   /** A command or a snapshot that a Raft group carries, and no stream applies. */
   GROUP_DATA,
   /** A change of what a stream has in an archive. The first one raises the version of the store. */
-  ARCHIVE
+  ARCHIVE,
+  /** A change of the objects that a stream uploads or will delete. It raises the version again. */
+  ARCHIVE_LEDGER
 }

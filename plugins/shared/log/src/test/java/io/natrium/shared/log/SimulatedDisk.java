@@ -63,6 +63,24 @@ public final class SimulatedDisk implements JournalProvider {
     return new Folder(directories.computeIfAbsent(directory, path -> new TreeMap<>()));
   }
 
+  /** Copies all files of one store into another disk, as a snapshot of the volume would. */
+  public synchronized void copyTo(SimulatedDisk other, Path from, Path to) {
+    other.room = room;
+    directories.forEach(
+        (path, files) -> {
+          TreeMap<Integer, File> copies = new TreeMap<>();
+          files.forEach(
+              (number, file) -> {
+                File copy = new File();
+                copy.bytes = file.bytes.clone();
+                copy.size = file.size;
+                copy.forced = file.size;
+                copies.put(number, copy);
+              });
+          other.directories.put(to.resolve(from.relativize(path)), copies);
+        });
+  }
+
   /** Ends the process: what it has open is of no effect any more. */
   public synchronized void kill() {
     generation++;

@@ -104,7 +104,7 @@ class ArchiveTest {
     assertEquals(3, storeVersion());
     stream.update(EVERYTHING, more);
     stream.awaitArchived(cold);
-    assertEquals(4, storeVersion());
+    assertEquals(5, storeVersion());
     assertEquals(before.number("bytes"), stream.archive().number("remote_bytes"));
     assertEquals(options.isEmpty(), cold.contains("<77>xxxxxx") || cold.contains("allow_direct"));
     server.restart();
@@ -130,7 +130,7 @@ class ArchiveTest {
     stream.assertWhole();
     assertEquals(2000, cold.names("chunk").stream().mapToLong(ArchiveTest::last).max().orElse(0));
     stream.purgeBefore(2001);
-    await("an empty archive", cold.objects::isEmpty);
+    await("an empty archive", () -> cold.ofStreams().isEmpty());
     assertFalse(stream.state().has("archive"));
     stream.assertWhole();
   }
@@ -446,7 +446,7 @@ class ArchiveTest {
     server.stop();
     cold.resume();
     server.start();
-    await("the deletion", () -> cold.objects.keySet().equals(Set.of(other)));
+    await("the deletion", () -> cold.ofStreams().equals(List.of(other)));
     await(
         "its file",
         () ->

@@ -6,6 +6,7 @@ import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.store.Archive;
 import io.natrium.spi.store.ArchiveStore;
 import io.natrium.spi.store.Archives;
+import io.natrium.spi.store.ConditionalWrites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** The archive {@code cold} on the heap, with requests that fail or hang on demand. */
-final class MemoryArchive implements ArchiveStore {
+final class MemoryArchive implements ArchiveStore, ConditionalWrites {
   /** What happens to a request. */
   enum Fate {
     SUCCEEDS,
@@ -42,6 +43,7 @@ final class MemoryArchive implements ArchiveStore {
   volatile BiFunction<String, String, Fate> fates = (verb, name) -> Fate.SUCCEEDS;
   volatile Map<String, Long> accounts = Map.of("*", -1L);
   volatile int chunkSize = CHUNK;
+  volatile Duration deleteAfter = Duration.ofMillis(50);
 
   ServerPlugin plugin() {
     return new ServerPlugin() {
@@ -59,7 +61,13 @@ final class MemoryArchive implements ArchiveStore {
 
   private Optional<Archive> find(String name) {
     return Optional.of(
-            new Archive(this, accounts, chunkSize, Duration.ofMillis(20), Duration.ofMillis(300)))
+            new Archive(
+                this,
+                accounts,
+                chunkSize,
+                Duration.ofMillis(20),
+                Duration.ofMillis(300),
+                deleteAfter))
         .filter(any -> name.equals("cold"));
   }
 
@@ -77,6 +85,11 @@ final class MemoryArchive implements ArchiveStore {
 
   List<String> names(String kind) {
     return objects.keySet().stream().filter(name -> name.contains("/" + kind)).toList();
+  }
+
+  /** All objects but the ID of the archive. */
+  List<String> ofStreams() {
+    return names("");
   }
 
   boolean contains(String text) {
@@ -106,7 +119,7 @@ final class MemoryArchive implements ArchiveStore {
 
   @Override
   public CompletionStage<Optional<byte[]>> get(String name, long offset, int length) {
-    gets.incrementAndGet();
+    gets.addAndGet(name.contains("/chunk-") ? 1 : 0);
     return request(
         "get",
         name,
@@ -139,5 +152,34 @@ final class MemoryArchive implements ArchiveStore {
   @Override
   public CompletionStage<Void> delete(String name) {
     return request("delete", name, () -> objects.remove(name)).thenRun(() -> {});
+  }
+
+  @Override
+  public Optional<ConditionalWrites> conditionalWrites() {
+    return Optional.of(this);
+  }
+
+  private Optional<Version> version(String name) {
+    return Optional.ofNullable(objects.get(name))
+        .map(content -> new String(content, StandardCharsets.US_ASCII))
+        .map(text -> new Version(text, text));
+  }
+
+  @Override
+  public CompletionStage<Optional<Version>> read(String name) {
+    return request("get", name, () -> version(name));
+  }
+
+  @Override
+  public CompletionStage<Boolean> replace(String name, Optional<Version> expected, String text) {
+    return request("put", name, () -> compareAndSet(name, expected, text));
+  }
+
+  private synchronized boolean compareAndSet(String name, Optional<Version> expected, String text) {
+    boolean fits = version(name).equals(expected);
+    if (fits) {
+      objects.put(name, text.getBytes(StandardCharsets.US_ASCII));
+    }
+    return fits;
   }
 }

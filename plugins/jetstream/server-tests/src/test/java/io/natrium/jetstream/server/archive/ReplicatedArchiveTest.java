@@ -118,7 +118,7 @@ class ReplicatedArchiveTest {
     stream.awaitArchived(cold);
     stream.assertWhole();
     stream.api("STREAM.DELETE.S", "");
-    await("the deletion", cold.objects::isEmpty);
+    await("the deletion", () -> cold.ofStreams().isEmpty());
   }
 
   @Test

@@ -88,7 +88,8 @@ class RestoreTest {
     NavigableMap<Long, String> model = fill();
     try (ServerUnderTest server = server("")) {
       assertEquals(1, store("restore", server.directory().toString(), "OTHER"));
-      assertEquals(0, store("restore", server.directory().toString()), printed::toString);
+      assertEquals(
+          0, store("restore", server.directory().toString(), "--take-over"), printed::toString);
       assertEquals(1, store("restore", server.directory().toString()));
       try (ArchivedStream stream = new ArchivedStream(server.start().url())) {
         stream.model.putAll(model);

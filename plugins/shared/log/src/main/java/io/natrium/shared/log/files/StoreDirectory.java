@@ -1,5 +1,6 @@
 package io.natrium.shared.log.files;
 
+import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.format.RecordFormat;
 import io.natrium.spi.store.SegmentFiles;
@@ -35,6 +36,9 @@ public final class StoreDirectory implements AutoCloseable {
 
   /** A store has this version from its first record of an archive on. */
   private static final int WITH_ARCHIVES = 4;
+
+  /** And this one from its first record of a ledger on. */
+  private static final int WITH_LEDGERS = 5;
 
   private static final int NOTE_MAGIC = 0x014c_524e; // "NRL", 1
 
@@ -122,7 +126,7 @@ public final class StoreDirectory implements AutoCloseable {
       return 0;
     }
     version = bytes[3] & 0xff;
-    if (version > WITH_ARCHIVES) {
+    if (version > WITH_LEDGERS) {
       throw new IOException("A newer version of Natrium has written the store " + path);
     }
     cipher = RecordFormat.getInt(bytes, 4);
@@ -188,10 +192,16 @@ public final class StoreDirectory implements AutoCloseable {
     }
   }
 
-  /** Raises the version, so that no release opens the store that would drop archived messages. */
-  public void allowArchives() throws IOException {
-    if (version < WITH_ARCHIVES) {
-      writeIdentity(secret, cipher, WITH_ARCHIVES);
+  /** Raises the version, so that no release opens the store that does not know a type of record. */
+  public void allow(RecordType type) throws IOException {
+    int needed =
+        switch (type) {
+          case ARCHIVE -> WITH_ARCHIVES;
+          case ARCHIVE_LEDGER -> WITH_LEDGERS;
+          default -> 0;
+        };
+    if (version < needed) {
+      writeIdentity(secret, cipher, needed);
     }
   }
 

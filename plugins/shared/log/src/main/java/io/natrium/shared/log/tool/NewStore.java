@@ -1,7 +1,6 @@
 package io.natrium.shared.log.tool;
 
 import io.natrium.shared.log.Record;
-import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.engine.JournalLog;
 import io.natrium.shared.log.files.StoreDirectory;
@@ -55,9 +54,7 @@ public final class NewStore implements AutoCloseable {
 
   /** Copies a record. */
   public void add(Record record) throws IOException {
-    if (record.type() == RecordType.ARCHIVE) {
-      files.directory().allowArchives();
-    }
+    files.directory().allow(record.type());
     Record stored = encoder.encode(record);
     segment.add(stored);
     written += RecordFormat.length(stored);

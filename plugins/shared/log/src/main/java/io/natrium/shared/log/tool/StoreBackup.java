@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  */
 public final class StoreBackup {
 
+  /** An empty file of this name tells a server that its store is a backup. */
+  public static final String MARKER = "COPY";
+
   private static final int TRIES = 5;
 
   private final Path from;
@@ -89,6 +92,7 @@ public final class StoreBackup {
         copyKeys(); // now: no later record is in the copy, and a deleted stream soon loses its key
       }
     }
+    force(Files.createFile(to.resolve(MARKER)));
     Files.copy(from.resolve("STORE"), to.resolve("STORE"));
     force(to.resolve("STORE"));
     clear(pinned);

@@ -31,6 +31,7 @@ public final class BatchGroup {
   private boolean hasMessages;
   private boolean hasRemovals;
   private boolean hasArchives;
+  private boolean hasLedgers;
   private boolean isAsync = true;
 
   /**
@@ -58,6 +59,7 @@ public final class BatchGroup {
       case MESSAGE -> hasMessages = true;
       case REMOVED, PURGED, STREAM_DELETED -> hasRemovals = true;
       case ARCHIVE -> hasArchives = true;
+      case ARCHIVE_LEDGER -> hasLedgers = true;
       default -> {}
     }
     isAsync &= record.isAsync();
@@ -128,7 +130,11 @@ public final class BatchGroup {
   }
 
   boolean hasArchives() {
-    return hasArchives;
+    return hasArchives || hasLedgers;
+  }
+
+  boolean hasLedgers() {
+    return hasLedgers;
   }
 
   boolean hasRemovals() {
@@ -156,6 +162,7 @@ public final class BatchGroup {
     hasMessages = false;
     hasRemovals = false;
     hasArchives = false;
+    hasLedgers = false;
     isAsync = true;
   }
 }

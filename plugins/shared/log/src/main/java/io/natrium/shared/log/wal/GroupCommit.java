@@ -2,6 +2,7 @@ package io.natrium.shared.log.wal;
 
 import io.natrium.shared.log.DeferredFsync;
 import io.natrium.shared.log.Record;
+import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.files.StoreFiles;
 import io.natrium.shared.log.task.Alarm;
@@ -203,7 +204,8 @@ public final class GroupCommit {
     open = new Commit(commit.records.another());
     commit.records.batches().forEach(onAppended);
     listener.written();
-    if (syncMillis > 0 || commit.records.isAsync()) {
+    // A bucket acts on the records of an archive, so no power loss may take them back.
+    if (syncMillis > 0 && !commit.records.hasArchives() || commit.records.isAsync()) {
       commit.become(State.STORED);
     } else {
       beginFsync(commit);
@@ -213,7 +215,9 @@ public final class GroupCommit {
 
   private void append(BatchGroup records) throws IOException {
     if (records.hasArchives()) {
-      files.directory().allowArchives();
+      files
+          .directory()
+          .allow(records.hasLedgers() ? RecordType.ARCHIVE_LEDGER : RecordType.ARCHIVE);
     }
     // A checkpoint begins a segment itself, so one that began just before would stay tiny.
     long maxSize = segmentSize + (checkpoints.isImminent() ? segmentSize / 4 : 0);
