@@ -78,8 +78,7 @@ func catalog() []kind {
 			"allow_msg_ttl": true, "subject_delete_marker_ttl": shortLife, "allow_rollup_hdrs": true}},
 		{name: "SCHEDULE", settings: object{"allow_msg_schedules": true, "allow_rollup_hdrs": true},
 			bursts: []burst{acknowledged, scheduled}},
-		{name: "ARCHIVE", bursts: []burst{bulky, withIDs}, durables: one,
-			settings: object{"metadata": object{"natrium.archive": "cold", "natrium.local_bytes": "4KB"}}},
+		{name: "ARCHIVE", settings: archivedIn(archiveName), bursts: []burst{bulky, withIDs}, durables: one},
 		{name: "LARGE", role: large, bursts: simple},
 		{name: "COMMANDS", role: commands, bursts: []burst{acknowledged}},
 		{name: "AWAY", tenant: away, settings: batches, bursts: varied, durables: one},
@@ -105,6 +104,7 @@ func (k kind) isInterest() bool    { return k.settings["retention"] == "interest
 func (k kind) isWorkQueue() bool   { return k.settings["retention"] == "workqueue" }
 func (k kind) isBucket() bool      { return k.settings["max_msgs_per_subject"] != nil }
 func (k kind) isCounter() bool     { return k.settings["allow_msg_counter"] == true }
+func (k kind) hasArchive() bool    { return k.settings["metadata"] != nil }
 func (k kind) feedsMQTT() bool     { return k.role == commands }
 
 // hasSoleInterest says whether one consumer decides what the stream keeps.

@@ -94,9 +94,10 @@ func (d *deployment) writeAccounts(accounts map[string]bool) error {
 	return os.WriteFile(d.path("accounts.conf"), content, 0o644)
 }
 
+// checkArchiveIsEmpty allows the ID at the root, which stays for ever.
 func (d *deployment) checkArchiveIsEmpty() error {
 	return filepath.WalkDir(d.path("archive"), func(path string, entry fs.DirEntry, err error) error {
-		if err == nil && !entry.IsDir() {
+		if err == nil && !entry.IsDir() && !strings.HasPrefix(path, d.path("archive/archive-id-")) {
 			return fmt.Errorf("%s is left", path)
 		}
 		return err

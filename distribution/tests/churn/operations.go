@@ -50,6 +50,8 @@ func availableOperations() []operation {
 		{"disconnect", 6, oneStream, kind.hasConsumers, turn.disconnect},
 		{"backup", 6, oneStream, nil, turn.abandonBackup},
 		{"restore", 15, oneStream, nil, turn.restore},
+		{"archive-takeover", 6, oneStream, kind.hasArchive, turn.takeArchiveOver},
+		{"archive-rename", 6, oneStream, kind.hasArchive, turn.renameArchive},
 		{"mqtt-session", 6, oneStream, kind.feedsMQTT, turn.resumeSession},
 		{"mqtt-streams", 4, oneStream, kind.feedsMQTT, turn.changeMQTTStream},
 		{"account", 2, wholeServer, isAway, turn.removeAccount},

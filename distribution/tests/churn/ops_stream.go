@@ -162,7 +162,7 @@ func (t turn) switchFeatures() error {
 	if t.settings["allow_atomic"] != nil {
 		choices = append(choices, object{"allow_atomic": false, "allow_batched": false})
 	}
-	if t.settings["metadata"] != nil {
+	if t.hasArchive() {
 		choices = append(choices, object{"metadata": nil})
 	}
 	if t.role == source {

@@ -26,9 +26,12 @@ type server struct {
 const serverConfig = `server_name: %s, server_tags: [%s], listen: %s, http: %s
 jetstream { store_dir: %q, max_file: 4GB, max_mem: 128MB, file_shards: %d }
 mqtt { listen: %s, stream_replicas: %d, ack_wait: "2s" }
-plugins { store-s3 { archives { cold { directory: %q, accounts: "*", chunk_size: 16KB, upload_delay: "200ms" } } } }
+plugins { store-s3 { archives { %s %s, %s %s } } }
 include accounts.conf
 `
+
+// A deleted stream looks for late uploads after sweep_interval, and a round waits for that if there was one.
+const archiveConfig = `{ directory: %q, accounts: "*", chunk_size: 16KB, upload_delay: "200ms", delete_after: "200ms", sweep_interval: "5s" }`
 
 const startTimeout = 2 * time.Minute
 
@@ -37,8 +40,9 @@ const javaOptions = "-Xmx512m -XX:TieredStopAtLevel=1 "
 
 func (s *server) config() []byte {
 	d := s.deployment
+	archive := fmt.Sprintf(archiveConfig, d.path("archive"))
 	text := fmt.Appendf(nil, serverConfig, s.name, s.tag, s.client, s.monitor,
-		d.path(s.name+".store"), *fileShards, s.mqtt, *serverCount, d.path("archive"))
+		d.path(s.name+".store"), *fileShards, s.mqtt, *serverCount, archiveName, archive, archiveAlias, archive)
 	if isCluster() {
 		routes := []string{d.servers[0].route, d.servers[1].route, d.servers[2].route}
 		text = append(text, rig.ClusterBlock("churn", s.route, routes)...)

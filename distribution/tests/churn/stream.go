@@ -42,7 +42,11 @@ type streamInfo struct {
 	Created string
 	State   struct {
 		streamState
-		Archive struct{ Chunks int }
+		Archive struct {
+			Name, Error string
+			Chunks      int
+			RemoteBytes int `json:"remote_bytes"`
+		}
 	}
 	Cluster struct {
 		leadership

@@ -13,7 +13,7 @@ import (
 const (
 	storeKey        = "0123456789abcdef"
 	archiveTemplate = `plugins { store-s3 { archives { cold {
-directory: %q, accounts: "*", chunk_size: %s, upload_delay: "200ms", sweep_interval: "5s"
+directory: %q, accounts: "*", chunk_size: %s, upload_delay: "200ms", sweep_interval: "5s", delete_after: "200ms"
 } } } }`
 )
 
