@@ -39,5 +39,8 @@ for version in "${versions[@]}"; do
     *) scenarios=() ;;
   esac
   python3 -Bu "$here/stores.py" "$release/home/bin/nats-server" "$server" "${scenarios[@]}" || failed=1
+  if [ "$version" = 0.3.0 ]; then # the only release whose archives have no ledger
+    python3 -Bu "$here/archives.py" "$release/home/bin/nats-server" "$server" || failed=1
+  fi
 done
 exit $failed
