@@ -6,8 +6,10 @@
 import argparse
 import hashlib
 import json
+import re
 import threading
 import time
+from collections import Counter
 from typing import Any
 
 from archive_lib import SECRET, Gate, Seaweed, eventually, plugins
@@ -60,6 +62,11 @@ def state() -> dict[str, Any]:
     return found
 
 
+def kinds() -> Counter[str]:
+    """The number of objects of each kind."""
+    return Counter(re.sub(r"^(archive-id|chunk|manifest)-.*", r"\1", name.split("/")[-1]) for name in bucket.names())
+
+
 def verify(reader: str) -> None:
     js = cluster.client()
     check(f"{reader} leads", js.whole("S", seconds=120) and js.lead(reader, "S"))
@@ -106,8 +113,8 @@ check("everything is uploaded", eventually(lambda: state()["archive"].get("local
 for name in "abc":
     verify(name)
 note("faults", gate.faults)
-check("no orphan remains", eventually(lambda: len(bucket.names()) == state()["archive"].get("chunks", -2) + 1), len(bucket.names()))
+check("no orphan remains", eventually(lambda: kinds() == {"archive-id": 1, "owner": 1, "manifest": 1, "chunk": state()["archive"].get("chunks")}), kinds())
 check("no log has the secret or the endpoint", not any(text in each.log() for each in cluster.running.values() for text in (SECRET, gate.endpoint[7:])))
 cluster.client().api("STREAM.DELETE.S")
-check("the deleted stream leaves nothing", eventually(lambda: not bucket.names()))
+check("the deleted stream leaves only the ID of the archive", eventually(lambda: kinds() == {"archive-id": 1}), kinds())
 done()

@@ -105,7 +105,7 @@ class Gate:
                     connection.request(self.command, self.path, body, dict(self.headers))
                     answer = connection.getresponse()
                     status, content = answer.status, answer.read()
-                    headers = {name: value for name, value in answer.getheaders() if name == "Content-Range"}
+                    headers = {name: value for name, value in answer.getheaders() if name.lower() in ("content-range", "etag")}
                     connection.close()
                 self.close_connection = fault == "cut"
                 if fault != "cut" or content:
@@ -132,4 +132,5 @@ class Gate:
 
     def config(self, chunk_size: str) -> str:
         return (f'plugins {{ store-s3 {{ archives {{ cold {{ endpoint: "{self.endpoint}", bucket: bucket, access_key: tester, '
-                f'secret_key: "{SECRET}"\naccounts: [APP], chunk_size: {chunk_size}, upload_delay: "1s", sweep_interval: "5s" }} }} }} }}\n')
+                f'secret_key: "{SECRET}"\naccounts: [APP], chunk_size: {chunk_size}, '
+                'upload_delay: "1s", sweep_interval: "5s", delete_after: "1s" } } } }\n')
