@@ -16,7 +16,7 @@ case $campaign in
   ci)
     runs=(
       "-servers 1 -seeds 8 -sample 8 -shards 3"
-      "-servers 3 -seeds 5 -sample 6 -turns 10"
+      "-servers 3 -seed 4 -seeds 5 -sample 6 -turns 10" # 8 is the first seed with the archive
     )
     ;;
   all)
