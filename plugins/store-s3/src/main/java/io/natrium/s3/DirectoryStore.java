@@ -185,6 +185,9 @@ final class DirectoryStore implements ArchiveStore {
   private boolean remove(Path file) throws IOException {
     requireRoot();
     boolean wasThere = Files.deleteIfExists(file);
+    if (wasThere) {
+      removeLoneDrafts(folderOf(file));
+    }
     try {
       for (Path folder = folderOf(file); !folder.equals(root); folder = folderOf(folder)) {
         Files.deleteIfExists(folder);
@@ -193,5 +196,23 @@ final class DirectoryStore implements ArchiveStore {
       // the last deletion removes it
     }
     return wasThere;
+  }
+
+  /** Nobody may list an emptied folder again. A writer that is still alive begins anew. */
+  private static void removeLoneDrafts(Path folder) throws IOException {
+    List<Path> drafts = new ArrayList<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+      for (Path file : files) {
+        if (!String.valueOf(file.getFileName()).startsWith(DRAFT)) {
+          return;
+        }
+        drafts.add(file);
+      }
+    } catch (NoSuchFileException removed) {
+      return; // by another deletion
+    }
+    for (Path draft : drafts) {
+      Files.deleteIfExists(draft);
+    }
   }
 }
