@@ -198,7 +198,7 @@ final class DirectoryStore implements ArchiveStore {
     return wasThere;
   }
 
-  /** Nobody may list an emptied folder again. A writer that is still alive begins anew. */
+  /** Nobody may list an emptied folder again. A writer that is still alive tries again. */
   private static void removeLoneDrafts(Path folder) throws IOException {
     List<Path> drafts = new ArrayList<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {

@@ -37,7 +37,7 @@ final class Archiver implements Upkeep {
   private static final long IDLE_MILLIS = 250;
 
   /** Clients, and the server that has forwarded the request, wait a little longer. */
-  private static final long TAKEOVER_MILLIS = 4_000;
+  private static final long TAKEOVER_MILLIS = 3_500;
 
   final Archiving server;
   final Shard shard;
@@ -97,6 +97,9 @@ final class Archiver implements Upkeep {
     if (!stream.config().equals(config)) {
       config = stream.config();
       policy = ArchivePolicy.of(config);
+      if (!named().equals(catalog.archive())) {
+        sweeps.requestListing();
+      }
       manifests.request();
     }
   }
@@ -225,10 +228,18 @@ final class Archiver implements Upkeep {
     location = catalog.ledger().location();
     status = catalog.status(stream.messages().bytes());
     String obstacle = obstacle();
+    if (!named().equals(catalog.archive()) && sweeps.isLooking()) {
+      return; // the name may turn out to be another one for the same place
+    }
     if (!obstacle.equals(reported) && !obstacle.isEmpty()) {
       LOG.warn("Stream '{} > {}' does not archive: {}", stream.account(), stream.name(), obstacle);
     }
-    reported = obstacle;
+    if (obstacle.isEmpty() && !reported.isEmpty() && sweeps.standing() == Standing.OWNER) {
+      LOG.info(
+          "Stream '{} > {}' owns its objects, and archives again", stream.account(), stream.name());
+      reported = "";
+    }
+    reported = obstacle.isEmpty() ? reported : obstacle;
   }
 
   /** What an operator has to mend. Failed requests are reported where they are made. */

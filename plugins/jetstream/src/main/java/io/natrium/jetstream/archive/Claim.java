@@ -16,7 +16,7 @@ record Claim(Lineage lineage, Location location) {
     OTHER_PLACE,
     /** The archive lacks the manifest that the stream has last written, and has no later one. */
     NO_MANIFEST,
-    /** Nothing is left of the stream there, and it needs nothing, so it may begin anew. */
+    /** Nothing is left of the stream there, and it needs nothing, so it may start again. */
     VACANT
   }
 

@@ -75,8 +75,10 @@ final class Disposals {
     String archive = (before.chunks().isEmpty() ? after : before).location().archive();
     Location location = new Location(archive, after.location().id(), after.location().manifest());
     return Optional.of(
-        before.with(
-            lineage.ended(), location, new Manifest.Unused(entries, List.of(), server.now(), 0)));
+        before
+            .with(
+                lineage.ended(), location, new Manifest.Unused(entries, List.of(), server.now(), 0))
+            .safeFor(server.encryption()));
   }
 
   /**
@@ -107,6 +109,9 @@ final class Disposals {
       if (suffix.equals(SUFFIX)) {
         begin(Manifest.read(content, server.encryption()), 0);
       } else {
+        LOG.info(
+            "Release 0.3.0 has left {}. 'natrium store archived' lists any objects that stay",
+            file);
         convert(file, Lineage.read(new Packed(content, 0, content.length)), suffix);
       }
     } catch (IOException | IllegalArgumentException e) {

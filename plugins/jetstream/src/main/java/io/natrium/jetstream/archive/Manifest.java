@@ -107,6 +107,25 @@ public record Manifest(
     return with(other, location.with(""), new Unused(Ledger.inherited(others), List.of(), 0, 0));
   }
 
+  /**
+   * Without the chunks, if their keys would be written in the clear. Their objects stay the
+   * stream's.
+   */
+  Manifest safeFor(Encryption encryption) {
+    if (encryption.isOn() || chunks.stream().allMatch(chunk -> chunk.object().key() == null)) {
+      return this;
+    }
+    return new Manifest(
+        account,
+        created,
+        config,
+        lastSequence,
+        lineage,
+        List.of(),
+        location,
+        new Unused(owned(), unused.strays(), unused.deleted(), unused.due()));
+  }
+
   /** That of the same stream once it is deleted. */
   public Manifest deletedAt(long time, Duration delay) {
     return with(

@@ -135,13 +135,11 @@ final class Sweep {
     return switch (verdict) {
       case OWNER -> settle(found, newest);
       case COPY -> becomeCopy();
-      case VACANT -> beginAnew();
+      case VACANT -> startAgain();
       case OTHER_PLACE -> misplaced("leads to another place than before");
       case NO_MANIFEST ->
           misplaced(
-              "lacks the stream's manifest in "
-                  + folder.prefix()
-                  + ", which another copy may have deleted");
+              "lacks its manifest in " + folder.prefix() + ", which another copy may have deleted");
     };
   }
 
@@ -165,11 +163,17 @@ final class Sweep {
   private CompletableFuture<Void> misplaced(String finding) {
     report.accept(
         Standing.MISPLACED,
-        "archive " + folder.archive() + " " + finding + "; check its bucket, prefix or directory");
+        "archive "
+            + folder.archive()
+            + " of stream "
+            + archiver.stream.name()
+            + " "
+            + finding
+            + "; check its bucket, prefix or directory");
     return completedFuture(null);
   }
 
-  private CompletableFuture<Void> beginAnew() {
+  private CompletableFuture<Void> startAgain() {
     report.accept(Standing.UNKNOWN, "");
     return catalog.chunks().isEmpty() && archiver.uploads().isIdle()
         ? archiver.moves().leave()

@@ -62,6 +62,11 @@ final class Sweeps {
     return backoff.failure();
   }
 
+  /** Whether a sweep of an owner runs or is about to. */
+  boolean isLooking() {
+    return standing == Standing.OWNER && (!running.isDone() || nextListing == 0);
+  }
+
   /** Has all objects listed soon. */
   void requestListing() {
     nextListing = 0;

@@ -367,6 +367,7 @@ final class Uploads {
       abandonFrom(upload);
       return;
     }
+    archiver.server.uploading(archiver.stream, upload.archive, encoded.content().length);
     Claim claim = Claim.of(archiver.catalog);
     step(
         upload,
@@ -396,7 +397,7 @@ final class Uploads {
       return;
     }
     byte[] footer = encoded.footer();
-    archiver.server.uploading(archiver.stream, upload.archive, encoded.content().length);
+
     step(
         upload,
         folder.put(encoded.object().name(), encoded.content()),

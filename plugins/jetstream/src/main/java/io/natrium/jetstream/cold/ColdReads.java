@@ -271,7 +271,7 @@ public final class ColdReads {
   private List<Span> request(Catalog catalog, Key first, int max) {
     List<Span> wanted = new ArrayList<>(max);
     ArchivedChunk chunk = first.chunk();
-    Lane lane = lanes.computeIfAbsent(chunk.object().archive(), Lane::new);
+    Lane lane = lanes.computeIfAbsent(catalog.archiveOf(chunk.object()), Lane::new);
     int end = Math.min(first.span() + max, chunk.spans.size());
     long bytes = 0;
     for (int number = first.span(); number < end && bytes < (long) max * Spans.BYTES; number++) {

@@ -104,6 +104,10 @@ final class ArchiveContents {
     leftovers.add(Leftovers.of(manifest, objects, Archiving.WALL_CLOCK.getAsLong()));
   }
 
+  boolean isEmpty() {
+    return leftovers.isEmpty() && unreadable.isEmpty();
+  }
+
   /** Those that exist, or those that are deleted. */
   List<Found> streams(boolean isDeleted) {
     return streams.stream().filter(stream -> stream.manifest().isDeleted() == isDeleted).toList();

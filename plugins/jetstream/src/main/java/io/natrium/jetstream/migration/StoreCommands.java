@@ -91,6 +91,10 @@ public final class StoreCommands implements OfflineCommand {
               : Archive.DELETE_AFTER;
       ArchiveContents contents =
           new ArchiveContents(open(options, workers), workers, Encryption.ofEnvironment());
+      if (contents.isEmpty() && verb.equals("archived")) {
+        err.println(
+            "natrium store: no stream has objects there; check bucket, prefix or directory");
+      }
       boolean isWhole =
           switch (verb) {
             case "restore" ->
