@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.cold.ArchiveStatus;
+import io.natrium.jetstream.cold.Standing;
 import io.natrium.jetstream.cold.Upkeep;
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ApiException;
@@ -21,9 +22,9 @@ class UploadPacingTest {
       new UploadPacing(new ArchivePolicy("cold", -1, 100, false), 0);
 
   private long allowance(long second, long local, long remote, long free, String problem) {
-    Upkeep.Progress progress = new Upkeep.Progress("cold", 0, 0, problem, false);
+    Upkeep.Progress progress = new Upkeep.Progress("cold", 0, 0, problem, Standing.OWNER);
     return pacing.allowance(
-        new ArchiveStatus(local, remote, remote, 1, progress, ""),
+        new ArchiveStatus(local, remote, remote, 0, 1, progress, ""),
         free,
         TimeUnit.SECONDS.toNanos(second));
   }

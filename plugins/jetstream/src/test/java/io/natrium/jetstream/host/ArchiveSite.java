@@ -129,5 +129,7 @@ final class ArchiveSite {
             CompletableFuture.runAsync(
                 () -> records.forEach(server.shard().log()::add), server.shard())));
     assertTrue(succeeds(server.streams.update(config(SimulatedBucket.ARCHIVE))));
+    server.crash(); // only a start goes on behind the restored sequences
+    start();
   }
 }

@@ -64,6 +64,9 @@ final class SimulatedBucket {
   /** The max ns of the way there, and of the way back. */
   long latency = 20 * MILLISECOND;
 
+  /** Number of listings so far. */
+  int listings;
+
   Conditions conditions = Conditions.CHECKED;
   Witness witness =
       (by, event, name) ->
@@ -241,6 +244,7 @@ final class SimulatedBucket {
 
     @Override
     public CompletionStage<Page> list(String prefix, String from) {
+      listings += from.isEmpty() ? 1 : 0;
       return request(
           () -> {
             List<Item> items =

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -479,5 +480,43 @@ class ArchiveTest {
     Path disposals = server.directory().resolve("jetstream/natrium/disposals");
     await("the end of the disposal", () -> disposals.toFile().list().length == 0);
     assertEquals(uploaded, cold.objects.keySet());
+  }
+
+  @Test
+  void erasesAtOnceFromObjectsThatWaitAndCountsThoseForNoLimit() throws Exception {
+    cold.deleteAfter = Duration.ofHours(1);
+    cold.accounts = Map.of("$G", 400_000L);
+    fill(1);
+    while (!stream.archive().has("waiting_bytes")) {
+      stream.publish(1, 200);
+      await("the upload", () -> stream.archive().number("local_bytes") == 0);
+    }
+    server.restart();
+    stream.delete(1, true);
+    await("the erasure", () -> !cold.contains("<1>"));
+    for (int round = 0; round < 3; round++) {
+      stream.purgeBefore(stream.model.lastKey() + 1);
+      stream.publish(300, 1000);
+      await("the uploads", () -> stream.archive().number("local_bytes") == 0);
+    }
+    assertTrue(stream.archive().number("waiting_bytes") > 600_000 && cold.contains("<100>"));
+    cold.deleteAfter = Duration.ZERO;
+    stream.awaitArchived(cold);
+    stream.assertWhole();
+  }
+
+  @Test
+  void writesNoFurtherManifestsWhileDeletionsAreDenied() throws Exception {
+    fill(1);
+    AtomicInteger denied = new AtomicInteger();
+    cold.fates =
+        (verb, name) ->
+            verb.equals("delete") && denied.incrementAndGet() > 0 ? Fate.FAILS : Fate.SUCCEEDS;
+    stream.update(EVERYTHING, ",'max_msgs':10");
+    await("the attempts", () -> denied.get() >= 4);
+    assertTrue(
+        cold.names("manifest").size() <= 3 && stream.archive().text("error").contains("delete"));
+    cold.resume();
+    stream.awaitArchived(cold);
   }
 }

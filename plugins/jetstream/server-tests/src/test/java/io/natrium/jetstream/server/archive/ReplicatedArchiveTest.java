@@ -4,6 +4,7 @@ import static io.natrium.jetstream.server.archive.ArchivedStream.EVERYTHING;
 import static io.natrium.jetstream.server.archive.ArchivedStream.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.server.archive.MemoryArchive.Fate;
 import io.natrium.junit.ClusterUnderTest;
@@ -176,5 +177,38 @@ class ReplicatedArchiveTest {
         default -> stream.delete(all.get(random.nextInt(all.size())), random.nextBoolean());
       }
     }
+  }
+
+  @Test
+  @Tag("long")
+  void takesAReplicaFromAStoreBackupForNoCopyUnlessAllAre() throws Exception {
+    stream.create(EVERYTHING, R3);
+    stream.publish(500, 200);
+    stream.awaitArchived(cold);
+    lead(1);
+    cluster.server(0).stop();
+    Files.createFile(marker(0));
+    cluster.server(0).start();
+    await("the end of the doubt", () -> Files.notExists(marker(0)));
+    lead(0);
+    stream.publish(500, 200);
+    stream.awaitArchived(cold);
+
+    for (int server = 0; server < 3; server++) {
+      cluster.server(server).stop();
+      Files.createFile(marker(server));
+    }
+    for (int server = 0; server < 3; server++) {
+      cluster.server(server).start();
+    }
+    await("the report", () -> stream.archive().text("error").contains("another copy"));
+    await("the followers", () -> Stream.of(0, 1, 2).map(this::marker).allMatch(Files::notExists));
+    assertTrue(stream.api("STREAM.ARCHIVE.TAKEOVER.S", "").flag("success"));
+    stream.publish(500, 200);
+    assertEachReplicaIsWhole();
+  }
+
+  private Path marker(int server) {
+    return cluster.server(server).directory().resolve("jetstream/natrium/COPY");
   }
 }

@@ -4,6 +4,7 @@ import static io.natrium.jetstream.server.archive.ArchivedStream.EVERYTHING;
 import static io.natrium.jetstream.server.archive.ArchivedStream.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.archive.Manifest;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plugin's directory store, and {@code natrium store restore} from it. */
 @Timeout(120)
@@ -119,10 +122,12 @@ class RestoreTest {
   }
 
   /** {@code record_archive_fixture.py} has recorded it. A new format gets a new fixture. */
-  @Test
-  void opensTheStoreAndTheArchiveOfFormat4() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {4, 5})
+  void opensTheStoreAndTheArchiveOfFormat(int format) throws Exception {
     try (ServerUnderTest server = server("key: fixture");
-        ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream("natrium-4.zip"))) {
+        ZipInputStream zip =
+            new ZipInputStream(getClass().getResourceAsStream("natrium-" + format + ".zip"))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         String[] parts = entry.getName().split("/", 2);
         Path file = (parts[0].equals("archive") ? archive : server.directory()).resolve(parts[1]);
@@ -140,8 +145,11 @@ class RestoreTest {
           stream.model.put(number, "s." + number % 5 + " " + ("<" + number + ">").repeat(30));
         }
         stream.model.remove(4L);
+        assertEquals(format == 5, !manifest.location().id().isEmpty());
         assertEquals(0, stream.archive().number("local_bytes"));
         stream.assertWhole();
+        stream.publish(10, 10);
+        await("the upload", () -> stream.archive().number("local_bytes") == 0);
       }
     }
   }
@@ -155,5 +163,111 @@ class RestoreTest {
     }
     assertEquals(1, store("restore", target.toString()));
     assertTrue(printed.toString(UTF_8).contains("the key does not fit"), printed::toString);
+  }
+
+  private List<Path> objects() throws IOException {
+    try (Stream<Path> all = Files.walk(archive)) {
+      return all.filter(Files::isRegularFile).sorted().toList();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"restore", "backup"})
+  void makesACopyThatOnlyReadsUntilItTakesOver(String command) throws Exception {
+    try (ServerUnderTest first = server("").start();
+        ServerUnderTest second = server("");
+        ArchivedStream original = new ArchivedStream(first.url())) {
+      original.create(EVERYTHING, "");
+      original.publish(1234, 200);
+      awaitListed(1234);
+      first.stop();
+      List<String> backup =
+          List.of(
+              "backup",
+              first.directory().toString(),
+              second.directory().resolve("jetstream/natrium").toString());
+      PrintStream out = new PrintStream(printed, true, UTF_8);
+      assertEquals(
+          0,
+          command.equals("backup")
+              ? new StoreCommands().run(backup, out, out)
+              : store("restore", second.directory().toString()),
+          printed::toString);
+      List<Path> before = objects();
+      try (ArchivedStream copy = new ArchivedStream(second.start().url())) {
+        copy.model.putAll(original.model);
+        copy.publish(100, 200);
+        second.restart();
+        await("the report", () -> copy.archive().text("error").contains("another copy"));
+        copy.assertWhole();
+        assertEquals(before, objects());
+
+        assertTrue(copy.api("STREAM.ARCHIVE.TAKEOVER.S", "").flag("success"));
+        assertEquals(10059, ArchivedStream.code(copy.api("STREAM.ARCHIVE.TAKEOVER.OTHER", "")));
+        awaitListed(1334);
+        first.start();
+        await("the former owner", () -> original.archive().text("error").contains("another copy"));
+        original.assertWhole();
+      }
+    }
+  }
+
+  @Test
+  void bringsADeletedStreamBack() throws Exception {
+    try (ServerUnderTest first = server("").start();
+        ServerUnderTest second = server("");
+        ArchivedStream deleted = new ArchivedStream(first.url())) {
+      deleted.create(EVERYTHING, "");
+      deleted.publish(1234, 200);
+      await("the uploads", () -> deleted.archive().number("local_bytes") == 0);
+      deleted.api("STREAM.DELETE.S", "");
+      await(
+          "the last manifest",
+          () -> store("archived") == 0 && printed.toString(UTF_8).contains("DELETED"));
+      assertEquals(0, store("prune"));
+      assertEquals(
+          0,
+          store("restore", second.directory().toString(), "S", "--take-over"),
+          printed::toString);
+      try (ArchivedStream back = new ArchivedStream(second.start().url())) {
+        back.model.putAll(deleted.model);
+        back.assertWhole();
+      }
+      awaitListed(1234);
+      assertFalse(printed.toString(UTF_8).contains("DELETED"));
+    }
+  }
+
+  @Test
+  void removesOnRequestOnlyWhatIsProvenToHaveNoOwner() throws Exception {
+    Path stray;
+    try (ServerUnderTest server = server("").start();
+        ArchivedStream stream = new ArchivedStream(server.url())) {
+      stream.create(EVERYTHING, "");
+      stream.publish(1234, 200);
+      awaitListed(1234);
+      server.stop();
+      stray = Files.writeString(object("chunk").resolveSibling("chunk-unknown"), "x");
+      assertEquals(0, store("prune"));
+      assertTrue(Files.exists(stray), "its owner has not seen it yet");
+      server.start();
+      await(
+          "the listing",
+          () -> store("archived") == 0 && printed.toString(UTF_8).contains("UNOWNED"));
+      assertEquals(2, store("prune", "--dryrun"));
+      assertEquals(0, store("prune", "--dry-run"));
+      assertTrue(Files.exists(stray) && printed.toString(UTF_8).contains("would remove 1 objects"));
+      assertEquals(0, store("prune"));
+      assertFalse(Files.exists(stray));
+      stream.assertWhole();
+    }
+
+    String id = stray.getParent().getFileName().toString();
+    assertEquals(0, store("prune", id));
+    assertEquals(0, store("prune"));
+    assertTrue(printed.toString(UTF_8).contains("removed 0 objects"), printed::toString);
+    assertEquals(0, store("prune", id, "delete_after=0s"));
+    assertEquals(0, store("prune"));
+    assertEquals(List.of(object("archive-id-")), objects());
   }
 }
