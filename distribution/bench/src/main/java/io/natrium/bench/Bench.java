@@ -49,7 +49,7 @@ public final class Bench {
                                        MQTT 3.1.1 with those that are given, in turn; modes: qos0,
                                        qos0-fan, qos1, qos1-stored, reconnect, devices, and on
                                        request devices-stored and fleet
-      bench embedded [--jvms N] [--warm N] [--out FILE.jsonl]
+      bench embedded [--jvms N] [--warm N] [--budget-ms N] [--out FILE.jsonl]
                                        start and stop of a server inside a JVM: the first one, and
                                        those after it
       bench soak --natrium COMMAND [--time S] [--rate N] [--reload S] [--plugins S]

@@ -15,7 +15,8 @@ final class EmbeddedCommand {
   private EmbeddedCommand() {}
 
   static int run(List<String> words, PrintStream out) throws IOException {
-    Arguments given = new Arguments(words, Set.of("jvms", "warm", "out"), Set.of());
+    Arguments given = new Arguments(words, Set.of("jvms", "warm", "budget-ms", "out"), Set.of());
+    int budget = given.count("budget-ms", Integer.MAX_VALUE);
     List<Map<String, Object>> results =
         new EmbeddedRun(given.count("jvms", 5), given.count("warm", 20)).run();
     ResultFile file = ResultFile.of(given);
@@ -24,6 +25,10 @@ final class EmbeddedCommand {
     }
     report("first", EmbeddedRun::first, results, "first_cpu_ms", out);
     report("later", EmbeddedRun::later, results, "later_cpu_ms", out);
+    if (Figures.median(sorted(EmbeddedRun.later(results, "starts_ms"))) >= budget) {
+      out.println("embedded  later starts are over their budget of " + budget + " ms");
+      return 1;
+    }
     return 0;
   }
 

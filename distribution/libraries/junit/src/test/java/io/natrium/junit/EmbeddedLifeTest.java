@@ -42,7 +42,6 @@ class EmbeddedLifeTest {
 
   private static final int SERVERS = 8;
   private static final int ROUNDS = 20;
-  private static final long WARM_START_MILLIS = 100;
 
   private Set<Thread> threadsBefore;
 
@@ -56,22 +55,6 @@ class EmbeddedLifeTest {
     Set<Thread> left = LiveThreads.ofNatrium();
     left.removeAll(threadsBefore);
     assertTrue(left.isEmpty(), () -> "left after close: " + left);
-  }
-
-  @Test
-  void startsWarmWithinATenthOfASecond() throws Exception {
-    List<Long> millis = new ArrayList<>();
-    for (int i = 0; i < ROUNDS; i++) {
-      long began = System.nanoTime();
-      try (NatsServer server = start("");
-          Socket client = connect(server)) {
-        assertTrue(client.getInputStream().read() == 'I');
-        millis.add(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
-      }
-    }
-    millis.sort(null);
-    long median = millis.get(ROUNDS / 2);
-    assertTrue(median < WARM_START_MILLIS, () -> "milliseconds of each start: " + millis);
   }
 
   @Test
