@@ -7,6 +7,7 @@ import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.auth.ConnectionType;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.LoginThrottle;
+import io.natrium.spi.nkey.PublicNkey;
 import io.natrium.spi.transport.Endpoint;
 import io.natrium.spi.transport.EndpointAccess;
 import io.natrium.spi.transport.IoLoop;
@@ -213,7 +214,11 @@ public final class AuthCoordinator implements AuthenticatorSlots {
 
   /** The longest CONNECT that an authenticator asks for, 0 if none does. */
   public int maxConnectLine() {
-    return slots.stream().mapToInt(AuthenticatorSlot::maxConnectLine).max().orElse(0);
+    int max = 0;
+    for (AuthenticatorSlot slot : slots) {
+      max = Math.max(max, slot.maxConnectLine());
+    }
+    return max;
   }
 
   /** True if INFO needs a nonce. */
@@ -262,7 +267,19 @@ public final class AuthCoordinator implements AuthenticatorSlots {
     boolean required = overrides(request.peer()).isPresent();
     return ask(null, required, request)
         .thenCompose(verdict -> review(null, request, verdict))
-        .thenApply(verdict -> verdict instanceof AuthDecision.Abstain ? UNDECIDED : verdict);
+        .thenApply(verdict -> verdict instanceof AuthDecision.Abstain ? UNDECIDED : verdict)
+        .thenApply(verdict -> namePostQuantumKey(request, verdict));
+  }
+
+  private static AuthDecision namePostQuantumKey(AuthRequest request, AuthDecision verdict) {
+    if (!(verdict instanceof AuthDecision.Deny deny)) {
+      return verdict;
+    }
+    return PublicNkey.postQuantumProblem(request.credentials().nkey())
+        .map(
+            problem ->
+                new AuthDecision.Deny(problem, deny.cause(), deny.account(), deny.explanation()))
+        .orElse(deny);
   }
 
   /** The slot to ask after another one, null for the first; null if all were asked. */

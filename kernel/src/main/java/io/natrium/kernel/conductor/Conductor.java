@@ -46,6 +46,7 @@ import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.SystemEvents;
+import io.natrium.spi.nkey.AllowedAlgorithms;
 import io.natrium.spi.plugin.DrainReason;
 import io.natrium.spi.plugin.FeatureFlags;
 import io.natrium.spi.plugin.Handover;
@@ -174,9 +175,8 @@ public final class Conductor {
     monitoring.describe("memory_budget", memory::describe);
     plugins.offer(ConfiguredUsers.class, accountControl);
     plugins.offer(AccountChanges.class, accountControl);
-    plugins.offer(
-        FeatureFlags.class,
-        flag -> current.options().features().featureFlags().getOrDefault(flag, false));
+    plugins.offer(FeatureFlags.class, current::hasFlag);
+    plugins.offer(AllowedAlgorithms.class, configuration::allowedAlgorithms);
     plugins.offer(Handover.class, new LeftBuffers());
     plugins.offer(ServerKeys.class, keys);
     plugins.offer(TlsPolicy.class, () -> current.options().listener().allowNonTls());

@@ -9,6 +9,7 @@ import io.natrium.kernel.config.LoadedConfig;
 import io.natrium.kernel.config.Overlay;
 import io.natrium.kernel.config.ReloadCoordinator;
 import io.natrium.kernel.config.ReloadOutcome;
+import io.natrium.kernel.options.AlgorithmsSection;
 import io.natrium.kernel.options.ListenerOptions;
 import io.natrium.kernel.options.ServerOptions;
 import io.natrium.kernel.options.ServerOptionsSection;
@@ -56,6 +57,7 @@ final class Configuration implements ConfigSections {
   private final ServerOptionsSection kernelSection;
   private final AccountsSection accountsSection;
   private final OptionalPlugins optionalSection = new OptionalPlugins();
+  private final AlgorithmsSection algorithmsSection = new AlgorithmsSection();
   private final Map<String, List<Handle<?>>> claims = new HashMap<>();
   private final Map<String, ConfigMap> former = new HashMap<>();
   private volatile ReloadCoordinator coordinator;
@@ -81,6 +83,7 @@ final class Configuration implements ConfigSections {
     registry.add(KERNEL, kernelSection);
     registry.add(KERNEL, accountsSection);
     registry.add(KERNEL, optionalSection);
+    registry.add(KERNEL, algorithmsSection);
   }
 
   /** Reads everything; gives the kernel's options. */
@@ -88,6 +91,10 @@ final class Configuration implements ConfigSections {
     LoadedConfig loaded = loader.load(origin);
     coordinator = new ReloadCoordinator(loader, registry, loaded);
     return loaded.value(kernelSection);
+  }
+
+  List<String> allowedAlgorithms() {
+    return current().value(algorithmsSection).names();
   }
 
   AccountOptions accounts() {

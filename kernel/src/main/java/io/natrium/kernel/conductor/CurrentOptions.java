@@ -102,10 +102,15 @@ final class CurrentOptions {
     return info;
   }
 
+  boolean hasFlag(String flag) {
+    return options.features().featureFlags().getOrDefault(flag, false);
+  }
+
   private static SessionLimits limits(ServerOptions options) {
     return new SessionLimits(
         options.limits().maxControlLine(),
         options.limits().maxControlLineSet(),
+        options.limits().maxConnectLine(),
         options.limits().maxPayload(),
         options.limits().maxPending(),
         options.limits().maxConnections(),

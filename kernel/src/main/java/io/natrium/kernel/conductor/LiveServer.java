@@ -58,6 +58,8 @@ record LiveServer(
         limits.maxConnections(),
         limits.maxSubscriptions(),
         limits.maxControlLine(),
+        current.limits().connectLimit(environment.auth().maxConnectLine()),
+        configuration.allowedAlgorithms(),
         limits.maxPayload(),
         limits.maxPending(),
         timing.pingInterval(),

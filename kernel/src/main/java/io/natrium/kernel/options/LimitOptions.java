@@ -14,8 +14,10 @@ import io.natrium.spi.compat.Spi01;
  * @param maxTracedMsgLen how much of a payload a trace shows; 0 for all
  * @param maxClosedClients how many closed connections monitoring remembers
  * @param failedLoginRateLimit failed logins per second from one address; 0 for no limit
- * @param maxControlLineSet whether it was chosen, so that no authenticator raises it for CONNECT;
- *     always true for another value than the default
+ * @param maxControlLineSet whether it was chosen, which may keep authenticators from raising it for
+ *     CONNECT; always true for another value than the default
+ * @param maxConnectLine the longest CONNECT; 0 to derive it from the longest protocol line and the
+ *     authenticators
  */
 public record LimitOptions(
     int maxControlLine,
@@ -27,7 +29,8 @@ public record LimitOptions(
     int maxTracedMsgLen,
     int maxClosedClients,
     int failedLoginRateLimit,
-    boolean maxControlLineSet) {
+    boolean maxControlLineSet,
+    int maxConnectLine) {
 
   private static final int MAX_CONTROL_LINE = 4096;
   private static final int FAILED_LOGIN_RATE_LIMIT = 5;
@@ -39,7 +42,33 @@ public record LimitOptions(
     maxControlLineSet |= maxControlLine != MAX_CONTROL_LINE;
   }
 
-  /** The same with the defaults of the last two. */
+  /** The same with the default of the last one. */
+  public LimitOptions(
+      int maxControlLine,
+      int maxPayload,
+      long maxPending,
+      int maxConnections,
+      int maxSubscriptions,
+      int maxSubTokens,
+      int maxTracedMsgLen,
+      int maxClosedClients,
+      int failedLoginRateLimit,
+      boolean maxControlLineSet) {
+    this(
+        maxControlLine,
+        maxPayload,
+        maxPending,
+        maxConnections,
+        maxSubscriptions,
+        maxSubTokens,
+        maxTracedMsgLen,
+        maxClosedClients,
+        failedLoginRateLimit,
+        maxControlLineSet,
+        0);
+  }
+
+  /** The same with the defaults of the last three. */
   public LimitOptions(
       int maxControlLine,
       int maxPayload,

@@ -134,7 +134,16 @@ final class ServerOptionsReader {
         fields.count("max_traced_msg_len").orElse(0),
         orWhenZero(fields.count("max_closed_clients"), defaults.maxClosedClients()),
         rateLimit("failed_login_rate_limit", defaults.failedLoginRateLimit()),
-        maxControlLine.orElse(0) != 0);
+        maxControlLine.orElse(0) != 0,
+        maxConnectLine());
+  }
+
+  private int maxConnectLine() {
+    int bytes = fields.smallInteger("max_connect_line").orElse(0);
+    if (bytes < 0) {
+      fields.error("max_connect_line", "max_connect_line value cannot be negative");
+    }
+    return bytes;
   }
 
   private int rateLimit(String key, int otherwise) {

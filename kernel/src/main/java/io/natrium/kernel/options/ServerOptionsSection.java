@@ -36,7 +36,7 @@ public final class ServerOptionsSection implements ConfigSection<ServerOptions> 
                   + " connect_error_reports reconnect_error_reports no_fast_producer_stall"
                   + " no_header_support disable_sublist_cache no_sublist_cache allow_non_tls tls"
                   + " proxy_protocol feature_flags store_dir storedir"
-                  + " failed_login_rate_limit log_rate_limit")
+                  + " failed_login_rate_limit log_rate_limit max_connect_line")
               .split(" "));
 
   private static final Set<String> KNOWN_FEATURE_FLAGS =

@@ -171,7 +171,7 @@ final class ClientConnection implements StreamHandler {
   /** Keeps the rest of a read: an unfinished frame, or what follows a CONNECT without a verdict. */
   private void keep(byte[] buffer, int at, int count) {
     boolean unknown = !suspended && parser.needed() == 0;
-    if (unknown && carry.length() + count > session.limits().maxControlLine() + LINE_ROOM) {
+    if (unknown && carry.length() + count > longestLine() + LINE_ROOM) {
       exceedControlLine();
       return;
     }
@@ -224,6 +224,11 @@ final class ClientConnection implements StreamHandler {
       publishing.letGo();
       carry.trim();
     }
+  }
+
+  private long longestLine() {
+    SessionLimits limits = session.limits();
+    return Math.max(limits.maxControlLine(), limits.maxConnectLine());
   }
 
   private int mostCarried() {
@@ -315,13 +320,14 @@ final class ClientConnection implements StreamHandler {
     return true;
   }
 
-  boolean isConnectTooLong(int length) {
-    SessionLimits limits = session.limits();
-    boolean isRaised =
-        length > limits.maxControlLine()
-            && !limits.maxControlLineSet()
-            && length <= Math.min(environment.auth().maxConnectLine(), LINE_ROOM);
-    return !isRaised && isTooLong(length);
+  boolean isConnectTooLong(byte[] buffer, int offset, int length) {
+    if (length <= session.limits().connectLimit(environment.auth().maxConnectLine())) {
+      return false;
+    }
+    ConnectOptions.postQuantumProblem(buffer, offset, length)
+        .ifPresent(problem -> LOG.error("{} - {}", session.label(), problem));
+    exceedControlLine();
+    return true;
   }
 
   private void exceedControlLine() {

@@ -174,18 +174,20 @@ final class ClientParser {
     int start = skipBlanks(buffer, after, end);
     int lineEnd = find(buffer, start + 1, end, '\n');
     if (lineEnd < 0) {
-      return isTooLong(verb, end - start) ? end : INCOMPLETE;
+      return isTooLong(verb, buffer, start, end - start) ? end : INCOMPLETE;
     }
     int stop = lineStop(buffer, start, lineEnd);
-    if (isTooLong(verb, stop - start)) {
+    if (isTooLong(verb, buffer, start, stop - start)) {
       return end;
     }
     dispatch(verb, buffer, start, stop);
     return lineEnd + 1;
   }
 
-  private boolean isTooLong(byte[] verb, int length) {
-    return verb == CONNECT ? connection.isConnectTooLong(length) : connection.isTooLong(length);
+  private boolean isTooLong(byte[] verb, byte[] buffer, int start, int length) {
+    return verb == CONNECT
+        ? connection.isConnectTooLong(buffer, start, length)
+        : connection.isTooLong(length);
   }
 
   /**

@@ -6,10 +6,16 @@ import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.nkey.PublicNkey;
 import io.natrium.spi.wire.Quoted;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The options of CONNECT; those that a later one leaves out stay. Owned by the loop. */
 final class ConnectOptions {
+
+  private static final Pattern NKEY = Pattern.compile("\"nkey\"\\s*:\\s*\"(\\w+)");
 
   boolean verbose = true;
   boolean pedantic = true;
@@ -85,5 +91,11 @@ final class ConnectOptions {
       text.append(text.isEmpty() ? "" : ":").append(name);
     }
     return text.isEmpty() ? "" : " - " + Quoted.of(text.toString());
+  }
+
+  /** Finds a post-quantum key in the beginning of a CONNECT, which such a key makes too long. */
+  static Optional<String> postQuantumProblem(byte[] buffer, int offset, int length) {
+    Matcher nkey = NKEY.matcher(new String(buffer, offset, length, UTF_8));
+    return nkey.find() ? PublicNkey.postQuantumProblem(nkey.group(1)) : Optional.empty();
   }
 }

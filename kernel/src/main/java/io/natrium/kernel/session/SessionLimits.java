@@ -6,7 +6,8 @@ import java.time.Duration;
 /**
  * The limits of one connection. Immutable; a reload makes others.
  *
- * @param maxControlLineSet false if authenticators may raise it for CONNECT
+ * @param maxControlLineSet whether it is configured
+ * @param maxConnectLine 0 if it is not configured
  * @param maxConnections negative refuses all
  * @param maxSubscriptions 0 for no limit
  * @param maxSubscriptionTokens 0 for no limit
@@ -18,6 +19,7 @@ import java.time.Duration;
 public record SessionLimits(
     int maxControlLine,
     boolean maxControlLineSet,
+    int maxConnectLine,
     int maxPayload,
     long maxPending,
     int maxConnections,
@@ -31,4 +33,19 @@ public record SessionLimits(
     boolean headers,
     boolean dropsWhenStalled,
     int mostTraced,
-    boolean tracesHeaders) {}
+    boolean tracesHeaders) {
+
+  private static final int DEFAULT_CONTROL_LINE = 4096;
+  private static final int JWT_CONNECT_LINE = 64 << 10;
+
+  /** The longest CONNECT of a client, given what the authenticators ask for. */
+  public int connectLimit(int wanted) {
+    if (maxConnectLine > 0) {
+      return maxConnectLine;
+    }
+    // As in nats-server, only a lowered max_control_line holds for operator mode and callouts.
+    boolean isRaised =
+        wanted >= JWT_CONNECT_LINE ? maxControlLine >= DEFAULT_CONTROL_LINE : !maxControlLineSet;
+    return isRaised ? Math.max(maxControlLine, Math.min(wanted, JWT_CONNECT_LINE)) : maxControlLine;
+  }
+}

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 class MonitorRegistryTest {
 
   private final MonitorRegistry registry = new MonitorRegistry();
-  private final HealthDocument document = new HealthDocument(() -> true, registry.healthChecks());
+  private final HealthDocument document =
+      new HealthDocument(() -> true, registry.healthChecks(), new Descriptions(registry));
 
   private static MonitorEndpoint endpoint(String name) {
     return new MonitorEndpoint() {

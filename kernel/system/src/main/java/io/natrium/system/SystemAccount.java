@@ -90,7 +90,7 @@ final class SystemAccount implements ServerObserver {
     String id = header.identity().id();
     PluginsDocument ofPlugins = new PluginsDocument(port.plugins());
     documents.provide(
-        "HEALTHZ", new HealthDocument(server::isReady, documents.healthChecks())::write);
+        "HEALTHZ", new HealthDocument(server::isReady, documents.healthChecks(), parts)::write);
     documents.provide("PLUGINZ", ofPlugins::write);
     documents.provide(
         "VARZ", new VarzDocument(header, server, parts, accounts, connections, stats)::write);

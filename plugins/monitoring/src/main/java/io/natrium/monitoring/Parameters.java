@@ -78,6 +78,7 @@ final class Parameters {
                   flag("js-server-only"),
                   flag("js-meta-only"),
                   flag("leaf-remotes-connected"),
+                  flag("operators-valid"),
                   flag("details"),
                   flag("consumers"),
                   flag("archives"),

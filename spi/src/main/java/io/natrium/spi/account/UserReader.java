@@ -70,7 +70,9 @@ public final class UserReader {
       return Optional.empty();
     }
     if (!nkey.isEmpty() && !PublicNkey.isValid(nkey, PublicNkey.Kind.USER)) {
-      problems.error(map.position(), "Not a valid public nkey for a user");
+      problems.error(
+          map.position(),
+          PublicNkey.postQuantumProblem(nkey).orElse("Not a valid public nkey for a user"));
       return Optional.empty();
     }
     if (!nkey.isEmpty() && !(name.isEmpty() && password.isEmpty())) {

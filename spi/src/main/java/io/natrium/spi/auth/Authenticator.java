@@ -48,7 +48,8 @@ public interface Authenticator {
   /**
    * Bytes that the arguments of a client's {@code CONNECT} may need for its credentials. The
    * largest value of all authenticators, up to 64 KiB, raises the default of {@code
-   * max_control_line} for that line. It has no effect where that option is set.
+   * max_connect_line}. A value under 64 KiB has no effect where {@code max_control_line} is set,
+   * and no value has one where that is under 4 KiB.
    */
   default int maxConnectLine() {
     return 0;

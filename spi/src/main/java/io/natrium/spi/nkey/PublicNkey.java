@@ -3,6 +3,8 @@ package io.natrium.spi.nkey;
 import io.natrium.spi.Stable;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The text form of public keys: base 32 of a byte that tells the kind, 32 bytes of key and a
@@ -39,7 +41,37 @@ public final class PublicNkey {
   private static final int KEY = 32;
   private static final int POLYNOMIAL = 0x1021;
 
+  /**
+   * No Ed25519 key or seed has a P behind its role. The shortest form is an ID of 60 characters.
+   */
+  private static final Pattern POST_QUANTUM = Pattern.compile("S?[ACNOUX]PQ([235W])[A-Z2-7]{56,}");
+
   private PublicNkey() {}
+
+  /**
+   * Whether a text has the form of a post-quantum key, ID or seed. No other method accepts those.
+   */
+  public static boolean isPostQuantum(String text) {
+    return POST_QUANTUM.matcher(text).matches();
+  }
+
+  /**
+   * The error for a post-quantum key, ID or seed, without the text itself; empty for other texts.
+   */
+  public static Optional<String> postQuantumProblem(String text) {
+    Matcher key = POST_QUANTUM.matcher(text);
+    if (!key.matches()) {
+      return Optional.empty();
+    }
+    String algorithm =
+        switch (key.group(1)) {
+          case "2" -> "ML-DSA-44";
+          case "3" -> "ML-DSA-65";
+          case "5" -> "ML-DSA-87";
+          default -> "X-Wing";
+        };
+    return Optional.of("post-quantum keys (" + algorithm + ") are not supported");
+  }
 
   /** Whether a text is a sound key of a kind. */
   public static boolean isValid(String text, Kind kind) {

@@ -45,6 +45,7 @@ public interface ServerView {
    * The options that monitoring shows.
    *
    * @param port the bound one
+   * @param allowedAlgorithms empty for all
    * @param writeTimeout the policy as it is configured, empty for the default
    */
   record Settings(
@@ -57,6 +58,8 @@ public interface ServerView {
       int maxConnections,
       int maxSubscriptions,
       int maxControlLine,
+      int maxConnectLine,
+      List<String> allowedAlgorithms,
       int maxPayload,
       long maxPending,
       Duration pingInterval,

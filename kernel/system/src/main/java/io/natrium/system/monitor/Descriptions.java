@@ -3,6 +3,7 @@ package io.natrium.system.monitor;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.system.DocumentRegistry;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -44,6 +45,13 @@ public record Descriptions(DocumentRegistry registry) {
         .accountDescriptions()
         .forEach((field, value) -> put(all, field, out -> value.accept(account, out)));
     return all;
+  }
+
+  /** One field of {@code VARZ} as JSON; empty if no plugin writes it. */
+  Optional<String> description(String field) {
+    JsonOut out = new JsonOut();
+    registry.descriptions().getOrDefault(field, absent -> {}).accept(out);
+    return out.toString().isEmpty() ? Optional.empty() : Optional.of(out.text());
   }
 
   private static void put(Map<String, String> all, String field, Consumer<JsonOut> value) {

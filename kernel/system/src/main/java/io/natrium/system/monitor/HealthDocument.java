@@ -31,12 +31,15 @@ public final class HealthDocument {
 
   private final BooleanSupplier ready;
   private final Map<String, HealthCheck> checks;
+  private final OperatorHealth operators;
   private final Map<String, Instant> troubled = new ConcurrentHashMap<>();
 
   /** Makes the document; {@code checks} is a live view. */
-  public HealthDocument(BooleanSupplier ready, Map<String, HealthCheck> checks) {
+  public HealthDocument(
+      BooleanSupplier ready, Map<String, HealthCheck> checks, Descriptions parts) {
     this.ready = ready;
     this.checks = checks;
+    operators = new OperatorHealth(parts);
   }
 
   public void write(MonitorRequest request, JsonOut out) {
@@ -60,7 +63,8 @@ public final class HealthDocument {
         Map.Entry<String, Problem> first = problems.entrySet().iterator().next();
         Problem problem = first.getValue();
         boolean absent = !problem.absent().isEmpty();
-        String text = absent ? problem.text() : first.getKey() + ": " + problem.text();
+        boolean namesItsPart = absent || first.getKey().equals(OperatorHealth.PART);
+        String text = namesItsPart ? problem.text() : first.getKey() + ": " + problem.text();
         failed(out, details, absent ? NOT_FOUND : UNAVAILABLE, "unavailable", problems, text);
       }
     }
@@ -84,6 +88,7 @@ public final class HealthDocument {
             problems.put(part, new Problem("the check failed: " + fault));
           }
         });
+    operators.problem(request).ifPresent(problem -> problems.put(OperatorHealth.PART, problem));
     if (isAboutAll(request)) {
       troubled.keySet().retainAll(problems.keySet());
       problems.keySet().forEach(this::troubledSince);

@@ -99,6 +99,7 @@ public record VarzDocument(
     part(out, "https_port", described, "0");
     out.name("auth_timeout").value(seconds(settings.authTimeout()));
     out.name("max_control_line").value(settings.maxControlLine());
+    out.name("max_connect_line").value(settings.maxConnectLine());
     out.name("max_payload").value(settings.maxPayload());
     out.name("max_pending").value(settings.maxPending());
   }
@@ -141,6 +142,8 @@ public record VarzDocument(
       out.endObject();
     }
     header.flags(out);
+    out.optional("allowed_algorithms", settings.allowedAlgorithms());
+    out.name("key_algorithms").values(List.of("ed25519")); // keys of other algorithms are refused
     if (accounts.hasSystem()) {
       out.name("system_account").value(accounts.system().name());
     }

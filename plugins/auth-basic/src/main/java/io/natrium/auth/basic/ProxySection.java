@@ -103,7 +103,7 @@ final class ProxySection implements ConfigSection<ProxySection.TrustedKeys> {
     if (!PublicNkey.isValid(text)) {
       problems.error(
           key.map(ConfigMap.Entry::keyPosition).orElse(map.position()),
-          "invalid proxy key \"" + text + '"');
+          PublicNkey.postQuantumProblem(text).orElse("invalid proxy key \"" + text + '"'));
       return Optional.empty();
     }
     return Optional.of(text);

@@ -29,7 +29,10 @@ public record LeafAccess(List<UserSpec> users, String account, Duration timeout)
   static LeafAccess read(ConfigFields fields, Optional<TlsOptions> tls, LocalAccounts accounts) {
     String nkey = fields.text("nkey").orElse("");
     if (!nkey.isEmpty() && !PublicNkey.isValid(nkey, PublicNkey.Kind.USER)) {
-      fields.error("nkey", "Not a valid public nkey for leafnode authorization");
+      fields.error(
+          "nkey",
+          PublicNkey.postQuantumProblem(nkey)
+              .orElse("Not a valid public nkey for leafnode authorization"));
     }
     UserSpec single = user(fields, nkey, false, accounts);
     List<UserSpec> users = list(fields, single.proxyRequired(), accounts);

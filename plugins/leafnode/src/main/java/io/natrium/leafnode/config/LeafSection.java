@@ -124,6 +124,8 @@ public final class LeafSection implements ConfigSection<Optional<LeafOptions>> {
             fields.error(
                 DEFAULT_DOMAINS,
                 "system account " + Quoted.of(account) + " can not be in default_js_domain");
+          } else if (!exists && PublicNkey.isPostQuantum(account)) {
+            fields.error(DEFAULT_DOMAINS, PublicNkey.postQuantumProblem(account).orElseThrow());
           } else if (!exists) {
             fields.error(
                 DEFAULT_DOMAINS,

@@ -34,7 +34,10 @@ record LocalAccounts(boolean byKey) {
         && !PublicNkey.isValid(name, PublicNkey.Kind.ACCOUNT)) {
       fields
           .problems()
-          .error(fields.positionOf(names), "operator mode and non account nkeys are incompatible");
+          .error(
+              fields.positionOf(names),
+              PublicNkey.postQuantumProblem(name)
+                  .orElse("operator mode and non account nkeys are incompatible"));
     }
     boolean isBuiltIn = name.equals(Grant.GLOBAL_ACCOUNT) || name.equals("$SYS");
     return byKey || isBuiltIn ? name : fields.account(names).orElseThrow();

@@ -74,7 +74,8 @@ record RemoteReader(ConfigFields fields, LocalAccounts accounts) {
     String seed = fields.text("nkey", "seed").orElse("");
     if (!seed.isEmpty() && PublicNkey.decodeSeed(seed, PublicNkey.Kind.USER).isEmpty()) {
       error(
-          "Remote leafnode nkey is not a valid seed: that of a user begins with SU",
+          PublicNkey.postQuantumProblem(seed)
+              .orElse("Remote leafnode nkey is not a valid seed: that of a user begins with SU"),
           "nkey",
           "seed");
     } else if (!seed.isEmpty() && !credentials.isEmpty()) {

@@ -42,7 +42,10 @@ final class UserKey {
     byte[] secret =
         PublicNkey.decodeSeed(seed, PublicNkey.Kind.USER)
             .orElseThrow(
-                () -> new GeneralSecurityException("the credentials have a malformed seed"));
+                () ->
+                    new GeneralSecurityException(
+                        PublicNkey.postQuantumProblem(seed)
+                            .orElse("the credentials have a malformed seed")));
     KeyPairGenerator generator = KeyPairGenerator.getInstance(ALGORITHM);
     generator.initialize(NamedParameterSpec.ED25519, new Seed(secret));
     this.jwt = jwt;

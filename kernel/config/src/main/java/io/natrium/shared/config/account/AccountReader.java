@@ -84,7 +84,10 @@ final class AccountReader {
     SharingReader sharing = new SharingReader(problems, name);
     String nkey = fields.text("nkey").orElse("");
     if (!nkey.isEmpty() && !PublicNkey.isValid(nkey, PublicNkey.Kind.ACCOUNT)) {
-      fields.error("nkey", "Not a valid public nkey for an account: \"" + nkey + '"');
+      fields.error(
+          "nkey",
+          PublicNkey.postQuantumProblem(nkey)
+              .orElse("Not a valid public nkey for an account: \"" + nkey + '"'));
     }
     Optional<Permissions> defaults =
         fields.value("default_permissions").flatMap(new PermissionsReader(problems)::read);

@@ -311,7 +311,8 @@ class SystemServicesTest {
     String before = ask("$SYS.REQ.SERVER.PING.VARZ", "");
     contains(before, "\"server_name\":\"one\",\"version\":");
     contains(before, "\"auth_required\":true,\"max_connections\":65536,");
-    contains(before, "\"auth_timeout\":2,\"max_control_line\":4096,\"max_payload\":1048576,");
+    contains(before, "\"auth_timeout\":2,\"max_control_line\":4096,");
+    contains(before, "\"max_connect_line\":4096,\"max_payload\":1048576,");
     contains(before, "\"system_account\":\"SYS\"");
     Files.writeString(file, TestServers.LISTEN + CONFIG + "max_payload: 1000\n");
     server.reload();

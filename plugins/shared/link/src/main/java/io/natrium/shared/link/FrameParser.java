@@ -72,9 +72,15 @@ public final class FrameParser {
   private Dialect dialect;
 
   private boolean paused;
+  private int longestGreeting = LONGEST_GREETING;
 
   FrameParser(Frames frames) {
     this.frames = frames;
+  }
+
+  /** Raises the limit of the lines before {@link #accept}. */
+  void allowGreeting(int bytes) {
+    longestGreeting = Math.max(LONGEST_GREETING, bytes);
   }
 
   /** Takes messages and interest from now on. */
@@ -143,7 +149,7 @@ public final class FrameParser {
   private void checkLine(int length) {
     int longest =
         dialect == null
-            ? LONGEST_GREETING
+            ? longestGreeting
             : dialect == Dialect.LEAF ? LONGEST_LEAF_LINE : LONGEST_LINE;
     if (length > longest) {
       throw new ProtocolException("a control line is longer than " + longest + " bytes");

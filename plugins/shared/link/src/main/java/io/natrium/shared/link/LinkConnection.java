@@ -166,6 +166,7 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   protected final void attach(StreamChannel opened, LinkPort port, Duration timeout) {
     channel = opened;
     link = port;
+    parser.allowGreeting(port.maxConnectLine());
     outbound = new LinkOutbound(port.outbound());
     expireAfter(timeout, () -> fail("Authentication Timeout"));
     boundMemory();

@@ -1,0 +1,37 @@
+package io.natrium.spi.nkey;
+
+import io.natrium.spi.DoNotImplement;
+import io.natrium.spi.Preview;
+import io.natrium.spi.config.ConfigView;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The option {@code allowed_algorithms}. The kernel offers the list in force as a service, and
+ * checks all connections again when a reload changes it. Thread: any.
+ */
+@Preview
+@DoNotImplement
+@NullMarked
+public interface AllowedAlgorithms {
+
+  /** The name of the section that reads the option. */
+  String SECTION = "allowed_algorithms";
+
+  /** The default. */
+  AllowedAlgorithms ALL = List::of;
+
+  /** The list of a configuration that is being checked. */
+  static AllowedAlgorithms in(ConfigView all) {
+    return all.section(SECTION, AllowedAlgorithms.class).orElse(ALL);
+  }
+
+  /** The configured algorithms and those that they imply; empty if all are allowed. */
+  List<String> names();
+
+  /** Whether a JWT may have this {@code alg} in its header. */
+  default boolean allows(String algorithm) {
+    List<String> names = names();
+    return names.isEmpty() || names.stream().anyMatch(algorithm::equalsIgnoreCase);
+  }
+}
