@@ -7,6 +7,7 @@ import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.auth.ConnectionType;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.LoginThrottle;
+import io.natrium.spi.auth.Refusal;
 import io.natrium.spi.nkey.PublicNkey;
 import io.natrium.spi.transport.Endpoint;
 import io.natrium.spi.transport.EndpointAccess;
@@ -245,7 +246,9 @@ public final class AuthCoordinator implements AuthenticatorSlots {
                     } else if (attempt < MOST_ATTEMPTS) {
                       decide(request, loop, then, attempt + 1);
                     } else {
-                      then.accept(new AuthDecision.Deny("the rules do not cease to change"));
+                      then.accept(
+                          new AuthDecision.Deny(
+                              "the rules do not cease to change", Refusal.UNAVAILABLE));
                     }
                   };
               if (loop.inLoop()) {

@@ -3,12 +3,15 @@ package io.natrium.kernel.auth;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
+import io.natrium.spi.auth.Refusal;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -29,7 +32,7 @@ final class AuthenticatorSlot implements Authenticator {
   private static final long LONGEST_SECONDS = 60;
 
   private static final AuthDecision UNANSWERED =
-      new AuthDecision.Deny("the authenticator did not answer");
+      new AuthDecision.Deny("the authenticator did not answer", Refusal.UNAVAILABLE);
 
   private final String owner;
   private final int order;
@@ -206,7 +209,7 @@ final class AuthenticatorSlot implements Authenticator {
       Function<Authenticator, CompletionStage<AuthDecision>> asking, AuthDecision withoutAnswer) {
     if (open.size() >= MOST_OPEN) {
       return CompletableFuture.completedFuture(
-          new AuthDecision.Deny("too many peers wait for a verdict"));
+          new AuthDecision.Deny("too many peers wait for a verdict", Refusal.UNAVAILABLE));
     }
     Question question = new Question(asking, withoutAnswer, new CompletableFuture<>());
     open.put(question.verdict, question);
@@ -227,7 +230,9 @@ final class AuthenticatorSlot implements Authenticator {
         question.verdict.complete(question.withoutAnswer);
       } else if (shut) {
         question.verdict.complete(
-            new AuthDecision.Deny("the authenticator of plugin " + owner + " is out of service"));
+            new AuthDecision.Deny(
+                "the authenticator of plugin " + owner + " is out of service",
+                Refusal.UNAVAILABLE));
       }
       return; // otherwise asked when the slot is taken
     }
@@ -251,6 +256,10 @@ final class AuthenticatorSlot implements Authenticator {
 
   private AuthDecision refuse(Throwable failure) {
     LOG.error("The authenticator of plugin {} gave no verdict", owner, failure);
-    return new AuthDecision.Deny("the authenticator failed");
+    // Any other exception may be how a plugin refuses a wrong password, so it counts as one.
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return new AuthDecision.Deny(
+        "the authenticator failed",
+        cause instanceof RejectedExecutionException ? Refusal.UNAVAILABLE : Refusal.CREDENTIALS);
   }
 }

@@ -97,8 +97,10 @@ final class LeafSession implements LeafPort {
       }
       AuthDecision.Deny verdict =
           decision instanceof AuthDecision.Deny deny ? deny : new AuthDecision.Deny("no account");
-      session.reject(
-          new AuthError(peer, request == null ? "" : request.credentials().shownAs(), verdict));
+      session
+          .binding()
+          .reject(
+              new AuthError(peer, request == null ? "" : request.credentials().shownAs(), verdict));
     }
     link.endBatch();
     return Optional.empty();

@@ -422,8 +422,11 @@ final class ClientConnection implements StreamHandler {
   }
 
   private void violateAuthorization(AuthDecision.Deny verdict) {
-    session.reject(
-        new AuthError(options.description(session.id()), options.credentials().shownAs(), verdict));
+    session
+        .binding()
+        .reject(
+            new AuthError(
+                options.description(session.id()), options.credentials().shownAs(), verdict));
   }
 
   // ---- CONNECT

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,7 @@ public final class AccountBinding {
   private String openAccount = Grant.GLOBAL_ACCOUNT;
   private Registration expiry = () -> {};
   private Runnable authorizationChanged = () -> {};
+  private Consumer<CloseReason> loginEnded = reason -> {};
 
   AccountBinding(Session session, LoopContext context, SessionSubscriptions subscriptions) {
     this.session = session;
@@ -102,7 +104,7 @@ public final class AccountBinding {
     if (!session.isClosing()) {
       session.sendLastError("User Authentication Expired");
       session.endBatch(0, 0, false);
-      session.close(CloseReason.AUTHENTICATION_EXPIRED);
+      endLogin(CloseReason.AUTHENTICATION_EXPIRED);
     }
   }
 
@@ -135,7 +137,7 @@ public final class AccountBinding {
     if (!proxy.isEmpty() && !proxy.equals(grant.proxy())) {
       reject(new AuthDecision.Deny("its proxy", Refusal.PROXY_NOT_TRUSTED));
     } else if (environment.accounts().byName(grant.account()).orElse(null) != account) {
-      session.close(CloseReason.CLIENT_CLOSED);
+      endLogin(CloseReason.CLIENT_CLOSED);
     } else {
       int payload = session.maxPayload();
       apply(grant, account);
@@ -145,7 +147,7 @@ public final class AccountBinding {
       subscriptions.review(account, session::sendError);
       if (session.subscriptionsLeft() < 0) {
         session.sendLastError("maximum subscriptions exceeded");
-        session.close(CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
+        endLogin(CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
       }
     }
   }
@@ -160,11 +162,43 @@ public final class AccountBinding {
     if (!told.isEmpty()) {
       LOG.info("{} - {}", session.label(), told);
       session.sendLastError(told);
-      session.close(CloseReason.of(verdict.cause()));
+      endLogin(CloseReason.of(verdict.cause()));
       return;
     }
     Authorization former = session.authorization();
-    session.reject(new AuthError(former.client(), former.user(), verdict));
+    reject(new AuthError(former.client(), former.user(), verdict));
+  }
+
+  /** Closes the connection of a client that failed to authenticate. */
+  public void reject(AuthError error) {
+    report(error);
+    if (error.isChecked()) { // clients stop reconnecting after this error, and after unknown ones
+      session.sendLastError("Authorization Violation");
+    }
+    endLogin(error.reason());
+  }
+
+  /** Logs a failed authentication, and publishes its event if the credentials were checked. */
+  void report(AuthError error) {
+    if (error.isChecked()) {
+      LOG.error("{} - {}", session.label(), error.text());
+      environment.events().refused(session, error);
+    } else {
+      LOG.warn("{} - {}", session.label(), error.text());
+    }
+  }
+
+  /** Sets the callback by which a plugin's protocol tells its client why the login ends. */
+  void onLoginEnded(Consumer<CloseReason> listener) {
+    loginEnded = listener;
+  }
+
+  private void endLogin(CloseReason reason) {
+    try {
+      loginEnded.accept(reason);
+    } finally {
+      session.close(reason);
+    }
   }
 
   /** Has the client's protocol follow changes of the log's level. Thread: any. */

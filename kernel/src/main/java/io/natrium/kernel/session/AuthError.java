@@ -20,8 +20,14 @@ public record AuthError(ClientDescription client, String user, AuthDecision.Deny
     };
   }
 
+  /** False if nothing is known of the credentials, so that the client should try again. */
+  boolean isChecked() {
+    return verdict.cause() != Refusal.UNAVAILABLE;
+  }
+
   String text() {
     String reason = verdict.reason();
-    return reason.isEmpty() ? "authentication error" : "authentication error - " + reason;
+    String what = isChecked() ? "authentication error" : "credentials could not be checked";
+    return reason.isEmpty() ? what : what + " - " + reason;
   }
 }

@@ -45,6 +45,11 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
 
   private static final int MAX_LOGGED_NAME = 128;
 
+  /**
+   * Lets an authenticator that waits for the whole timeout, such as a callout, give its verdict.
+   */
+  private static final Duration VERDICT_SLACK = Duration.ofMillis(500);
+
   private final SessionEnvironment environment;
   private final String protocol;
   private final Session session;
@@ -115,7 +120,15 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
             described,
             patience());
     timer.close();
-    startClock(); // the verdict may take as long again
+    timer =
+        session.schedule(
+            request.patience().plus(VERDICT_SLACK),
+            () -> {
+              if (session.account() == null) {
+                outcome.complete(AuthOutcome.TIMED_OUT);
+                expire();
+              }
+            });
     session.pause();
     environment
         .auth()
@@ -148,10 +161,9 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
     AuthDecision.Deny verdict =
         decision instanceof AuthDecision.Deny deny ? deny : new AuthDecision.Deny("no account");
     AuthError error = new AuthError(request.client(), request.credentials().shownAs(), verdict);
-    LOG.error("{} - {}", session.label(), error.text());
-    environment.events().refused(session, error);
+    session.binding().report(error);
     closeSoon(error.reason());
-    return AuthOutcome.REFUSED;
+    return error.isChecked() ? AuthOutcome.REFUSED : AuthOutcome.TIMED_OUT;
   }
 
   /** Closes when the protocol has told the peer. */
@@ -225,6 +237,11 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
   @Override
   public void onJudged(Consumer<PublishResult> listener) {
     onJudged = listener;
+  }
+
+  @Override
+  public void onLoginEnded(Consumer<CloseReason> listener) {
+    session.binding().onLoginEnded(listener);
   }
 
   @Override

@@ -175,14 +175,6 @@ public final class Session implements SubscriptionOwner, Publisher {
     environment.events().connected(this);
   }
 
-  /** Closes the connection of a client that failed to authenticate, with an event and an error. */
-  public void reject(AuthError error) {
-    LOG.error("{} - {}", label, error.text());
-    environment.events().refused(this, error);
-    sendLastError("Authorization Violation");
-    close(error.reason());
-  }
-
   /** Bytes of headers and payload that one message may have. */
   public int maxPayload() {
     return authorization.maxPayload(limits().maxPayload());

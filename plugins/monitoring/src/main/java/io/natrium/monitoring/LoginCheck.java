@@ -3,6 +3,7 @@ package io.natrium.monitoring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.auth.LoginThrottle;
+import io.natrium.spi.auth.LoginThrottle.Result;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -36,27 +37,30 @@ final class LoginCheck {
     this.hashing = hashing;
   }
 
-  /** Whether a peer may read; false for one that does not wait any more when its turn comes. */
-  CompletionStage<Boolean> admits(String authorization, String address, BooleanSupplier waits) {
+  /** Whether a peer may read; one that has left when its turn comes is not checked. */
+  CompletionStage<Result> check(String authorization, String address, BooleanSupplier waits) {
     Login now = login.get();
     if (!now.isAsked() || authorization.isEmpty()) {
-      return CompletableFuture.completedStage(!now.isAsked());
+      return CompletableFuture.completedStage(now.isAsked() ? Result.WRONG : Result.RIGHT);
     }
     ByteBuffer digest = sha256(authorization);
     if (admitted.get(digest) == now) {
-      return CompletableFuture.completedStage(true);
+      return CompletableFuture.completedStage(Result.RIGHT);
     }
-    return throttle.admits(
+    return throttle.check(
         new LoginThrottle.Attempt(address, now.userOf(authorization), authorization),
         task -> hashing.schedule(task, LoginThrottle.DELAY.toMillis(), TimeUnit.MILLISECONDS),
         () ->
             CompletableFuture.supplyAsync(
                 () -> {
-                  boolean right = waits.getAsBoolean() && now.admits(authorization);
-                  if (right) {
-                    remember(digest, now);
+                  if (!waits.getAsBoolean()) {
+                    return Result.UNCHECKED;
                   }
-                  return right;
+                  if (!now.admits(authorization)) {
+                    return Result.WRONG;
+                  }
+                  remember(digest, now);
+                  return Result.RIGHT;
                 },
                 hashing));
   }

@@ -1,6 +1,7 @@
 package io.natrium.monitoring;
 
 import io.natrium.monitoring.metrics.MetricsPage;
+import io.natrium.spi.auth.LoginThrottle.Result;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.monitor.BadMonitorRequest;
 import io.natrium.spi.plugin.PluginExecutors;
@@ -29,6 +30,7 @@ final class Site {
   private static final int FORBIDDEN = 403;
   private static final int UPGRADE_REQUIRED = 426;
   private static final int FAILED = 500;
+  private static final int UNAVAILABLE = 503;
   private static final String LOGIN = "Basic realm=\"NATS monitoring\", charset=\"UTF-8\"";
 
   private final String root;
@@ -83,11 +85,11 @@ final class Site {
       return CompletableFuture.supplyAsync(new Liveness(loops)::answer, forLiveness);
     }
     return login
-        .admits(request.header("Authorization"), ends.peer().getHostAddress(), waits)
+        .check(request.header("Authorization"), ends.peer().getHostAddress(), waits)
         .thenApplyAsync(
-            mayRead ->
+            checked ->
                 waits.getAsBoolean()
-                    ? answer(request, page, ends, mayRead)
+                    ? answer(request, page, ends, checked)
                     : Documents.NOTHING_THERE,
             Documents.isHealth(page) ? forHealth : forDocuments);
   }
@@ -97,9 +99,13 @@ final class Site {
     return clients.isAsClientPort();
   }
 
-  private Answer answer(Request request, String page, ClientAccess.Ends ends, boolean mayRead) {
+  private Answer answer(Request request, String page, ClientAccess.Ends ends, Result checked) {
     try {
-      if (!mayRead) {
+      if (checked == Result.UNCHECKED && !Documents.isHealth(page)) {
+        return Answer.text(UNAVAILABLE, "too many failed logins from this address\n")
+            .with("Retry-After", "1");
+      }
+      if (checked != Result.RIGHT) {
         return Documents.isHealth(page)
             ? documents.healthAlone(page, request)
             : Answer.text(UNAUTHORIZED, "401 Unauthorized\n").with("WWW-Authenticate", LOGIN);

@@ -9,6 +9,9 @@ public enum AuthOutcome {
   ADMITTED,
   /** The peer was refused; the kernel closes it. */
   REFUSED,
-  /** No verdict within the authentication timeout; the kernel closes it. */
+  /**
+   * The credentials could not be checked, or not within the authentication timeout. The kernel
+   * closes the peer, which may try again.
+   */
   TIMED_OUT
 }

@@ -3,14 +3,14 @@ package io.natrium.spi.auth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.Stable;
+import io.natrium.spi.auth.LoginQueue.Turn;
 import io.natrium.spi.transport.IoLoop;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,17 +19,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Slows down an address from which too many logins fail, without locking out good clients that
  * share it.
  *
- * <p>Its logins wait before they are checked. Right ones wait too, or a guesser would take a
- * missing answer for a refusal. Credentials that have worked from the address never wait. Only so
- * many logins can wait; beyond that, users who have just failed are refused unchecked, and the
- * others are checked at once until too many of these have failed too. Thread: any.
+ * <p>Only credentials that have not failed before count as a guess. The logins of an address with
+ * too many guesses wait before they are checked. Right ones wait too, or a guesser would take a
+ * missing answer for a refusal. Credentials that fail again, such as an old password or an expired
+ * token, have a limit and a queue of their own, so they delay nobody else. Credentials that have
+ * worked from the address never wait.
+ *
+ * <p>It keeps a bounded number of salted digests, and no credentials. Thread: any.
  */
 @Stable
 public final class LoginThrottle {
@@ -37,12 +39,12 @@ public final class LoginThrottle {
   /** How long a login waits; well within the connect timeout of the official clients. */
   public static final Duration DELAY = Duration.ofMillis(500);
 
-  private static final int MAX_WAITING_PER_ADDRESS = 128;
-
   /** Half of the logins that a server lets be pending, so it goes on accepting connections. */
-  private static final int MAX_WAITING = 512;
+  private static final int MAX_WAITING_GUESSES = 512;
 
-  private static final int MAX_REMEMBERED = 4096;
+  private static final int MAX_WAITING_REPEATS = 128;
+  private static final int MAX_GOOD = 4096;
+  private static final int MAX_FAILED = 16_384;
 
   /**
    * One login. Its text form hides the secret.
@@ -58,23 +60,25 @@ public final class LoginThrottle {
     }
   }
 
-  private enum Turn {
-    NOW,
-    LATER,
-    OVERFLOW,
-    NEVER
+  /** What the check of a login has found. */
+  public enum Result {
+    RIGHT,
+    WRONG,
+    /** Nothing is known of the credentials, and the peer should try again. */
+    UNCHECKED
   }
 
-  private final FailureRate failures;
+  /** Made at the first login, since a SecureRandom would delay the start of the server. */
+  private static final class Salt {
+    static final long VALUE = new SecureRandom().nextLong();
+  }
 
-  /** Of logins that could not wait. A guesser chooses the user, which a token's check ignores. */
-  private final FailureRate overflowFailures;
+  private final LoginQueue guesses;
+  private final LoginQueue repeats;
 
-  // guarded by this; the sets hold digests, the oldest first
+  // guarded by this; digests, the oldest first
   private final Set<Long> goodCredentials = new LinkedHashSet<>();
-  private final Set<Long> failedUsers = new LinkedHashSet<>();
-  private final Map<String, Integer> waitingByAddress = new HashMap<>();
-  private int waiting;
+  private final Set<Long> failedCredentials = new LinkedHashSet<>();
 
   /**
    * Makes one.
@@ -82,8 +86,8 @@ public final class LoginThrottle {
    * @param perSecond the failed logins that one address may have, 0 for any number
    */
   public LoginThrottle(IntSupplier perSecond, LongSupplier nanoTime) {
-    failures = new FailureRate(perSecond, nanoTime);
-    overflowFailures = new FailureRate(perSecond, nanoTime);
+    guesses = new LoginQueue(MAX_WAITING_GUESSES, perSecond, nanoTime);
+    repeats = new LoginQueue(MAX_WAITING_REPEATS, perSecond, nanoTime);
   }
 
   /** Has a client checked when it is its turn. A login that waits is checked on the loop. */
@@ -103,8 +107,15 @@ public final class LoginThrottle {
         attempt,
         task -> loop.schedule(task, delay, TimeUnit.MILLISECONDS),
         () -> check.apply(request),
-        verdict -> verdict instanceof AuthDecision.Admit,
-        new AuthDecision.Deny("too many failed logins from this address"));
+        LoginThrottle::resultOf,
+        new AuthDecision.Deny("too many failed logins from this address", Refusal.UNAVAILABLE));
+  }
+
+  private static Result resultOf(AuthDecision verdict) {
+    if (verdict instanceof AuthDecision.Deny deny && deny.cause() == Refusal.UNAVAILABLE) {
+      return Result.UNCHECKED;
+    }
+    return verdict instanceof AuthDecision.Admit ? Result.RIGHT : Result.WRONG;
   }
 
   /**
@@ -113,69 +124,61 @@ public final class LoginThrottle {
    * @param delayed runs a task after {@link #DELAY}
    * @param check tells whether the login is right
    */
+  public CompletionStage<Result> check(
+      Attempt attempt, Executor delayed, Supplier<CompletionStage<Result>> check) {
+    return run(attempt, delayed, check, result -> result, Result.UNCHECKED);
+  }
+
+  /** As {@link #check}, but false also for a login that is not checked. */
   public CompletionStage<Boolean> admits(
       Attempt attempt, Executor delayed, Supplier<CompletionStage<Boolean>> check) {
-    return run(attempt, delayed, check, right -> right, false);
+    return run(attempt, delayed, check, right -> right ? Result.RIGHT : Result.WRONG, false);
   }
 
   private <T> CompletionStage<T> run(
       Attempt attempt,
       Executor delayed,
       Supplier<CompletionStage<T>> check,
-      Predicate<T> isAdmitted,
-      T refusal) {
-    String address = attempt.address();
-    String network = FailureRate.network(address);
-    long user = digest(network + '\0' + attempt.user());
-    long credentials = digest(user + "\0" + attempt.secret());
-    Turn turn = failures.isExceeded(address) ? turn(network, user, credentials) : Turn.NOW;
-    if (turn == Turn.NEVER || turn == Turn.OVERFLOW && overflowFailures.isExceeded(address)) {
-      return CompletableFuture.completedFuture(refusal);
+      Function<T, Result> resultOf,
+      T unchecked) {
+    String network = FailureRate.network(attempt.address());
+    String user = Long.toHexString(digest(Salt.VALUE + "\0" + network + '\0' + attempt.user()));
+    long credentials = digest(user + '\0' + attempt.secret());
+    LoginQueue queue = has(failedCredentials, credentials) ? repeats : guesses;
+    Turn turn = has(goodCredentials, credentials) ? Turn.NOW : queue.turn(network, user);
+    if (turn == Turn.NEVER) {
+      return CompletableFuture.completedFuture(unchecked);
     }
     CompletionStage<T> checked =
         turn != Turn.LATER
             ? check.get()
-            : CompletableFuture.runAsync(() -> endWait(network), delayed)
+            : CompletableFuture.runAsync(() -> queue.endWait(network), delayed)
                 .thenCompose(waited -> check.get());
     return checked.thenApply(
         verdict -> {
-          if (isAdmitted.test(verdict)) {
-            remember(goodCredentials, credentials);
-          } else {
-            failures.add(address);
-            if (turn == Turn.OVERFLOW) {
-              overflowFailures.add(address);
-            }
-            remember(failedUsers, user);
+          Result result = resultOf.apply(verdict);
+          if (result == Result.RIGHT) {
+            remember(goodCredentials, MAX_GOOD, credentials);
+          } else if (result == Result.WRONG) {
+            boolean isNew = remember(failedCredentials, MAX_FAILED, credentials);
+            (isNew ? guesses : repeats).failed(network, user, turn);
           }
           return verdict;
         });
   }
 
-  private synchronized Turn turn(String network, long user, long credentials) {
-    if (goodCredentials.contains(credentials)) {
-      return Turn.NOW;
-    }
-    if (waiting >= MAX_WAITING
-        || waitingByAddress.getOrDefault(network, 0) >= MAX_WAITING_PER_ADDRESS) {
-      return failedUsers.contains(user) ? Turn.NEVER : Turn.OVERFLOW;
-    }
-    waiting++;
-    waitingByAddress.merge(network, 1, Integer::sum);
-    return Turn.LATER;
+  private synchronized boolean has(Set<Long> recent, long digest) {
+    return recent.contains(digest);
   }
 
-  private synchronized void endWait(String network) {
-    waiting--;
-    waitingByAddress.computeIfPresent(network, (any, count) -> count == 1 ? null : count - 1);
-  }
-
-  private synchronized void remember(Set<Long> recent, long digest) {
-    recent.remove(digest);
+  /** Returns whether the digest is new. */
+  private synchronized boolean remember(Set<Long> recent, int max, long digest) {
+    boolean isNew = !recent.remove(digest);
     recent.add(digest);
-    if (recent.size() > MAX_REMEMBERED) {
+    if (recent.size() > max) {
       recent.remove(recent.iterator().next());
     }
+    return isNew;
   }
 
   private static long digest(String text) {

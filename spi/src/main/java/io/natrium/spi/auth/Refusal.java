@@ -14,5 +14,11 @@ public enum Refusal {
   /** What it showed was taken back. */
   REVOKED,
   /** Its account may be used no longer. */
-  ACCOUNT_EXPIRED
+  ACCOUNT_EXPIRED,
+  /**
+   * Its credentials could not be checked, as during an outage of a directory. The connection is
+   * closed without an authorization error, so that the peer tries again, and no failed login is
+   * counted. The verdict must therefore not depend on whether a secret is right.
+   */
+  UNAVAILABLE
 }

@@ -38,7 +38,8 @@ public enum CloseReason {
   KICKED("Kicked"),
   DUPLICATE_CLIENT_ID("Duplicate Client ID"),
   PROXY_NOT_TRUSTED("Proxy Not Trusted"),
-  PROXY_REQUIRED("Proxy Required");
+  PROXY_REQUIRED("Proxy Required"),
+  AUTHENTICATION_UNAVAILABLE("Authentication Unavailable");
 
   private final String text;
 
@@ -54,6 +55,7 @@ public enum CloseReason {
       case PROXY_NOT_TRUSTED -> PROXY_NOT_TRUSTED;
       case REVOKED -> REVOCATION;
       case ACCOUNT_EXPIRED -> AUTHENTICATION_EXPIRED;
+      case UNAVAILABLE -> AUTHENTICATION_UNAVAILABLE;
     };
   }
 

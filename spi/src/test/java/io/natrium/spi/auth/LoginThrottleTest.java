@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.auth.LoginThrottle.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,7 @@ class LoginThrottleTest {
   @Test
   void boundsTheGuessesThatAreChecked() {
     guess(SHARED, 10_000);
-    assertEquals(51, checks);
+    assertEquals(51 + 51, checks, "the burst, and as many that find the queue full");
     assertEquals(128, waiting.size());
   }
 
@@ -87,7 +88,58 @@ class LoginThrottleTest {
     for (int i = 0; i < 10_000; i++) {
       login(SHARED, "user" + i, "guess" + i);
     }
-    assertEquals(1 + 51 + 51, checks);
+    assertEquals(1 + 51 + 101, checks);
     assertTrue(login(SHARED, "app", "right").getNow(false), "it has logged in before");
+  }
+
+  @Test
+  void letsNoStaleDeviceDelayOtherLoginsOfItsUser() {
+    for (int i = 0; i < 10_000; i++) {
+      login(SHARED, "fleet", "old" + i % 20);
+    }
+    assertEquals(128, waiting.size(), "the stale ones are slowed down");
+    assertEquals(20 + 51 + 51, checks);
+    for (int i = 0; i < 300; i++) {
+      assertEquals(Result.RIGHT, checked("fleet", "token" + i, Result.RIGHT));
+    }
+  }
+
+  @Test
+  void admitsACrowdWhileItsUserIsGuessedAt() {
+    guess(SHARED, 51 + 128 + 20);
+    for (int i = 0; i < 300; i++) {
+      assertEquals(Result.RIGHT, checked("admin", "token" + i, Result.RIGHT));
+    }
+  }
+
+  @Test
+  void checksCredentialsAgainThatHaveFailed() {
+    assertEquals(Result.WRONG, checked("app", "early", Result.WRONG));
+    assertEquals(Result.RIGHT, checked("app", "early", Result.RIGHT));
+  }
+
+  @Test
+  void countsNoLoginThatCouldNotBeChecked() {
+    for (int i = 0; i < 1000; i++) {
+      assertEquals(Result.UNCHECKED, checked("", "token" + i, Result.UNCHECKED));
+    }
+    assertEquals(0, waiting.size());
+  }
+
+  @Test
+  void callsNoLoginWrongThatItHasNotChecked() {
+    guess(SHARED, 10_000);
+    assertEquals(Result.UNCHECKED, checked("admin", "right", Result.RIGHT));
+  }
+
+  /** The immediate result of a login whose check finds {@code found}; null if it waits. */
+  private Result checked(String user, String secret, Result found) {
+    return throttle
+        .check(
+            new LoginThrottle.Attempt(SHARED, user, secret),
+            waiting::add,
+            () -> CompletableFuture.completedFuture(found))
+        .toCompletableFuture()
+        .getNow(null);
   }
 }

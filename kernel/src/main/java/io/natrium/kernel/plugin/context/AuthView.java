@@ -7,6 +7,7 @@ import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRegistry;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
+import io.natrium.spi.auth.Refusal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -102,7 +103,8 @@ record AuthView(AuthRegistry registry, StartScope scope) implements AuthRegistry
         Function<Authenticator, CompletionStage<AuthDecision>> question, Duration patience) {
       Authenticator asked = target();
       if (asked == null) {
-        return CompletableFuture.failedStage(stopped());
+        return CompletableFuture.completedStage(
+            new AuthDecision.Deny("plugin " + owner() + " is out of service", Refusal.UNAVAILABLE));
       }
       long entered = enter();
       try {

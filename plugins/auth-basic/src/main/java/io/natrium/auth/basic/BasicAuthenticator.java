@@ -134,7 +134,7 @@ final class BasicAuthenticator implements Authenticator {
     if (waiting.incrementAndGet() > MOST_WAITING) {
       waiting.decrementAndGet();
       return CompletableFuture.completedStage(
-          new AuthDecision.Deny("too many credentials wait to be checked"));
+          new AuthDecision.Deny("too many credentials wait to be checked", Refusal.UNAVAILABLE));
     }
     CompletableFuture<AuthDecision> verdict = new CompletableFuture<>();
     try {

@@ -11,6 +11,7 @@ import io.natrium.shared.link.DialThread;
 import io.natrium.shared.link.LinkLogin;
 import io.natrium.shared.link.OtherServers;
 import io.natrium.shared.link.config.PingRule;
+import io.natrium.spi.auth.LoginThrottle.Result;
 import io.natrium.spi.link.ClusterGossip;
 import io.natrium.spi.link.Links;
 import io.natrium.spi.memory.MemoryBudget;
@@ -241,7 +242,7 @@ public final class ClusterMesh implements Mesh {
 
   @Override
   public void authenticate(
-      String user, String password, StreamChannel channel, Consumer<Boolean> then) {
+      String user, String password, StreamChannel channel, Consumer<Result> then) {
     login.judgeInTurn(options.get().terms(), user, password, channel, then);
   }
 

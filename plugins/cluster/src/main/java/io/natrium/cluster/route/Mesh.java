@@ -2,6 +2,7 @@ package io.natrium.cluster.route;
 
 import io.natrium.cluster.config.ClusterOptions;
 import io.natrium.shared.link.config.PingRule;
+import io.natrium.spi.auth.LoginThrottle.Result;
 import io.natrium.spi.link.Links;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.transport.StreamChannel;
@@ -55,7 +56,7 @@ public interface Mesh {
    *
    * @param then told whether it may come in, on any thread
    */
-  void authenticate(String user, String password, StreamChannel channel, Consumer<Boolean> then);
+  void authenticate(String user, String password, StreamChannel channel, Consumer<Result> then);
 
   /** Finds a place for a connection. */
   Admission enter(RouteConnection route);

@@ -11,6 +11,7 @@ import io.natrium.shared.link.ServerFields;
 import io.natrium.shared.link.SubjectFilter;
 import io.natrium.shared.link.Verb;
 import io.natrium.spi.Registration;
+import io.natrium.spi.auth.LoginThrottle.Result;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.link.LinkAccount;
 import io.natrium.spi.link.LinkHeads;
@@ -186,13 +187,13 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
     }
     hold();
     mesh.authenticate(
-        shown.user(), shown.password(), channel(), allowed -> resume(() -> judged(shown, allowed)));
+        shown.user(), shown.password(), channel(), login -> resume(() -> judged(shown, login)));
   }
 
-  private void judged(RouteConnect shown, boolean allowed) {
+  private void judged(RouteConnect shown, Result login) {
 
-    if (!allowed) {
-      refuse("Authorization Violation", "Authentication Failure");
+    if (login != Result.RIGHT) {
+      refuseLogin(login);
       return;
     }
     if (!mesh.clusterName().agree(shown.cluster(), shown.dynamic())) {

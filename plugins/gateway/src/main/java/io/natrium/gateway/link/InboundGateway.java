@@ -7,6 +7,7 @@ import io.natrium.shared.link.InterestLine;
 import io.natrium.shared.link.ProtocolException;
 import io.natrium.shared.link.Verb;
 import io.natrium.spi.Registration;
+import io.natrium.spi.auth.LoginThrottle.Result;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.link.LinkAccount;
 import io.natrium.spi.link.LinkRole;
@@ -78,13 +79,13 @@ final class InboundGateway extends GatewayConnection {
             shown.text("user"),
             shown.text("pass"),
             channel(),
-            allowed -> resume(() -> judged(cluster, allowed)));
+            login -> resume(() -> judged(cluster, login)));
   }
 
-  private void judged(String cluster, boolean allowed) {
+  private void judged(String cluster, Result login) {
     GatewayOptions options = supercluster.options();
-    if (!allowed) {
-      refuse("Authorization Violation", "Authentication Failure");
+    if (login != Result.RIGHT) {
+      refuseLogin(login);
     } else if (cluster.isEmpty()) {
       refuse("attempted to connect to gateway port", "Incorrect Port");
     } else if (!options.admits(cluster)) {

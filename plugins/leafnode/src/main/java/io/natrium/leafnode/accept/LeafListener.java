@@ -8,6 +8,7 @@ import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.auth.LoginThrottle;
+import io.natrium.spi.auth.Refusal;
 import io.natrium.spi.config.HostPort;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.json.JsonObject;
@@ -154,8 +155,9 @@ public final class LeafListener implements ProtocolProvider, ClusterGossip.Liste
         .orElseGet(
             () ->
                 CompletableFuture.completedStage(
-                    new AuthDecision.Deny("the users of leafnodes need the plugin auth-basic")))
-        .exceptionally(failure -> new AuthDecision.Deny(failure.toString()));
+                    new AuthDecision.Deny(
+                        "the users of leafnodes need the plugin auth-basic", Refusal.UNAVAILABLE)))
+        .exceptionally(failure -> new AuthDecision.Deny(failure.toString(), Refusal.UNAVAILABLE));
   }
 
   /** Begins an INFO of the listener. */

@@ -13,6 +13,8 @@ public final class ReasonCode {
   public static final int CLIENT_ID_NOT_VALID = 0x85;
   public static final int BAD_USER_OR_PASSWORD = 0x86;
   public static final int NOT_AUTHORIZED = 0x87;
+  public static final int SERVER_UNAVAILABLE = 0x88;
+  public static final int SERVER_BUSY = 0x89;
   public static final int SERVER_SHUTTING_DOWN = 0x8b;
   public static final int BAD_AUTHENTICATION_METHOD = 0x8c;
   public static final int KEEP_ALIVE_TIMEOUT = 0x8d;
@@ -24,6 +26,7 @@ public final class ReasonCode {
   public static final int TOPIC_ALIAS_INVALID = 0x94;
   public static final int PACKET_TOO_LARGE = 0x95;
   public static final int QUOTA_EXCEEDED = 0x97;
+  public static final int ADMINISTRATIVE_ACTION = 0x98;
   public static final int QOS_NOT_SUPPORTED = 0x9b;
 
   private ReasonCode() {}
@@ -34,6 +37,7 @@ public final class ReasonCode {
       case SUCCESS -> 0;
       case UNSUPPORTED_VERSION -> 1;
       case CLIENT_ID_NOT_VALID -> 2;
+      case SERVER_UNAVAILABLE -> 3;
       case BAD_USER_OR_PASSWORD -> 4;
       case NOT_AUTHORIZED, BAD_AUTHENTICATION_METHOD -> 5;
       case QOS_NOT_SUPPORTED -> 0x10; // nats-server has a code of its own

@@ -133,9 +133,25 @@ final class Login implements Occupant {
 
   private void onOutcome(AuthOutcome outcome) {
     if (outcome == AuthOutcome.ADMITTED) {
+      connection.session().onLoginEnded(this::onLoginEnded);
       connection.later(this::awaitTurn);
-    } else {
+    } else if (outcome == AuthOutcome.REFUSED) {
       connection.tell(ReasonCode.NOT_AUTHORIZED, "not authorized"); // the kernel closes
+    } else {
+      connection.tell(ReasonCode.SERVER_UNAVAILABLE, "the credentials could not be checked");
+    }
+  }
+
+  private void onLoginEnded(CloseReason reason) {
+    switch (reason) {
+      // A DISCONNECT has no code for an unavailable server.
+      case AUTHENTICATION_UNAVAILABLE ->
+          connection.end(ReasonCode.SERVER_BUSY, reason.text(), reason);
+      case MAX_SUBSCRIPTIONS_EXCEEDED ->
+          connection.end(ReasonCode.QUOTA_EXCEEDED, reason.text(), reason);
+      case CLIENT_CLOSED ->
+          connection.end(ReasonCode.ADMINISTRATIVE_ACTION, "the account has changed", reason);
+      default -> connection.end(ReasonCode.NOT_AUTHORIZED, reason.text(), reason);
     }
   }
 

@@ -8,11 +8,13 @@ import io.natrium.shared.link.config.PingRule;
 import io.natrium.shared.s2.FrameDecoder;
 import io.natrium.shared.s2.S2Exception;
 import io.natrium.spi.Registration;
+import io.natrium.spi.auth.LoginThrottle.Result;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.link.LinkPort;
 import io.natrium.spi.link.LinkTraffic;
 import io.natrium.spi.memory.HeapShare;
 import io.natrium.spi.memory.MemoryBudget;
+import io.natrium.spi.session.CloseReason;
 import io.natrium.spi.session.WireSink;
 import io.natrium.spi.transport.CloseCause;
 import io.natrium.spi.transport.Outbound;
@@ -454,6 +456,15 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
     LOG.error("{} - {}", label(), error);
     send(("-ERR '" + error + "'\r\n").getBytes(UTF_8));
     fail(why);
+  }
+
+  /** Closes the connection of a server whose login is wrong, or could not be checked. */
+  protected final void refuseLogin(Result result) {
+    if (result == Result.WRONG) {
+      refuse("Authorization Violation", CloseReason.AUTHENTICATION_VIOLATION.text());
+    } else {
+      fail(CloseReason.AUTHENTICATION_UNAVAILABLE.text());
+    }
   }
 
   /** Closes the connection, and handles no more input. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.shared.link.config.LinkAccess;
 import io.natrium.shared.link.config.LinkUrl;
 import io.natrium.spi.auth.LoginThrottle;
+import io.natrium.spi.auth.LoginThrottle.Result;
 import io.natrium.spi.auth.PasswordCheck;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.transport.StreamChannel;
@@ -73,47 +74,52 @@ public final class LinkLogin {
 
   /** Judges the server on a channel, after a delay if too many logins from its address fail. */
   public void judgeInTurn(
-      Terms now, String user, String password, StreamChannel channel, Consumer<Boolean> then) {
+      Terms now, String user, String password, StreamChannel channel, Consumer<Result> then) {
     Optional<TlsInfo> tls = channel.tls();
     int certificates = tls.map(shown -> shown.peerCertificates().hashCode()).orElse(0);
     throttle
-        .admits(
+        .check(
             new LoginThrottle.Attempt(channel.peer().host(), certificates + " " + user, password),
             task ->
                 channel
                     .loop()
                     .schedule(task, LoginThrottle.DELAY.toMillis(), TimeUnit.MILLISECONDS),
             () -> {
-              CompletableFuture<Boolean> verdict = new CompletableFuture<>();
+              CompletableFuture<Result> verdict = new CompletableFuture<>();
               judge(now, user, password, tls, verdict::complete);
               return verdict;
             })
         .whenComplete(
-            (allowed, failure) -> {
+            (result, failure) -> {
               if (failure != null) {
                 LOG.error("The login of a server could not be checked", failure);
               }
-              then.accept(failure == null && allowed);
+              then.accept(failure == null ? result : Result.UNCHECKED);
             });
   }
 
   /** Tells {@code then}, on any thread, whether a server may come in. */
   public void judge(
-      Terms now, String user, String password, Optional<TlsInfo> tls, Consumer<Boolean> then) {
+      Terms now, String user, String password, Optional<TlsInfo> tls, Consumer<Result> then) {
     LinkAccess access = now.access();
     boolean byCertificate =
         now.tls().filter(rule -> rule.verifyAndMap() || rule.checkKnownUrls()).isPresent();
     if (byCertificate) {
-      then.accept(tls.filter(shown -> isKnown(CertificateNames.of(shown), now)).isPresent());
+      then.accept(
+          rightIf(tls.filter(shown -> isKnown(CertificateNames.of(shown), now)).isPresent()));
     } else if (access.user().isEmpty()) {
-      then.accept(true);
+      then.accept(Result.RIGHT);
     } else if (!equal(access.user(), user)) {
-      then.accept(false);
+      then.accept(Result.WRONG);
     } else if (!access.isHashed()) {
-      then.accept(equal(access.password(), password));
+      then.accept(rightIf(equal(access.password(), password)));
     } else {
       compare(access.password(), password, then);
     }
+  }
+
+  private static Result rightIf(boolean matches) {
+    return matches ? Result.RIGHT : Result.WRONG;
   }
 
   private static boolean isKnown(CertificateNames names, Terms now) {
@@ -123,23 +129,23 @@ public final class LinkLogin {
         || (rule.verifyAndMap() && names.includesUser(now.access().user()));
   }
 
-  private void compare(String hash, String password, Consumer<Boolean> then) {
+  private void compare(String hash, String password, Consumer<Result> then) {
     Optional<PasswordCheck> check = hashes.get();
     if (check.isEmpty()) {
       LOG.error("The password for other servers is a hash, which needs the plugin auth-basic");
-      then.accept(false);
+      then.accept(Result.UNCHECKED);
       return;
     }
     if (hasMatched(hash, password)) {
-      then.accept(true);
+      then.accept(Result.RIGHT);
     } else if (!places.tryAcquire()) {
-      then.accept(false);
+      then.accept(Result.UNCHECKED);
     } else {
       try {
-        executor.execute(() -> then.accept(matches(check.get(), hash, password)));
+        executor.execute(() -> then.accept(rightIf(matches(check.get(), hash, password))));
       } catch (RejectedExecutionException stopped) {
         places.release();
-        then.accept(false);
+        then.accept(Result.UNCHECKED);
       }
     }
   }
