@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.kernel.session.MessageLog;
 import io.natrium.kernel.session.Session;
+import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.session.Message;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +21,9 @@ final class ClientTrace {
       Pattern.compile(
           "(?i)(\"(?:pass|auth_token|jwt|sig|proxy_sig|nkey)\"\\s*:\\s*)"
               + "(?:\"(?:[^\"\\\\]|\\\\.)*+\"?|[^\",}\\s]++)");
+
+  private static final Pattern TOKEN = Pattern.compile("(?i)\"auth_token\"\\s*:\\s*(\"[^\"]++\")");
+  private static final Pattern WORD = Pattern.compile("[\\w.=-]++");
 
   /** What may hide the name of a field. */
   private static final String ESCAPE = "\\u";
@@ -60,9 +65,17 @@ final class ClientTrace {
   }
 
   static String redacted(String options) {
-    return options.contains(ESCAPE)
-        ? "[REDACTED]"
-        : SECRET.matcher(options).replaceAll("$1\"[REDACTED]\"");
+    if (options.contains(ESCAPE)) {
+      return "[REDACTED]";
+    }
+    String shown = SECRET.matcher(options).replaceAll("$1\"[REDACTED]\"");
+    // A token may also stand in another field, such as the user name.
+    Matcher token = TOKEN.matcher(options);
+    if (token.find()) {
+      shown = shown.replace(token.group(1), "\"[REDACTED]\"");
+    }
+    return WORD.matcher(shown)
+        .replaceAll(word -> Credentials.containsJwt(word.group()) ? "[REDACTED]" : "$0");
   }
 
   void answer(String verb) {

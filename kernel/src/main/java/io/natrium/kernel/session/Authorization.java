@@ -1,5 +1,7 @@
 package io.natrium.kernel.session;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.permission.PublishGuard;
 import io.natrium.kernel.permission.ReservedSubjects;
@@ -16,6 +18,7 @@ import io.natrium.spi.wire.Quoted;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Who a client is and what it may do. Written by its loop; volatile fields are read by any thread.
@@ -26,6 +29,7 @@ public final class Authorization {
   private static final String MASKED = "[REDACTED]";
 
   private volatile Grant grant = NOBODY;
+  private volatile String grantedUser = "";
   private volatile ClientDescription client = ClientDescription.UNKNOWN;
   private volatile AuthRequest request;
   private volatile Rights rights = Rights.ALL;
@@ -35,6 +39,7 @@ public final class Authorization {
   private AccountLimits accountLimits = AccountLimits.NONE;
 
   void grant(Grant newGrant, AccountLimits limits) {
+    grantedUser = masked(newGrant.user());
     grant = newGrant;
     accountLimits = limits;
     rights = newGrant.permissions().map(Rights::of).orElse(Rights.ALL);
@@ -81,9 +86,17 @@ public final class Authorization {
   /** The nkey, or the user of the grant, or the token that the client authenticated with. */
   private Credentials login() {
     Credentials shown = request == null ? Credentials.NONE : request.credentials();
-    String user = grant.user();
-    String name = user.isEmpty() || user.equals(MASKED) ? shown.user() : user;
-    return new Credentials(name, "", shown.token(), "", shown.nkey(), "");
+    String name = hasUser() ? grantedUser : shown.user();
+    // MQTT has one field for both; if the token was right, a name that equals it is secret.
+    String password = grant.user().equals(MASKED) ? "" : shown.password();
+    return new Credentials(name, password, hasUser() ? "" : shown.token(), "", shown.nkey(), "");
+  }
+
+  /** Users who are named by their tokens are masked, but stay apart for quotas and sessions. */
+  private static String masked(String user) {
+    return Credentials.containsJwt(user)
+        ? MASKED + UUID.nameUUIDFromBytes(user.getBytes(UTF_8))
+        : user;
   }
 
   /** The name of the client for monitoring and events, empty if it has none. Thread: any. */
@@ -108,7 +121,7 @@ public final class Authorization {
     if (login.shownAs().isEmpty()) {
       return "";
     }
-    String name = login.user().isEmpty() ? "/token" : "/user:" + login.user();
+    String name = login.user().isEmpty() ? "/token" : "/user:" + login.shownAs();
     return " - "
         + Quoted.of(account + (login.nkey().isEmpty() ? name : "/nkey:" + login.shownAs()));
   }
@@ -191,7 +204,7 @@ public final class Authorization {
     }
     json.optional("acc", account == null ? "" : account.name());
     if (detailed) {
-      json.optional("user", grant.user());
+      json.optional("user", grantedUser);
       json.optional("name", client.name());
       json.optional("lang", client.language());
       json.optional("ver", client.version());

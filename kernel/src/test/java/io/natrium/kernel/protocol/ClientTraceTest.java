@@ -30,6 +30,8 @@ class ClientTraceTest {
             "{\"pass\":\"a\\\\\\\"hidden\"}",
             "{\"pass\":\"hidden",
             "{\"pass\":hidden}",
+            "{\"user\":\"hidden\",\"auth_token\":\"hidden\"}",
+            "{\"user\":\"Bearer eyJhbGciOiJSUzI1NiJ9.hidden.hidden\"}",
             "{\"\\u0070ass\":\"hidden\"}",
             "{\"sig\":\"hidden\",\"proxy_sig\":\"hidden\",\"nkey\":\"hidden\",\"jwt\":\"hidden\"}")) {
       assertFalse(ClientTrace.redacted(written).contains("hidden"), written);

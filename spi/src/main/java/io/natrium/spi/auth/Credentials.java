@@ -1,8 +1,13 @@
 package io.natrium.spi.auth;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.natrium.spi.Stable;
 import io.natrium.spi.wire.Quoted;
+import java.util.Base64;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What a peer showed to be let in; empty text where it showed nothing. Its text form hides secrets.
@@ -28,6 +33,11 @@ public record Credentials(
   /** Nothing shown. */
   public static final Credentials NONE = new Credentials("", "", "", "", "", "");
 
+  private static final String REDACTED = "[REDACTED]";
+
+  /** A JSON object in Base64, as at the beginning of a JWT. */
+  private static final Pattern JSON_IN_BASE64 = Pattern.compile("e(?:yJ|yA|wo|w0)[\\w-]{13,}+");
+
   /** Credentials of a peer that comes without a proxy. */
   public Credentials(
       String user, String password, String token, String jwt, String nkey, String signature) {
@@ -46,13 +56,30 @@ public record Credentials(
 
   /**
    * Who the peer says it is, as monitoring and logs may show it: its key, its user name, or that it
-   * showed a token; empty if it says nothing.
+   * showed a token, also in place of a name; empty if it says nothing.
    */
   public String shownAs() {
     if (!nkey.isEmpty()) {
-      return nkey.startsWith("SU") ? "[REDACTED]" : nkey; // a seed, sent in place of its key
+      return nkey.startsWith("SU") || containsJwt(nkey) ? REDACTED : nkey; // SU begins a seed
     }
-    return !user.isEmpty() || token.isEmpty() ? user : "[REDACTED]";
+    return !user.isEmpty() || token.isEmpty() ? shownUser() : REDACTED;
+  }
+
+  /** A leaf node sends the token of its URL as the user name too. */
+  private String shownUser() {
+    boolean isToken = !user.isEmpty() && user.equals(token) && password.isEmpty();
+    return isToken || containsJwt(user) ? REDACTED : user;
+  }
+
+  /** Whether a text has a JWT in it, so that logs and monitoring must not show it. */
+  public static boolean containsJwt(String text) {
+    for (Matcher found = JSON_IN_BASE64.matcher(text); found.find(); ) {
+      String wholeBytes = found.group().substring(0, found.group().length() / 4 * 4);
+      if (new String(Base64.getUrlDecoder().decode(wholeBytes), ISO_8859_1).contains("\"alg\"")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -64,7 +91,7 @@ public record Credentials(
       return "Nkey " + Quoted.of(shownAs());
     }
     if (!user.isEmpty()) {
-      return "User " + Quoted.of(user);
+      return "User " + Quoted.of(shownUser());
     }
     return token.isEmpty() ? "" : "Token \"[REDACTED]\"";
   }
@@ -72,7 +99,7 @@ public record Credentials(
   @Override
   public String toString() {
     return "Credentials[user="
-        + user
+        + shownUser()
         + ", nkey="
         + (nkey.isEmpty() ? "" : shownAs())
         + ", secrets hidden]";
