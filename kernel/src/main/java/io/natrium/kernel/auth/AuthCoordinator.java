@@ -57,6 +57,7 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   private volatile boolean ending;
   private final IntSupplier failedLoginRateLimit;
   private final LoginThrottle throttle;
+  private volatile Consumer<Predicate<AuthRequest>> reauthentication = which -> {};
 
   /** Makes one that lets any number of logins fail. */
   public AuthCoordinator() {
@@ -171,6 +172,17 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   /** Has clients that are about to join an account judged again, because it changed. */
   public void changed(String account) {
     changedAccounts.put(account, accountChanges.incrementAndGet());
+  }
+
+  /** Sets who carries {@link #reauthenticate} out on the connections. */
+  public void reauthenticateWith(Consumer<Predicate<AuthRequest>> connections) {
+    reauthentication = connections;
+  }
+
+  @Override
+  public void reauthenticate(Predicate<AuthRequest> which) {
+    changed();
+    reauthentication.accept(which);
   }
 
   private boolean isStale(AuthDecision verdict, long asked, long askedAccounts) {

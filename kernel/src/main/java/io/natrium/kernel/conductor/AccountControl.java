@@ -78,6 +78,7 @@ final class AccountControl
     this.connections = connections;
     this.services = new ServiceBinder(accounts, traffic);
     this.conductor = conductor;
+    auth.reauthenticateWith(this::reauthenticateSome);
   }
 
   AccountsSection section() {
@@ -310,6 +311,17 @@ final class AccountControl
                 request == null
                     ? CompletableFuture.completedStage(null)
                     : decide(session, request).thenCompose(session.binding()::reauthenticate));
+  }
+
+  /** Includes clients without an account, whose loop may be admitting them right now. */
+  private void reauthenticateSome(Predicate<AuthRequest> which) {
+    for (Session session : connections.withLeafNodes()) {
+      boolean isJoining = session.account() == null;
+      AuthRequest login = session.authorization().request();
+      if (isJoining || (login != null && which.test(login))) {
+        reauthenticate(session);
+      }
+    }
   }
 
   /** A leaf node connection that its plugin has admitted keeps its grant. */

@@ -3,6 +3,7 @@ package io.natrium.spi.auth;
 import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Registration;
 import io.natrium.spi.Stable;
+import java.util.function.Predicate;
 
 /** The authenticators of the server. Thread: any. */
 @Stable
@@ -16,4 +17,12 @@ public interface AuthRegistry {
   default int failedLoginRateLimit() {
     return 0;
   }
+
+  /**
+   * Authenticates connected clients and leaf nodes again, because what an authenticator knows of
+   * them has changed. It does not wait for the verdicts. Logins in flight are decided anew.
+   *
+   * @param which selects connections by their login; runs on the caller's thread, and is not kept
+   */
+  default void reauthenticate(Predicate<AuthRequest> which) {}
 }

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The registry of authenticators as one plugin sees it. Thread: any. */
 record AuthView(AuthRegistry registry, StartScope scope) implements AuthRegistry {
@@ -36,6 +37,11 @@ record AuthView(AuthRegistry registry, StartScope scope) implements AuthRegistry
   @Override
   public int failedLoginRateLimit() {
     return registry.failedLoginRateLimit();
+  }
+
+  @Override
+  public void reauthenticate(Predicate<AuthRequest> which) {
+    registry.reauthenticate(which);
   }
 
   /** Fails closed: gives the stricter answer where the plugin has none. */

@@ -6,33 +6,45 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The claims of a verified token, by path. Immutable. */
 record Claims(Map<String, Object> root) {
 
-  /**
-   * The texts of a claim: one, or the elements of a list. Empty if it is missing.
-   *
-   * @throws RefusedException if it is neither a text, an integer, a boolean nor a list of those
-   */
-  Optional<List<String>> values(String path) throws RefusedException {
+  /** The value of a claim, empty if it is missing. */
+  Optional<Object> value(String path) throws RefusedException {
     List<Object> found = new ArrayList<>();
     find(root, path, found);
-    if (found.isEmpty()) {
-      return Optional.empty();
-    }
     if (found.size() > 1) {
       throw new RefusedException("the path " + shown(path) + " fits more than one claim");
     }
-    List<String> texts = new ArrayList<>();
-    for (Object value : found.get(0) instanceof List<?> list ? list : found) {
-      if (!(value instanceof String || value instanceof Long || value instanceof Boolean)) {
-        throw new RefusedException(
-            "the claim " + shown(path) + " is not a text, an integer, a boolean or a list of them");
-      }
-      texts.add(value.toString());
-    }
-    return Optional.of(texts);
+    return found.stream().findFirst();
+  }
+
+  /** The texts that a rule may ask of a claim. An object equals none. */
+  List<String> matchable(String path) throws RefusedException {
+    Object value = value(path).orElse(List.of());
+    return Stream.concat(Stream.of(value), elements(splitScopes(path, value)).stream())
+        .filter(Claims::isScalar)
+        .map(Object::toString)
+        .distinct()
+        .toList();
+  }
+
+  /** Makes a list of scopes, which RFC 9068 and Entra ID write as one text with blanks. */
+  static Object splitScopes(String path, Object value) {
+    return (path.equals("scope") || path.equals("scp")) && value instanceof String text
+        ? List.of(text.strip().split(" +", -1))
+        : value;
+  }
+
+  static List<?> elements(Object value) {
+    return value instanceof List<?> list ? list : List.of(value);
+  }
+
+  static boolean isScalar(@Nullable Object value) {
+    return value instanceof String || value instanceof Long || value instanceof Boolean;
   }
 
   /** Tries every dot as a separator, since names such as {@code kubernetes.io} have dots too. */

@@ -5,6 +5,7 @@ import static io.natrium.auth.oidc.RefusedException.shown;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.natrium.spi.account.Accounts;
+import io.natrium.spi.auth.ConnectionType;
 import io.natrium.spi.auth.Grant;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,11 +17,13 @@ import java.util.Set;
 /**
  * A trusted provider, and what its tokens have to say. Immutable.
  *
+ * @param audienceClaim the claim that must have one of the audiences
  * @param clockSkew how far a token's {@code nbf} may lie ahead
  * @param rules of which the first that matches counts
  */
 record Issuer(
     KeySource keys,
+    String audienceClaim,
     List<String> audiences,
     List<String> algorithms,
     Duration clockSkew,
@@ -28,7 +31,7 @@ record Issuer(
 
   /** Providers sign other things with the same keys, such as logout tokens. */
   private static final Set<String> TYPES =
-      Set.of("jwt", "application/jwt", "at+jwt", "application/at+jwt");
+      Set.of("jwt", "application/jwt", "at+jwt", "application/at+jwt", "jose", "application/jose");
 
   /** Keeps the timer of a connection within the range of nanoseconds. */
   private static final Duration MAX_LIFETIME = Duration.ofDays(36_500);
@@ -47,9 +50,15 @@ record Issuer(
         && !TYPES.contains(header.getType().getType().toLowerCase(Locale.ROOT))) {
       throw new RefusedException("its type " + shown(header.getType()) + " is not for logins");
     }
-    if (audiences.stream().noneMatch(claims.getAudience()::contains)) {
+    List<String> audience = new Claims(claims.getClaims()).matchable(audienceClaim);
+    if (Collections.disjoint(audiences, audience)) {
+      boolean hasClientInstead = audience.isEmpty() && claims.getClaim("client_id") != null;
       throw new RefusedException(
-          "its audience " + shown(claims.getAudience()) + " has none of " + audiences);
+          "its audience "
+              + shown(audience)
+              + " has none of "
+              + audiences
+              + (hasClientInstead ? "; see audience_claim" : ""));
     }
     if (claims.getExpirationTime() == null) {
       throw new RefusedException("it has no expiry (exp)");
@@ -64,13 +73,14 @@ record Issuer(
   }
 
   /** Applies the rules to a token that is checked and whose signature is verified. */
-  Grant grant(JWTClaimsSet verified, Accounts accounts, Instant now) throws RefusedException {
+  Grant grant(JWTClaimsSet verified, ConnectionType type, Accounts accounts, Instant now)
+      throws RefusedException {
     Claims claims = new Claims(verified.toJSONObject());
     Instant expires =
         Collections.min(List.of(verified.getExpirationTime().toInstant(), now.plus(MAX_LIFETIME)));
     for (Rule rule : rules) {
       if (rule.matches(claims)) {
-        return rule.grant(claims, accounts, expires);
+        return rule.grant(claims, type, accounts, expires);
       }
     }
     throw new RefusedException("no rule matches the subject " + shown(verified.getSubject()));

@@ -2,6 +2,7 @@ package io.natrium.auth.oidc;
 
 import io.natrium.auth.oidc.KeySource.Kind;
 import io.natrium.spi.account.PermissionsReader;
+import io.natrium.spi.auth.ConnectionType;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.config.ConfigBoolean;
@@ -15,10 +16,12 @@ import io.natrium.spi.config.Url;
 import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Reads the block of one issuer, and reports what is wrong with it. */
@@ -60,9 +63,14 @@ record IssuerReader(ConfigFields fields) {
     if (algorithms.isEmpty() || !ALGORITHMS.containsAll(algorithms)) {
       fields.error("algorithms", "algorithms must list one or more of only these: " + ALGORITHMS);
     }
+    String audienceClaim = fields.text("audience_claim").orElse("aud");
+    if (audienceClaim.isBlank()) {
+      fields.error("audience_claim", "audience_claim is the name of a claim, such as client_id");
+    }
     Issuer issuer =
         new Issuer(
             keys(name),
+            audienceClaim,
             audiences,
             algorithms,
             duration("clock_skew", Duration.ofMinutes(1), Duration.ZERO),
@@ -114,8 +122,8 @@ record IssuerReader(ConfigFields fields) {
       if (!url.isHttp() || !url.credentials().isEmpty()) {
         throw new IllegalArgumentException();
       }
-      boolean isLoopback = url.host().matches("localhost|127(\\.\\d+){3}|::1");
-      if (url.scheme().equals("http") && !isLoopback && !allowsHttp) {
+
+      if (url.scheme().equals("http") && !KeyFetch.isLocalHttp(url) && !allowsHttp) {
         fields.error(
             key, key + " needs https, since whoever can alter the keys can log in; see allow_http");
       } else if (url.scheme().equals("http") && fields.has("ca_file")) {
@@ -154,8 +162,24 @@ record IssuerReader(ConfigFields fields) {
     for (ConfigMap.Entry claim : rule.block("match").map(ConfigMap::entries).orElse(List.of())) {
       match.put(claim.key(), wanted(rule, claim));
     }
+    Set<ConnectionType> types = connectionTypes(rule);
     rule.finish();
-    return new Rule(match, account, user, permissions);
+    return new Rule(match, account, user, permissions, types);
+  }
+
+  private static Set<ConnectionType> connectionTypes(ConfigFields rule) {
+    String key = "allowed_connection_types";
+    Set<ConnectionType> all = EnumSet.allOf(ConnectionType.class);
+    Optional<List<String>> written = rule.texts(key);
+    if (written.isEmpty()) {
+      return all;
+    }
+    List<ConnectionType> types =
+        written.get().stream().flatMap(name -> ConnectionType.named(name).stream()).toList();
+    if (types.isEmpty() || types.size() < written.get().size()) {
+      rule.error(key, key + " must list one or more of only these: " + all);
+    }
+    return Set.copyOf(types);
   }
 
   private static Template template(ConfigFields rule, String key, String text) {
@@ -163,6 +187,15 @@ record IssuerReader(ConfigFields fields) {
     if (text.isEmpty() || !template.isWellFormed()) {
       rule.error(key, Quoted.of(text) + " is not a template; write a claim as {{name}}, no blanks");
     }
+    template
+        .unknownFunction()
+        .ifPresent(
+            name ->
+                rule.problems()
+                    .advice(
+                        rule.positionOf(key),
+                        Quoted.of(name)
+                            + " is read as the name of a claim; the functions are escape, optional and relative"));
     return template;
   }
 

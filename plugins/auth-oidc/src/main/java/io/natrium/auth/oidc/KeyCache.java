@@ -1,9 +1,13 @@
 package io.natrium.auth.oidc;
 
+import com.nimbusds.jwt.SignedJWT;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.wire.Quoted;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -25,26 +29,49 @@ final class KeyCache {
   private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
   private static final Duration MAX_RETRY = Duration.ofMinutes(1);
 
+  /** How long logins wait for a provider after a reload, before the last keys count again. */
+  private static final Duration MAX_RELOAD_WAIT = Duration.ofSeconds(1);
+
+  private static final int MAX_NAMED_IDS = 1024;
+
   private final Executor fetchers;
   private final ScheduledExecutorService timers;
   private final LongSupplier nanoTime;
+  private final Runnable recheckClients;
+
+  /** By the hash of a key id, how many fetches had begun when a token first named it. */
+  private final Map<Integer, Long> namedIds = new LinkedHashMap<>();
 
   private volatile KeySource source;
   private volatile SigningKeys keys = SigningKeys.NONE;
+  private volatile SigningKeys withdrawn = SigningKeys.NONE;
   private volatile String failure = "";
   private @Nullable KeyFetch running;
-  private CompletableFuture<SigningKeys> result = CompletableFuture.completedFuture(keys);
+  private CompletableFuture<Void> fetched = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> reloaded = CompletableFuture.completedFuture(null);
 
   /** The timeout of the fetch that runs, else the start of the next one. */
   private @Nullable Future<?> timer;
 
   private long nextOnDemand;
+  private long lastFetchAt;
+
+  // Fetches are numbered from 1.
   private long fetches;
+  private long lastGoodFetch;
+  private long fetchOfReload;
+
   private Duration retry = FIRST_RETRY;
   private boolean isClosed;
 
+  /** {@code recheckClients} runs when clients may be connected with a key that is gone. */
   KeyCache(
-      KeySource source, Executor fetchers, ScheduledExecutorService timers, LongSupplier nanoTime) {
+      KeySource source,
+      Executor fetchers,
+      ScheduledExecutorService timers,
+      LongSupplier nanoTime,
+      Runnable recheckClients) {
+    this.recheckClients = recheckClients;
     this.source = source;
     this.fetchers = fetchers;
     this.timers = timers;
@@ -52,12 +79,28 @@ final class KeyCache {
     nextOnDemand = nanoTime.getAsLong();
   }
 
-  /** Goes on with the present keys and other settings. */
-  void source(KeySource changed) {
-    if (!changed.equals(source)) {
-      source = changed;
-      refresh();
+  /** Fetches the keys anew, perhaps with other settings. The present ones stay if that fails. */
+  synchronized void reload(KeySource changed) {
+    source = changed;
+    fetchOfReload = fetches + 1; // one that runs may have read them already
+    if (reloaded.isDone()) {
+      reloaded = within(source.kind() == KeySource.Kind.FILE ? source.timeout() : MAX_RELOAD_WAIT);
     }
+    refresh();
+  }
+
+  /** Completes when the keys are as new as the last reload, or when that takes too long. */
+  synchronized CompletionStage<Void> reloaded() {
+    return reloaded;
+  }
+
+  /** A future that completes by itself after a time. */
+  CompletableFuture<Void> within(Duration limit) {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    Future<?> timeout =
+        timers.schedule(() -> end.complete(null), limit.toNanos(), TimeUnit.NANOSECONDS);
+    end.thenRun(() -> timeout.cancel(false));
+    return end;
   }
 
   SigningKeys keys() {
@@ -69,17 +112,36 @@ final class KeyCache {
     return failure;
   }
 
-  /** Keys in place of some that do not verify a token; the same if it is too early to fetch. */
-  synchronized CompletionStage<SigningKeys> after(SigningKeys tried) {
+  /** Whether a key that the issuer has withdrawn has signed a token. */
+  boolean isWithdrawn(SignedJWT token) throws RefusedException {
+    return withdrawn.verifies(token);
+  }
+
+  /** Whether the issuer has answered since a token first named a key id, and still answers. */
+  synchronized boolean hasAskedFor(@Nullable String keyId) {
+    long before = namedIds.computeIfAbsent(Objects.hashCode(keyId), id -> fetches);
+    if (namedIds.size() > MAX_NAMED_IDS) {
+      namedIds.remove(namedIds.keySet().iterator().next());
+    }
+    return failure.isEmpty() && lastGoodFetch > before;
+  }
+
+  /** Completes when there may be other keys than some; at once if it is too early to fetch. */
+  synchronized CompletionStage<Void> after(SigningKeys tried) {
     if (keys != tried) {
-      return CompletableFuture.completedStage(keys);
+      return CompletableFuture.completedStage(null);
     }
     long now = nanoTime.getAsLong();
     if (running == null && now - nextOnDemand >= 0) {
       nextOnDemand = now + source.minRefreshInterval().toNanos();
       refresh();
     }
-    return result;
+    return fetched;
+  }
+
+  /** Whether a fetch has begun within {@code min_refresh_interval}. */
+  synchronized boolean isRecent() {
+    return nanoTime.getAsLong() - lastFetchAt < source.minRefreshInterval().toNanos();
   }
 
   /** Begins a fetch unless one runs. Each fetch schedules the next one. */
@@ -88,49 +150,73 @@ final class KeyCache {
       return;
     }
     KeyFetch fetch = new KeyFetch(source);
-    CompletableFuture<SigningKeys> told = new CompletableFuture<>();
+    CompletableFuture<Void> ended = new CompletableFuture<>();
     running = fetch;
-    result = told;
+    fetched = ended;
     fetches++;
+    lastFetchAt = nanoTime.getAsLong();
     schedule(source.timeout(), fetch::abort);
-    fetchers.execute(() -> told.complete(run(fetch)));
+    fetchers.execute(
+        () -> {
+          boolean mayHaveLostKeys = run(fetch);
+          if (mayHaveLostKeys) {
+            recheckClients.run();
+          }
+          ended.complete(null);
+        });
   }
 
-  private SigningKeys run(KeyFetch fetch) {
+  private boolean run(KeyFetch fetch) {
     try {
       return succeeded(fetch.run());
     } catch (IOException e) {
-      return failed(String.valueOf(e.getMessage()));
+      failed(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) { // the library's answer to some malformed keys
-      return failed(source.location() + ": " + RefusedException.shown(e));
+      failed(source.location() + ": " + RefusedException.shown(e));
     }
+    return false;
   }
 
-  private synchronized SigningKeys succeeded(SigningKeys fetched) {
-    if (keys == SigningKeys.NONE || !failure.isEmpty()) {
-      LOG.info("OIDC issuer {} has {} signing key(s)", Quoted.of(source.issuer()), fetched.size());
+  /** Returns whether a key is gone, or may be: clients outlast a reload of the plugin. */
+  private synchronized boolean succeeded(SigningKeys current) {
+    SigningKeys gone = keys.without(current);
+    boolean mayHaveLostKeys = lastGoodFetch == 0 || gone.size() > 0;
+    String issuer = Quoted.of(source.issuer());
+    if (mayHaveLostKeys && current.size() == 0) {
+      LOG.warn("OIDC issuer {} has no usable signing key, so its tokens are refused", issuer);
+    } else if (mayHaveLostKeys || current.size() != keys.size() || !failure.isEmpty()) {
+      LOG.info("OIDC issuer {} has {} signing key(s)", issuer, current.size());
     }
-    keys = fetched;
+    withdrawn = gone.followedBy(withdrawn).without(current);
+    keys = current;
+    lastGoodFetch = fetches;
     failure = "";
     retry = FIRST_RETRY;
-    running = null;
-    schedule(source.refreshInterval(), this::refresh);
-    return keys;
+    endFetch(source.refreshInterval());
+    return mayHaveLostKeys && !isClosed;
   }
 
-  private synchronized SigningKeys failed(String why) {
+  private void endFetch(Duration untilNext) {
+    running = null;
+    if (fetches < fetchOfReload) {
+      refresh();
+    } else {
+      reloaded.complete(null); // logins go on in the workers
+      schedule(untilNext, this::refresh);
+    }
+  }
+
+  private synchronized void failed(String why) {
     if (!why.equals(failure) && !isClosed) {
       LOG.warn(
           "Cannot get the keys of OIDC issuer {}, so {}: {}",
           Quoted.of(source.issuer()),
-          keys == SigningKeys.NONE ? "its tokens are refused" : "the last ones stay in use",
+          keys.size() == 0 ? "its tokens cannot be checked" : "the last ones stay in use",
           why);
     }
     failure = why;
-    running = null;
-    schedule(retry, this::refresh);
+    endFetch(retry);
     retry = retry.compareTo(MAX_RETRY.dividedBy(2)) < 0 ? retry.multipliedBy(2) : MAX_RETRY;
-    return keys;
   }
 
   private void schedule(Duration delay, Runnable task) {

@@ -50,7 +50,7 @@ final class KeyFetch {
   /** Reads the files of the source, and uses no network. */
   void checkFiles() throws IOException {
     if (source.kind() == KeySource.Kind.FILE) {
-      run();
+      run().requireUsable("key_file " + source.location());
     }
     if (!source.caFile().isEmpty()) {
       sockets();
@@ -85,9 +85,7 @@ final class KeyFetch {
         throw new IOException(url + " describes the issuer " + shown(document.get("issuer")));
       }
       Url keys = Url.parse(String.valueOf(document.get("jwks_uri")));
-      if (!keys.scheme().equals(url.scheme())
-          || !keys.host().equalsIgnoreCase(url.host())
-          || keys.portOr(0) != url.portOr(0)) {
+      if (!mayFollow(url, keys)) {
         throw new IOException(
             url + " names keys at another address, " + shown(keys) + "; write that as jwks_url");
       }
@@ -95,6 +93,22 @@ final class KeyFetch {
     } catch (ParseException | IllegalArgumentException e) {
       throw new IOException(url + " is not an OpenID configuration with a jwks_uri", e);
     }
+  }
+
+  /** Google keeps its keys on another host. A bearer token is for the configured one alone. */
+  private boolean mayFollow(Url from, Url to) {
+    if (to.scheme().equals(from.scheme())
+        && to.host().equalsIgnoreCase(from.host())
+        && to.portOr(0) == from.portOr(0)) {
+      return true;
+    }
+    return source.bearerTokenFile().isEmpty()
+        && to.credentials().isEmpty()
+        && (to.scheme().equals("https") || (isLocalHttp(from) && isLocalHttp(to)));
+  }
+
+  static boolean isLocalHttp(Url url) {
+    return url.scheme().equals("http") && url.host().matches("localhost|127(\\.\\d+){3}|::1");
   }
 
   private String get(Url url) throws IOException {

@@ -12,4 +12,17 @@ record OidcOptions(List<Issuer> issuers) {
       new KeyFetch(issuer.keys()).checkFiles();
     }
   }
+
+  /** The same for a reload, at which a key file that is in use may have lost its last key. */
+  void checkFilesAfter(OidcOptions former) throws IOException {
+    for (Issuer issuer : issuers) {
+      KeySource keys = issuer.keys();
+      if (keys.kind() == KeySource.Kind.FILE
+          && former.issuers.stream().anyMatch(known -> known.keys().isAt(keys))) {
+        new KeyFetch(keys).run();
+      } else {
+        new KeyFetch(keys).checkFiles();
+      }
+    }
+  }
 }

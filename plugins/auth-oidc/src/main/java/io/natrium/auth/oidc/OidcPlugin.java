@@ -26,7 +26,7 @@ public final class OidcPlugin implements ServerPlugin {
   public void start(PluginContext context) throws IOException {
     OidcOptions first = Objects.requireNonNull(options).get();
     first.checkFiles();
-    Providers started = new Providers(context.executors());
+    Providers started = new Providers(context.executors(), context.auth());
     providers = started;
     started.follow(first);
     context.monitoring().describe("auth_oidc", started::describe);

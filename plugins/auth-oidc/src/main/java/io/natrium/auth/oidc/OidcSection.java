@@ -75,10 +75,13 @@ record OidcSection(Consumer<OidcOptions> onChange) implements ConfigSection<Oidc
   @Override
   public ReloadPlan plan(OidcOptions from, OidcOptions to) {
     if (from.equals(to)) {
-      return ReloadPlan.unchanged();
+      // The keys may have changed all the same.
+      return to.issuers().isEmpty()
+          ? ReloadPlan.unchanged()
+          : ReloadPlan.apply(() -> onChange.accept(to));
     }
     try {
-      to.checkFiles();
+      to.checkFilesAfter(from);
       return new ReloadPlan.Apply(() -> onChange.accept(to), true);
     } catch (IOException e) {
       return ReloadPlan.reject("auth-oidc: " + e.getMessage());

@@ -1,5 +1,6 @@
 package io.natrium.auth.oidc;
 
+import io.natrium.spi.auth.Refusal;
 import io.natrium.spi.wire.Quoted;
 import org.jspecify.annotations.Nullable;
 
@@ -9,8 +10,19 @@ final class RefusedException extends Exception {
   private static final long serialVersionUID = 1;
   private static final int MAX_SHOWN = 100;
 
+  private final Refusal refusal;
+
   RefusedException(String reason) {
+    this(reason, Refusal.CREDENTIALS);
+  }
+
+  RefusedException(String reason, Refusal refusal) {
     super(reason, null, false, false);
+    this.refusal = refusal;
+  }
+
+  Refusal refusal() {
+    return refusal;
   }
 
   /** A value from a token, escaped and cut. */

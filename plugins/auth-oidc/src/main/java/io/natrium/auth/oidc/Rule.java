@@ -2,8 +2,10 @@ package io.natrium.auth.oidc;
 
 import static io.natrium.auth.oidc.RefusedException.shown;
 
+import io.natrium.auth.oidc.Template.Use;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.Accounts;
+import io.natrium.spi.auth.ConnectionType;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.Permissions;
 import io.natrium.spi.auth.SubjectRules;
@@ -14,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Says as whom tokens with some claims are let in. Immutable.
@@ -25,11 +28,12 @@ record Rule(
     Map<String, List<String>> match,
     Template account,
     Template user,
-    Optional<Permissions> permissions) {
+    Optional<Permissions> permissions,
+    Set<ConnectionType> connectionTypes) {
 
   boolean matches(Claims claims) throws RefusedException {
     for (Map.Entry<String, List<String>> wanted : match.entrySet()) {
-      List<String> values = claims.values(wanted.getKey()).orElse(List.of());
+      List<String> values = claims.matchable(wanted.getKey());
       if (Collections.disjoint(values, wanted.getValue())) {
         return false;
       }
@@ -37,8 +41,12 @@ record Rule(
     return true;
   }
 
-  Grant grant(Claims claims, Accounts accounts, Instant expires) throws RefusedException {
-    String name = account.token(claims);
+  Grant grant(Claims claims, ConnectionType type, Accounts accounts, Instant expires)
+      throws RefusedException {
+    if (!connectionTypes.contains(type)) {
+      throw new RefusedException("its rule does not allow the connection type " + type);
+    }
+    String name = account.only(claims, Use.ACCOUNT);
     if (account.hasClaims() && name.equals(accounts.system())) {
       throw new RefusedException("a claim may not choose the system account " + shown(name));
     }
@@ -46,7 +54,8 @@ record Rule(
         permissions.isPresent()
             ? Optional.of(fill(permissions.get(), claims))
             : accounts.spec(name).flatMap(AccountSpec::defaultPermissions);
-    return new Grant(name, user.name(claims), granted, UserLimits.NONE, Optional.of(expires));
+    return new Grant(
+        name, user.only(claims, Use.USER), granted, UserLimits.NONE, Optional.of(expires));
   }
 
   private static Permissions fill(Permissions written, Claims claims) throws RefusedException {
@@ -62,14 +71,15 @@ record Rule(
     Optional<List<String>> allow = written.get().allow();
     return Optional.of(
         new SubjectRules(
-            allow.isEmpty() ? allow : Optional.of(fill(allow.get(), claims)),
-            fill(written.get().deny(), claims)));
+            allow.isEmpty() ? allow : Optional.of(fill(allow.get(), claims, Use.ALLOW)),
+            fill(written.get().deny(), claims, Use.DENY)));
   }
 
-  private static List<String> fill(List<String> templates, Claims claims) throws RefusedException {
+  private static List<String> fill(List<String> templates, Claims claims, Use use)
+      throws RefusedException {
     List<String> subjects = new ArrayList<>();
     for (String template : templates) {
-      subjects.addAll(new Template(template).subjects(claims));
+      subjects.addAll(new Template(template).expand(claims, use));
       if (subjects.size() > templates.size() + Template.MAX_SUBJECTS) {
         throw new RefusedException("its lists make over " + Template.MAX_SUBJECTS + " subjects");
       }

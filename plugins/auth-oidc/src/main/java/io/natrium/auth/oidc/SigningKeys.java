@@ -9,7 +9,6 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.KeyOperation;
-import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jose.util.X509CertUtils;
@@ -27,15 +26,17 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The public keys of an issuer at one time. Immutable. */
 final class SigningKeys {
 
-  static final SigningKeys NONE = new SigningKeys(List.of());
+  static final SigningKeys NONE = new SigningKeys(List.of(), true);
 
   private static final Logger LOG = LoggerFactory.getLogger(SigningKeys.class);
 
@@ -43,6 +44,7 @@ final class SigningKeys {
   private static final int MAX_KEYS = 100;
 
   private static final int MIN_RSA_BITS = 2048;
+  private static final Set<String> USES = Set.of("sig", "jwt-svid");
   private static final Pattern PEM =
       Pattern.compile("-----BEGIN (PUBLIC KEY|CERTIFICATE)-----([^-]+)-----END");
 
@@ -59,17 +61,27 @@ final class SigningKeys {
 
   private final List<Key> keys;
 
-  private SigningKeys(List<Key> keys) {
+  /** Whether the source is a JWK set without entries, as opposed to one with nothing of use. */
+  private final boolean isEmptySet;
+
+  private SigningKeys(List<Key> keys, boolean isEmptySet) {
     this.keys = keys;
+    this.isEmptySet = isEmptySet;
   }
 
   /** Reads a JWK set. Keys that cannot verify a token are passed over, as RFC 7517 asks. */
   static SigningKeys ofJwks(String json) throws IOException {
     List<JWK> found = new ArrayList<>();
     try {
-      Map<String, Object>[] all =
-          JSONObjectUtils.getJSONObjectArray(JSONObjectUtils.parse(json), "keys");
-      for (int i = 0; all != null && i < all.length; i++) {
+      Map<String, Object> set = JSONObjectUtils.parse(json);
+      if (!set.containsKey("keys")) {
+        throw new IOException("it is not a JWK set, since it lacks \"keys\"");
+      }
+      Map<String, Object>[] all = JSONObjectUtils.getJSONObjectArray(set, "keys");
+      if (all == null || all.length == 0) {
+        return NONE;
+      }
+      for (int i = 0; i < all.length; i++) {
         try {
           found.add(JWK.parse(all[i]));
         } catch (ParseException e) {
@@ -126,23 +138,42 @@ final class SigningKeys {
         LOG.debug("The key {} is passed over", RefusedException.shown(jwk.getKeyID()), e);
       }
     }
-    if (keys.isEmpty()) {
-      throw new IOException(
-          "it has no public key for signatures, EC or RSA of at least " + MIN_RSA_BITS + " bits");
-    }
+
     if (keys.size() > MAX_KEYS) {
       throw new IOException("it has more than " + MAX_KEYS + " keys");
     }
-    return new SigningKeys(List.copyOf(keys));
+    return new SigningKeys(List.copyOf(keys), false);
   }
 
   private static boolean isForSignatures(JWK jwk) {
-    return (jwk.getKeyUse() == null || jwk.getKeyUse().equals(KeyUse.SIGNATURE))
+    return (jwk.getKeyUse() == null || USES.contains(jwk.getKeyUse().identifier()))
         && (jwk.getKeyOperations() == null || jwk.getKeyOperations().contains(KeyOperation.VERIFY));
   }
 
   int size() {
     return keys.size();
+  }
+
+  /** Fails if the source is probably the wrong file. */
+  void requireUsable(String origin) throws IOException {
+    if (keys.isEmpty() && !isEmptySet) {
+      throw new IOException(
+          "%s: it has no public key for signatures, EC or RSA of at least %d bits"
+              .formatted(origin, MIN_RSA_BITS));
+    }
+  }
+
+  /** The keys that are not among some others. */
+  SigningKeys without(SigningKeys others) {
+    List<JWK> unwanted = others.keys.stream().map(Key::jwk).toList();
+    return new SigningKeys(
+        keys.stream().filter(key -> !unwanted.contains(key.jwk())).toList(), false);
+  }
+
+  /** These keys, and as many older ones as there is room for. */
+  SigningKeys followedBy(SigningKeys older) {
+    return new SigningKeys(
+        Stream.concat(keys.stream(), older.keys.stream()).limit(MAX_KEYS).toList(), false);
   }
 
   /** Whether a key has the id and the algorithm of a token. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,10 +16,15 @@ record Template(String text) {
   /** Max subjects that the lists of a token make of the templates of one list. */
   static final int MAX_SUBJECTS = 1024;
 
-  private static final int MAX_VALUE_LENGTH = 255;
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([^{}\\s]+)}}");
-  private static final Pattern NAME = Pattern.compile("[^\\p{Cc}\\p{Cs}]+");
-  private static final Pattern TOKEN = Pattern.compile("[^.*>\\p{Z}\\p{Cc}\\p{Cs}]+");
+
+  /** What a template makes. Only an allow list can leave a value out without granting more. */
+  enum Use {
+    USER,
+    ACCOUNT,
+    ALLOW,
+    DENY
+  }
 
   /** False if braces are left beside the placeholders, as after a typing error. */
   boolean isWellFormed() {
@@ -30,40 +36,36 @@ record Template(String text) {
     return PLACEHOLDER.matcher(text).find();
   }
 
-  /** Fills in single values of any printable form. */
-  String name(Claims claims) throws RefusedException {
-    return only(expand(claims, NAME));
+  /** The first placeholder that looks like a function and is none. */
+  Optional<String> unknownFunction() {
+    return placeholders().stream()
+        .map(written -> Placeholder.of(written).path())
+        .filter(path -> path.endsWith(")"))
+        .findFirst();
   }
 
-  /** Fills in single values that are literal tokens of a subject. */
-  String token(Claims claims) throws RefusedException {
-    return only(subjects(claims));
+  private List<String> placeholders() {
+    return PLACEHOLDER.matcher(text).results().map(it -> it.group(1)).distinct().toList();
   }
 
-  private String only(List<String> texts) throws RefusedException {
+  /** Fills in single values. */
+  String only(Claims claims, Use use) throws RefusedException {
+    List<String> texts = expand(claims, use);
     if (texts.size() != 1) {
       throw new RefusedException(shown(text) + " needs one value, not " + texts.size());
     }
     return texts.get(0);
   }
 
-  /** One subject for each combination of the values of the claims. */
-  List<String> subjects(Claims claims) throws RefusedException {
-    List<String> subjects = expand(claims, TOKEN);
-    for (String subject : subjects) {
-      // Otherwise a group named $JS or _INBOX would open the API or the replies of others.
-      if (text.startsWith("{{") && (subject.startsWith("$") || subject.startsWith("_"))) {
-        throw new RefusedException(shown(text) + " would begin with $ or _: " + shown(subject));
-      }
-    }
-    return subjects;
-  }
-
-  private List<String> expand(Claims claims, Pattern form) throws RefusedException {
+  /** One text for each combination of the values of the claims. */
+  List<String> expand(Claims claims, Use use) throws RefusedException {
+    // To allow one queue group denies the others.
+    Use effective =
+        use == Use.ALLOW && text.chars().anyMatch(Character::isWhitespace) ? Use.DENY : use;
     List<Map<String, String>> choices = List.of(Map.of());
-    for (String path :
-        PLACEHOLDER.matcher(text).results().map(it -> it.group(1)).distinct().toList()) {
-      List<String> values = values(claims, path, form);
+    for (String written : placeholders()) {
+      List<String> values =
+          Placeholder.of(written).values(claims, effective, text.startsWith("{{" + written + "}}"));
       if ((long) choices.size() * values.size() > MAX_SUBJECTS) {
         throw new RefusedException(shown(text) + " has more than " + MAX_SUBJECTS + " values");
       }
@@ -71,7 +73,7 @@ record Template(String text) {
       for (Map<String, String> choice : choices) {
         for (String value : values) {
           Map<String, String> next = new HashMap<>(choice);
-          next.put(path, Matcher.quoteReplacement(value));
+          next.put(written, Matcher.quoteReplacement(value));
           longer.add(next);
         }
       }
@@ -80,24 +82,5 @@ record Template(String text) {
     return choices.stream()
         .map(choice -> PLACEHOLDER.matcher(text).replaceAll(it -> choice.get(it.group(1))))
         .toList();
-  }
-
-  private List<String> values(Claims claims, String path, Pattern form) throws RefusedException {
-    List<String> values =
-        claims
-            .values(path)
-            .orElseThrow(() -> new RefusedException("it lacks the claim " + shown(path)));
-    for (String value : values) {
-      if (value.length() > MAX_VALUE_LENGTH || !form.matcher(value).matches()) {
-        throw new RefusedException(
-            "the claim %s is not %s of up to %d characters: %s"
-                .formatted(
-                    shown(path),
-                    form == TOKEN ? "one literal subject token" : "a name",
-                    MAX_VALUE_LENGTH,
-                    shown(value)));
-      }
-    }
-    return values;
   }
 }

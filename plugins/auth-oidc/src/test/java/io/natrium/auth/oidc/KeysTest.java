@@ -10,12 +10,15 @@ import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.natrium.auth.oidc.OidcServer.Client;
 import io.natrium.spi.auth.AuthDecision;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +26,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import no.nav.security.mock.oauth2.http.OAuth2HttpResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -75,7 +80,7 @@ class KeysTest {
       }
     }
     assertEquals(2, provider.keyFetches.get(), "one at the start, and one for the new key");
-    assertEquals("its key \"first\" is unknown", server.refusal(former));
+    assertEquals("its key \"first\" is withdrawn", server.refusal(former));
   }
 
   @Test
@@ -114,7 +119,7 @@ class KeysTest {
     while (server.login(token) instanceof AuthDecision.Admit) {
       Thread.yield(); // until the fetch has ended
     }
-    assertEquals("its key \"first\" is unknown", server.refusal(token));
+    assertEquals("its key \"first\" is withdrawn", server.refusal(token));
   }
 
   @Test
@@ -133,22 +138,20 @@ class KeysTest {
             Provider.answer(200, " ".repeat(2 << 20)), "more than 1048576 bytes",
             Provider.answer(200, "{\"issuer\":\"other\"}"), "describes the issuer \"other\"",
             Provider.answer(
-                    200, elsewhere.formatted(provider.issuer(), "http://127.0.0.1:1/") + "}"),
+                    200, elsewhere.formatted(provider.issuer(), "http://u:p@127.0.0.1:1/") + "}"),
                 "write that as jwks_url",
-            Provider.answer(
-                    200,
-                    elsewhere.formatted(provider.issuer(), provider.issuer()) + ",\"keys\":[]}"),
-                "has no public key");
+            Provider.answer(200, elsewhere.formatted(provider.issuer(), provider.issuer()) + "}"),
+                "is not a JWK set");
     for (Map.Entry<OAuth2HttpResponse, String> fault : faults.entrySet()) {
       provider.fault = fault.getKey();
       server.clock.advance(Duration.ofMinutes(1));
-      String reason = server.refusal(unknown);
+      String reason = server.unavailability(unknown);
       assertTrue(reason.contains(fault.getValue()), reason);
       server.grant(known);
     }
     server.reload("", provider.entry("timeout: \"6m\"", "{ user: changed }"));
     assertEquals("changed", server.grant(known).user());
-    server.refusal(unknown);
+    server.unavailability(unknown);
     provider.fault = null;
     server.clock.advance(Duration.ofMinutes(1));
     server.grant(unknown);
@@ -158,7 +161,7 @@ class KeysTest {
   void shouldStartWhileTheProviderIsDown() throws IOException {
     provider.fault = Provider.answer(503, "down");
     start("");
-    String reason = server.refusal(token());
+    String reason = server.unavailability(token());
     assertTrue(reason.contains("the keys cannot be fetched"), reason);
     provider.fault = null;
     server.clock.advance(MIN_REFRESH);
@@ -187,7 +190,86 @@ class KeysTest {
     ECKey next = new ECKeyGenerator(Curve.P_256).generate();
     Files.writeString(file, "\ufeff" + new JWKSet(next).toPublicJWKSet());
     server.grant(signed("own", next));
-    assertEquals("its signature is wrong", server.refusal(signed("own", key)));
+    assertEquals("its key \"any\" is withdrawn", server.refusal(signed("own", key)));
+  }
+
+  @Test
+  void shouldNotCallANewKeyWrongBeforeItHasAskedForIt() throws IOException {
+    start("");
+    server.grant(token());
+    provider.key = new RSAKey.Builder(Provider.SECOND).keyID("forged").build();
+    String forged = token();
+    provider.key = Provider.FIRST;
+    assertEquals("its key \"forged\" is unknown", server.refusal(forged));
+    provider.key = Provider.SECOND;
+    assertTrue(server.unavailability(token()).endsWith("have not been fetched since"));
+    server.refusal(forged);
+    server.clock.advance(MIN_REFRESH);
+    server.grant(token());
+  }
+
+  @Test
+  void shouldCloseWithoutAnErrorWhileTheProviderHangs() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      server =
+          new OidcServer(
+              folder,
+              "",
+              provider.entry(
+                  "timeout: \"168h\", jwks_url: \"http://127.0.0.1:"
+                      + silent.getLocalPort()
+                      + "/\"",
+                  "{}"));
+      FutureTask<String> login =
+          new FutureTask<>(() -> server.unavailability(provider.token("u1", Map.of(), 1_000_000)));
+      new Thread(login).start();
+      while (!login.isDone()) {
+        server.clock.advance(Duration.ofSeconds(46));
+        LockSupport.parkNanos(20_000_000);
+      }
+      assertTrue(login.get().endsWith("have not been fetched since"));
+    }
+  }
+
+  @Test
+  void shouldCloseClientsWhenTheProviderHasNoKeyLeft() throws Exception {
+    start("jwks_url: \"" + provider.issuer() + "/jwks\"");
+    String onlyForEncryption =
+        new JWKSet(new RSAKey.Builder(Provider.SECOND).keyUse(KeyUse.ENCRYPTION).build())
+            .toString();
+    for (String none : List.of("{\"keys\":[]}", "{\"keys\":null}", onlyForEncryption)) {
+      try (Client client = server.withToken(token())) {
+        assertEquals("PONG", client.next());
+        provider.fault = Provider.answer(200, none);
+        server.server.reload();
+        assertEquals("its key \"first\" is withdrawn", server.refusal(token()));
+        assertEquals("-ERR 'Authorization Violation'", client.next());
+      }
+      provider.fault = null;
+      server.server.reload();
+    }
+  }
+
+  @Test
+  void shouldReadTheKeyFileAtEveryReload() throws Exception {
+    Path file = folder.resolve("keys");
+    Files.writeString(file, new JWKSet(List.of(Provider.FIRST, Provider.SECOND)).toString());
+    start("key_file: '" + file + "'");
+    String leaked = token();
+    provider.key = Provider.SECOND;
+    try (Client goes = server.withToken(leaked);
+        Client stays = server.withToken(token())) {
+      assertEquals("PONG PONG", goes.next() + " " + stays.next());
+      Files.writeString(file, new JWKSet(Provider.SECOND).toString());
+      server.server.reload();
+      assertEquals("its key \"first\" is withdrawn", server.refusal(leaked));
+      assertEquals("-ERR 'Authorization Violation'", goes.next());
+      assertEquals("PONG", stays.send("PING").next());
+
+      Files.writeString(file, "");
+      server.reload("", provider.entry("key_file: '" + file + "'", "{}"));
+      assertEquals("-ERR 'Authorization Violation'", stays.next());
+    }
   }
 
   private static String signed(String issuer, ECKey key) throws Exception {

@@ -81,6 +81,11 @@ class LoginTest {
                 "",
                 TEAMS,
                 "{ match { kind: tenant }, account: \"{{tenant}}\" }",
+                "{ match { kind: device }, account: APP, allowed_connection_types: mqtt }",
+                "{ match { kind: allowed }, permissions { publish: ['{{groups}}.x', 'o.{{optional(escape(o))}}'] } }",
+                "{ match { kind: denied }, permissions { publish { deny: 'a.{{optional(groups)}}' } } }",
+                "{ match { kind: gated }, permissions { publish: 'a.{{tenant}}' } }",
+                "{ match { scope: [write, 'x y'] }, permissions { publish: 's.{{scope}}' } }",
                 "{ match { kind: plain }, account: APP }"));
   }
 
@@ -156,6 +161,57 @@ class LoginTest {
         alone.permissions().orElseThrow().publish().orElseThrow().allow());
   }
 
+  private static List<String> allowed(Map<String, Object> claims) throws IOException {
+    return server
+        .grant(provider.token("u1", claims))
+        .permissions()
+        .orElseThrow()
+        .publish()
+        .orElseThrow()
+        .allow()
+        .orElseThrow();
+  }
+
+  @Test
+  void shouldLeaveUnfitValuesOutOfAllowListsAlone() throws IOException {
+    List<Object> groups = List.of("Domain Users", "a.b", "*", ">", "", "$JS", Map.of(), "red");
+    assertEquals(List.of("red.x"), allowed(Map.of("kind", "allowed", "groups", groups)));
+    assertEquals(List.of(), allowed(Map.of("kind", "allowed", "groups", "Domain Users")));
+    try (Client client = server.withToken(provider.token("u1", Map.of("kind", "allowed")))) {
+      assertEquals("PONG", client.next());
+      assertTrue(client.send("PUB red.x 0\r\n").next().contains("Permissions Violation"));
+    }
+    assertRefused(
+        "not one literal", provider.token("u1", Map.of("kind", "denied", "groups", groups)));
+    assertRefused("lacks the claim", provider.token("u1", Map.of("kind", "denied")));
+    assertRefused("lacks the claim", provider.token("u1", Map.of("kind", "gated")));
+    assertRefused(
+        "not one literal", provider.token("u1", Map.of("kind", "gated", "tenant", "a.>")));
+  }
+
+  @Test
+  void shouldEscapeDifferentValuesDifferently() throws IOException {
+    assertEquals(
+        List.of("o.a%2Eb", "o.a%252Eb", "o.%2A%20%3E%C2%A0"),
+        allowed(Map.of("kind", "allowed", "o", List.of("a.b", "a%2Eb", "* >\u00a0"))));
+  }
+
+  @Test
+  void shouldSplitScopesAndNoOtherClaim() throws IOException {
+    assertEquals(List.of("s.read", "s.write"), allowed(Map.of("scope", "read  write")));
+    assertEquals(List.of("s.x", "s.y"), allowed(Map.of("scope", "x y")));
+    assertRefused("no rule", provider.token("u1", Map.of("scope", "read write:all x")));
+    assertRefused("no rule", provider.token("u1", Map.of("kind", "not plain")));
+  }
+
+  @Test
+  void shouldTryLaterRulesAfterAnObjectButNotAfterAConnectionType() throws IOException {
+    assertEquals(List.of("s.write"), allowed(Map.of("kind", Map.of("a", "b"), "scope", "write")));
+    assertRefused(
+        "connection type STANDARD",
+        provider.token("u1", Map.of("kind", List.of(Map.of(), "device", "plain"))));
+  }
+
   @Test
   void shouldUseTheDefaultsOfTheAccount() throws IOException {
     assertEquals("u1", server.grant(provider.token("u1", PLAIN)).user());
@@ -223,7 +279,9 @@ class LoginTest {
             .jwk(Provider.SECOND.toPublicJWK())
             .jwkURL(URI.create(provider.issuer() + "/other"))
             .build();
-    assertRefused("its key \"second\" is unknown", sign(ownKey, good, stranger));
+    // The wrong signature has just caused a fetch, so the provider cannot be asked for this key.
+    String unchecked = server.unavailability(sign(ownKey, good, stranger));
+    assertTrue(unchecked.startsWith("its key \"second\" is unknown"), unchecked);
     assertRefused("not a well-formed JWT", "eyJhbGciOi.broken.token");
     assertRefused("longer than", "e.." + "x".repeat(33_000));
   }

@@ -95,6 +95,11 @@ class OidcPluginContractTest extends PluginContractTest {
             "match { a { b: c } } }]",
             "2:9: match needs a text, an integer, a boolean or a list of them for \"a\";"
                 + " write a nested claim as \"outer.inner\""),
+        refused(
+            ruled,
+            "allowed_connection_types: [MQTT, TCP] }]",
+            "2:1: allowed_connection_types must list one or more of only these:"
+                + " [STANDARD, WEBSOCKET, LEAFNODE, LEAFNODE_WS, MQTT, MQTT_WS, IN_PROCESS]"),
         refused(ruled, "acount: A }]", "2:1: unknown field \"acount\""));
   }
 

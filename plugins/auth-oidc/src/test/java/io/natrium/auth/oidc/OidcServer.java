@@ -9,6 +9,7 @@ import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.auth.Grant;
+import io.natrium.spi.auth.Refusal;
 import io.natrium.tcp.TcpPlugin;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -69,11 +71,13 @@ final class OidcServer implements AutoCloseable {
         listen: "127.0.0.1:-1"
         failed_login_rate_limit: 0
         %s
-        plugins { auth-oidc { issuers: [%s] } }
+        %s
         """
             .formatted(
                 more.isEmpty() ? "authorization { timeout: 50 }" : more,
-                String.join(",", issuers)));
+                issuers.length == 0
+                    ? ""
+                    : "plugins { auth-oidc { issuers: [" + String.join(",", issuers) + "] } }"));
   }
 
   void reload(String more, String... issuers) throws Exception {
@@ -109,11 +113,19 @@ final class OidcServer implements AutoCloseable {
     verdict = null;
     try (Client client = withToken(token)) {
       String answer = client.next();
-      if (answer.equals("PONG") != verdict instanceof AuthDecision.Admit) {
+      if (!Objects.equals(answer, answerTo(verdict))) {
         throw new AssertionError(answer + " after " + verdict);
       }
       return verdict;
     }
+  }
+
+  /** Null for a connection that is closed without an error. */
+  private static String answerTo(AuthDecision verdict) {
+    if (verdict instanceof AuthDecision.Deny deny) {
+      return deny.cause() == Refusal.UNAVAILABLE ? null : "-ERR 'Authorization Violation'";
+    }
+    return "PONG";
   }
 
   Grant grant(String token) throws IOException {
@@ -124,9 +136,18 @@ final class OidcServer implements AutoCloseable {
     throw new AssertionError(found);
   }
 
-  /** Why a token is refused. */
+  /** Why a token is refused as wrong. */
   String refusal(String token) throws IOException {
-    if (login(token) instanceof AuthDecision.Deny deny) {
+    return reason(token, Refusal.CREDENTIALS);
+  }
+
+  /** Why a token cannot be checked. */
+  String unavailability(String token) throws IOException {
+    return reason(token, Refusal.UNAVAILABLE);
+  }
+
+  private String reason(String token, Refusal cause) throws IOException {
+    if (login(token) instanceof AuthDecision.Deny deny && deny.cause() == cause) {
       for (String part : token.split("\\.", -1)) {
         if (part.length() > 16 && deny.reason().contains(part)) {
           throw new AssertionError("the reason has the token: " + deny.reason());
@@ -134,7 +155,7 @@ final class OidcServer implements AutoCloseable {
       }
       return deny.reason().replace("OIDC token refused: ", "");
     }
-    throw new AssertionError("admitted");
+    throw new AssertionError(verdict);
   }
 
   @Override
