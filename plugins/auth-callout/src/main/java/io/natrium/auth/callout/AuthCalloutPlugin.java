@@ -3,14 +3,17 @@ package io.natrium.auth.callout;
 import io.natrium.shared.callout.AnswerJudge;
 import io.natrium.shared.callout.Callout;
 import io.natrium.shared.callout.RequestClaims;
+import io.natrium.shared.trust.SigningRules;
 import io.natrium.spi.account.ConfiguredUsers;
 import io.natrium.spi.auth.TrustedProxies;
+import io.natrium.spi.nkey.AllowedAlgorithms;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerKeys;
 import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -29,6 +32,8 @@ public final class AuthCalloutPlugin implements ServerPlugin {
   private volatile Optional<ServerKeys> keys = Optional.empty();
   private volatile Optional<ServerProfile> profile = Optional.empty();
 
+  private volatile AllowedAlgorithms algorithms = AllowedAlgorithms.ALL;
+
   public AuthCalloutPlugin() {}
 
   @Override
@@ -39,6 +44,7 @@ public final class AuthCalloutPlugin implements ServerPlugin {
     declaration.uses(TrustedProxies.class, false);
     declaration.uses(ServerKeys.class, false);
     declaration.uses(ServerProfile.class, false);
+    declaration.uses(AllowedAlgorithms.class, false);
   }
 
   @Override
@@ -48,6 +54,9 @@ public final class AuthCalloutPlugin implements ServerPlugin {
     context.whenAvailable(TrustedProxies.class, found -> proxies = found);
     context.whenAvailable(ServerKeys.class, found -> keys = found);
     context.whenAvailable(ServerProfile.class, found -> profile = found);
+    context.whenAvailable(
+        AllowedAlgorithms.class, found -> algorithms = found.orElse(AllowedAlgorithms.ALL));
+    SigningRules rules = new SigningRules(List.of(), List.of(), name -> algorithms.allows(name));
     ServerKeys serverKeys = keys.orElseThrow(() -> new IllegalStateException("no keys to sign by"));
     ServerProfile serverProfile =
         profile.orElseThrow(() -> new IllegalStateException("nothing known of the server"));
@@ -59,7 +68,9 @@ public final class AuthCalloutPlugin implements ServerPlugin {
             serverKeys,
             new RequestClaims(context.server(), serverProfile, serverKeys),
             new AnswerJudge(
-                context.server().id(), new ConfiguredPlacement(this::accounts), () -> proxies),
+                context.server().id(),
+                new ConfiguredPlacement(this::accounts, rules),
+                () -> proxies),
             workers);
     context.auth().register(new CalloutAuthenticator(options::get, callout));
   }

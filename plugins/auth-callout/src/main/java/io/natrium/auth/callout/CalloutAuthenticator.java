@@ -1,9 +1,11 @@
 package io.natrium.auth.callout;
 
 import io.natrium.shared.callout.Callout;
+import io.natrium.shared.jwt.SignedToken;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
+import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.Refusal;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +39,11 @@ final class CalloutAuthenticator implements Authenticator {
   }
 
   @Override
+  public int maxConnectLine() {
+    return required() ? SignedToken.MAX_CONNECT_LINE : 0;
+  }
+
+  @Override
   public CompletionStage<AuthDecision> decide(AuthRequest request) {
     return CompletableFuture.completedStage(new AuthDecision.Abstain());
   }
@@ -56,7 +63,9 @@ final class CalloutAuthenticator implements Authenticator {
 
   /** Whether the service decides on a peer of whom the others say something. */
   private static boolean hasSay(CalloutOptions now, AuthRequest request, AuthDecision verdict) {
-    if (verdict instanceof AuthDecision.Deny deny && deny.cause() != Refusal.CREDENTIALS) {
+    if (verdict instanceof AuthDecision.Deny deny
+        && deny.cause() != Refusal.CREDENTIALS
+        && deny.cause() != Refusal.UNAVAILABLE) {
       return false;
     }
     if (verdict instanceof AuthDecision.Admit admit
@@ -71,7 +80,12 @@ final class CalloutAuthenticator implements Authenticator {
   private static String knownAs(AuthRequest request, AuthDecision verdict) {
     return verdict instanceof AuthDecision.Admit admit && !admit.grant().user().isEmpty()
         ? admit.grant().user()
-        : request.credentials().shownAs();
+        : named(request.credentials());
+  }
+
+  /** The service gets the user name even if that is a token, which logs hide. */
+  private static String named(Credentials shown) {
+    return shown.nkey().isEmpty() && !shown.user().isEmpty() ? shown.user() : shown.shownAs();
   }
 
   /**

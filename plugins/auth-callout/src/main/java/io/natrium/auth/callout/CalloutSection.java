@@ -69,14 +69,19 @@ final class CalloutSection implements ConfigSection<CalloutOptions> {
     if (block.has("issuer") && !PublicNkey.isValid(issuer, PublicNkey.Kind.ACCOUNT)) {
       block.error(
           "issuer",
-          "Expected callout user to be a valid public account nkey, got \"" + issuer + '"');
+          PublicNkey.postQuantumProblem(issuer)
+              .orElse(
+                  "Expected callout user to be a valid public account nkey, got \""
+                      + issuer
+                      + '"'));
     } else if (issuer.isEmpty()) {
       problems.error(position, "Authorization callouts require an issuer to be specified");
     }
     if (block.has("xkey", "key") && !PublicNkey.isValid(curveKey, PublicNkey.Kind.CURVE)) {
       problems.error(
           block.positionOf("xkey", "key"),
-          "Expected callout xkey to be a valid public xkey, got \"" + curveKey + '"');
+          PublicNkey.postQuantumProblem(curveKey)
+              .orElse("Expected callout xkey to be a valid public xkey, got \"" + curveKey + '"'));
     }
     if (users.isEmpty()) {
       problems.error(position, "Authorization callouts require authorized users to be specified");

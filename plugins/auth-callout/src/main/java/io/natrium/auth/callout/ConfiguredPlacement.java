@@ -4,7 +4,9 @@ import io.natrium.shared.callout.Callee;
 import io.natrium.shared.callout.Placement;
 import io.natrium.shared.callout.RefusedException;
 import io.natrium.shared.jwt.AuthorizationResponse;
+import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.UserClaims;
+import io.natrium.shared.trust.SigningRules;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.ConfiguredUsers;
 import io.natrium.spi.auth.Grant;
@@ -14,11 +16,12 @@ import java.util.function.Supplier;
 /**
  * Places users into the accounts of the configuration file, as the audience of their tokens says.
  */
-record ConfiguredPlacement(Supplier<ConfiguredUsers> accounts) implements Placement {
+record ConfiguredPlacement(Supplier<ConfiguredUsers> accounts, SigningRules rules)
+    implements Placement {
 
   @Override
-  public void checkSigner(Callee callee, AuthorizationResponse response) {
-    // The token of the user within has to be the issuer's, which is enough.
+  public void checkSigner(Callee callee, AuthorizationResponse response) throws BadTokenException {
+    rules.checkResponse(callee.issuer(), response);
   }
 
   @Override
@@ -41,7 +44,12 @@ record ConfiguredPlacement(Supplier<ConfiguredUsers> accounts) implements Placem
     return grant.withPermissions(grant.permissions().or(spec::defaultPermissions));
   }
 
-  private static void checkIssuer(Callee callee, UserClaims user) throws RefusedException {
+  private void checkIssuer(Callee callee, UserClaims user) throws RefusedException {
+    try {
+      rules.checkAlgorithm(user.claims());
+    } catch (BadTokenException refused) {
+      throw new RefusedException(refused.getMessage());
+    }
     if (!user.issuerAccount().isEmpty()) {
       throw new RefusedException(
           "error non operator mode account \""

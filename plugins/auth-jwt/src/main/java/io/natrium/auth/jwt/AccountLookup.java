@@ -3,14 +3,17 @@ package io.natrium.auth.jwt;
 import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.ImportClaim;
 import io.natrium.spi.nkey.PublicNkey;
+import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -25,6 +28,7 @@ final class AccountLookup {
 
   private static final Logger LOG = LoggerFactory.getLogger(AccountLookup.class);
   private static final int MOST_WANTED = 65_536;
+  private static final String LIMITED = "too many lookups of unknown accounts";
 
   private final ClaimedAccounts accounts;
   private final AccountResolver resolver;
@@ -69,6 +73,18 @@ final class AccountLookup {
             });
   }
 
+  /** Whether a failed search leaves open if the account exists. */
+  static boolean isOutage(Throwable failure) {
+    return failure instanceof CompletionException wrapped
+        ? isOutage(wrapped.getCause())
+        : failure instanceof IOException;
+  }
+
+  /** An account that is in force. */
+  Optional<ClaimedAccount> inForce(String name) {
+    return Optional.ofNullable(accounts.get(name));
+  }
+
   boolean isSystem(String name) {
     return accounts.isSystem(name);
   }
@@ -91,14 +107,16 @@ final class AccountLookup {
                 allowed
                     ? findAndCount(name, address)
                     : CompletableFuture.failedStage(
-                        new BadTokenException("too many lookups of unknown accounts")));
+                        limit.hasMissed(name)
+                            ? new BadTokenException(LIMITED)
+                            : new IOException(LIMITED)));
   }
 
   private CompletionStage<ClaimedAccount> findAndCount(String name, String address) {
     return find(name)
         .whenComplete(
             (account, failure) -> {
-              if (failure != null) {
+              if (failure != null && !isOutage(failure)) {
                 limit.missed(name, address);
               }
             });
@@ -111,7 +129,7 @@ final class AccountLookup {
    */
   CompletionStage<ClaimedAccount> find(String name) {
     ClaimedAccount known = accounts.get(name);
-    if (known == null || known.isExpired(clock.instant()) || arriving.containsKey(name)) {
+    if (known == null || !accounts.isUsable(known) || arriving.containsKey(name)) {
       return once(arriving, name, () -> load(name).thenCompose(this::withImports))
           .thenCompose(
               found -> Objects.requireNonNullElse(accounts.get(name), found).whenApplied());
@@ -172,7 +190,7 @@ final class AccountLookup {
       Supplier<CompletionStage<ClaimedAccount>> search) {
     if (underWay.size() >= MOST_WANTED) {
       return CompletableFuture.failedStage(
-          new BadTokenException("too many accounts are being looked for"));
+          new IOException("too many accounts are being looked for"));
     }
     CompletableFuture<ClaimedAccount> found = new CompletableFuture<>();
     CompletableFuture<ClaimedAccount> other = underWay.putIfAbsent(name, found);

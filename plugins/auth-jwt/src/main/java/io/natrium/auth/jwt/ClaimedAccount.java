@@ -33,6 +33,6 @@ record ClaimedAccount(
   }
 
   boolean isExpired(Instant now) {
-    return claims.claims().end().filter(end -> !end.isAfter(now)).isPresent();
+    return claims.claims().hasEnded(now);
   }
 }

@@ -4,8 +4,9 @@ import io.natrium.shared.jwt.AccountClaims;
 import io.natrium.shared.jwt.ActivationClaims;
 import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.ClaimsData;
-import io.natrium.shared.jwt.Ed25519Check;
 import io.natrium.shared.jwt.ImportClaim;
+import io.natrium.shared.trust.Claim;
+import io.natrium.shared.trust.SigningRules;
 import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.account.Accounts;
 import io.natrium.spi.subject.TransformException;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,15 +41,27 @@ final class ClaimedAccounts {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClaimedAccounts.class);
 
-  private final Supplier<OperatorOptions> options;
+  private final Supplier<SigningRules> rules;
   private final Accounts kernel;
   private final ScheduledExecutorService timers;
   private final Executor changes;
   private final Clock clock;
   private final Map<String, ClaimedAccount> inForce = new ConcurrentHashMap<>();
 
-  /** The accounts whose tokens are being fetched. */
-  private final Set<String> awaited = ConcurrentHashMap.newKeySet();
+  /**
+   * The accounts whose tokens are being fetched, each with the token that has overtaken the fetch:
+   * none yet, or an empty one for a removal.
+   */
+  private final Map<String, Optional<String>> awaited = new ConcurrentHashMap<>();
+
+  /** Never adopted, since the kernel has their tokens until it has retired them. Changes only. */
+  private final Set<String> removed = new HashSet<>();
+
+  /** What the log has said about the activation tokens of each account. Changes only. */
+  private final Map<String, List<String>> refusedImports = new HashMap<>();
+
+  /** Updates that are not valid yet. Changes only. */
+  private final Map<String, String> postponed = new HashMap<>();
 
   private volatile Consumer<ClaimedAccount> updated = account -> {};
 
@@ -63,12 +77,12 @@ final class ClaimedAccounts {
    * @param changes runs tasks one after another
    */
   ClaimedAccounts(
-      Supplier<OperatorOptions> options,
+      Supplier<SigningRules> rules,
       Accounts kernel,
       ScheduledExecutorService timers,
       Executor changes,
       Clock clock) {
-    this.options = options;
+    this.rules = rules;
     this.kernel = kernel;
     this.timers = timers;
     this.changes = changes;
@@ -78,6 +92,28 @@ final class ClaimedAccounts {
   /** An account that is in force, null if it is not. */
   ClaimedAccount get(String name) {
     return inForce.get(name);
+  }
+
+  /** The token in force, also from before a reload of the plugin. */
+  Optional<String> token(String name) {
+    return Optional.ofNullable(inForce.get(name))
+        .map(ClaimedAccount::token)
+        .or(() -> kernel.spec(name).map(spec -> spec.token().token()))
+        .filter(token -> !token.isEmpty());
+  }
+
+  boolean isInForceOrAwaited(String name) {
+    return inForce.containsKey(name) || awaited.containsKey(name);
+  }
+
+  /** Whether an account has not expired, and its signer is still trusted. */
+  boolean isUsable(ClaimedAccount account) {
+    return !account.isExpired(clock.instant())
+        && (account.token().isEmpty() || rules.get().trusts(account.claims().claims()));
+  }
+
+  String system() {
+    return kernel.system();
   }
 
   boolean isSystem(String name) {
@@ -94,23 +130,6 @@ final class ClaimedAccounts {
     return account.claims().imports().stream().allMatch(one -> inForce.containsKey(one.account()));
   }
 
-  /** Reads the token of an account and checks that an operator vouches for it. */
-  AccountClaims read(String name, String token) throws BadTokenException {
-    AccountClaims claims = AccountClaims.read(token, Ed25519Check::isGood);
-    if (!claims.claims().subject().equals(name)) {
-      throw new BadTokenException("subject does not match jwt content");
-    }
-    if (!options.get().trustedKeys().contains(claims.claims().issuer())) {
-      throw new BadTokenException("account validation failed: its issuer is no trusted operator");
-    }
-    List<String> problems = claims.problems(Ed25519Check::isGood);
-    problems.addAll(claims.claims().problems(clock.instant()));
-    if (!problems.isEmpty()) {
-      throw new BadTokenException("account validation failed: " + problems.get(0));
-    }
-    return claims;
-  }
-
   /**
    * Puts the claims of a token into force. Clients of the account follow them at once, those of
    * others are left alone.
@@ -125,13 +144,40 @@ final class ClaimedAccounts {
     return CompletableFuture.supplyAsync(step, changes).thenCompose(done -> done);
   }
 
+  private void postpone(String name, String token, long seconds) {
+    if (token.equals(postponed.put(name, token))) {
+      return;
+    }
+    Runnable due =
+        () -> {
+          if (postponed.remove(name, token)) {
+            report(name, putNow(name, token).thenApply(this::tellUpdated));
+          }
+        };
+    timers.schedule(() -> changes.execute(due), seconds, TimeUnit.SECONDS);
+  }
+
   private CompletionStage<ClaimedAccount> putNow(String name, String token) {
+    postponed.computeIfPresent(name, (key, waiting) -> waiting.equals(token) ? waiting : null);
     ClaimedAccount known = inForce.get(name);
     if (known != null && known.token().equals(token)) {
       return known.whenApplied();
     }
     try {
-      return apply(token, read(name, token));
+      AccountClaims claims = Claim.Issued.read(name, token).claims();
+      rules.get().checkTrusted(claims.claims());
+      Instant now = clock.instant();
+      boolean begun = claims.claims().hasBegun(now);
+      if (known != null && !begun) {
+        postpone(name, token, claims.claims().notBefore() - now.getEpochSecond());
+      }
+      // An expired token replaces one in force: it is how an operator ends an account.
+      List<String> problems = claims.claims().problems(now);
+      if (!problems.isEmpty() && (known == null || !begun)) {
+        throw new BadTokenException("account validation failed: " + problems.get(0));
+      }
+
+      return apply(token, claims);
     } catch (BadTokenException bad) {
       return CompletableFuture.failedStage(bad);
     }
@@ -142,7 +188,7 @@ final class ClaimedAccounts {
    * meanwhile wins, because the fetched token may be older. One call at a time for each name.
    */
   CompletionStage<ClaimedAccount> fetch(String name, AccountResolver resolver) {
-    awaited.add(name);
+    awaited.put(name, Optional.empty());
     return resolver
         .fetch(name)
         .thenCompose(token -> change(() -> fetched(name, token)))
@@ -151,9 +197,10 @@ final class ClaimedAccounts {
 
   private CompletionStage<ClaimedAccount> fetched(String name, Optional<String> token) {
     Optional<String> latest =
-        awaited.contains(name)
-            ? token
-            : Optional.ofNullable(inForce.get(name)).map(ClaimedAccount::token);
+        awaited
+            .getOrDefault(name, Optional.empty())
+            .or(() -> token)
+            .filter(text -> !text.isEmpty());
     return latest.isPresent()
         ? putNow(name, latest.get())
         : CompletableFuture.failedStage(new BadTokenException("account missing: " + name));
@@ -167,7 +214,7 @@ final class ClaimedAccounts {
     return change(
         () -> {
           String token = kernel.spec(name).map(spec -> spec.token().token()).orElse("");
-          return token.isEmpty() || inForce.containsKey(name)
+          return token.isEmpty() || inForce.containsKey(name) || removed.contains(name)
               ? CompletableFuture.<Void>completedStage(null)
               : putNow(name, token)
                   .<Void>thenApply(adopted -> null)
@@ -196,7 +243,6 @@ final class ClaimedAccounts {
       return CompletableFuture.failedStage(new BadTokenException(wrong.getMessage()));
     }
     inForce.put(name, next);
-    awaited.remove(name);
     noteImports(former, next);
     awaitExpiry(next);
     kernel
@@ -217,7 +263,14 @@ final class ClaimedAccounts {
   }
 
   private List<ImportClaim> allowed(AccountClaims importer) {
-    return new ImportRights(this::claims).allowed(importer, clock.instant());
+    List<String> refused = new ArrayList<>();
+    List<ImportClaim> allowed =
+        new ImportRights(this::claims, rules.get(), refused::add)
+            .allowed(importer, clock.instant());
+    if (!refused.equals(refusedImports.put(importer.claims().subject(), List.copyOf(refused)))) {
+      refused.forEach(why -> LOG.warn("{}", why));
+    }
+    return allowed;
   }
 
   private AccountClaims claims(String name) {
@@ -257,9 +310,7 @@ final class ClaimedAccounts {
 
   /** Whether somebody uses an account, or waits to import from it. Changes only. */
   private boolean isNeeded(String name) {
-    return inForce.containsKey(name)
-        || awaited.contains(name)
-        || !importers.getOrDefault(name, Set.of()).isEmpty();
+    return isInForceOrAwaited(name) || !importers.getOrDefault(name, Set.of()).isEmpty();
   }
 
   /**
@@ -269,10 +320,12 @@ final class ClaimedAccounts {
    */
   CompletionStage<Optional<ClaimedAccount>> update(String name, String token) {
     return change(
-        () ->
-            isNeeded(name)
-                ? putNow(name, token).thenApply(this::tellUpdated)
-                : CompletableFuture.completedStage(Optional.empty()));
+        () -> {
+          awaited.replace(name, Optional.of(token));
+          return isNeeded(name)
+              ? putNow(name, token).thenApply(this::tellUpdated)
+              : CompletableFuture.completedStage(Optional.empty());
+        });
   }
 
   private Optional<ClaimedAccount> tellUpdated(ClaimedAccount account) {
@@ -280,14 +333,18 @@ final class ClaimedAccounts {
     return Optional.of(account);
   }
 
-  /** Puts the tokens of a changed configuration into force, and removes accounts without one. */
-  void follow(Map<String, String> tokens) {
-    tokens.forEach((name, token) -> report(name, update(name, token)));
+  /** Removes all other accounts, but for the system account. */
+  void retain(Set<String> names) {
     for (String name : inForce.keySet()) {
-      if (!tokens.containsKey(name) && !name.equals(kernel.system())) {
+      if (!names.contains(name) && !isSystem(name)) {
         report(name, remove(name));
       }
     }
+  }
+
+  /** Checks the activation tokens of all imports again, because the rules may have changed. */
+  void reconsiderImports() {
+    changes.execute(() -> List.copyOf(inForce.keySet()).forEach(this::reconsider));
   }
 
   /** Logs a change that fails. */
@@ -303,17 +360,29 @@ final class ClaimedAccounts {
   CompletionStage<Void> remove(String name) {
     return change(
         () -> {
-          awaited.remove(name);
+          awaited.replace(name, Optional.of(""));
+          postponed.remove(name);
+          refusedImports.remove(name);
+          removed.add(name);
           ClaimedAccount gone = inForce.remove(name);
           Optional.ofNullable(expiries.remove(name)).ifPresent(timer -> timer.cancel(false));
-          if (gone == null) {
+          if (gone != null) {
+            for (ImportClaim one : gone.claims().imports()) {
+              importers.getOrDefault(one.account(), new LinkedHashSet<>()).remove(name);
+            }
+            reconsiderImporters(name);
+          } else if (token(name).isEmpty()) {
             return CompletableFuture.<Void>completedStage(null);
           }
-          for (ImportClaim one : gone.claims().imports()) {
-            importers.getOrDefault(one.account(), new LinkedHashSet<>()).remove(name);
-          }
-          reconsiderImporters(name);
-          return kernel.review(name).thenCompose(asked -> kernel.retire(name));
+          // The account may have been created anew by then.
+          return kernel
+              .review(name)
+              .thenComposeAsync(
+                  asked ->
+                      inForce.containsKey(name)
+                          ? CompletableFuture.completedStage(null)
+                          : kernel.retire(name),
+                  changes);
         });
   }
 

@@ -5,11 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.shared.jwt.AccountClaims;
 import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.Ed25519Check;
+import io.natrium.shared.trust.Claim;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.session.PublishResult;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -22,6 +24,8 @@ import org.slf4j.LoggerFactory;
  * executor, one request after another.
  */
 final class ClaimsRequests {
+
+  static final String INBOX_END = ".CLAIMS";
 
   private static final Logger LOG = LoggerFactory.getLogger(ClaimsRequests.class);
   private static final int OK = 200;
@@ -39,7 +43,7 @@ final class ClaimsRequests {
      * @return what is answered, such as {@code jwt updated}
      * @throws BadTokenException if it is refused
      */
-    String take(AccountClaims claims, String token) throws BadTokenException;
+    String take(Claim.Issued claim) throws BadTokenException, IOException;
   }
 
   private final InternalClient client;
@@ -78,9 +82,10 @@ final class ClaimsRequests {
         answer(message, account, "jwt validation failed", "validation errors: " + problems);
         return;
       }
-      answer(message, account, updates.take(claims, token), "");
-    } catch (BadTokenException refused) {
-      answer(message, account, "jwt update resulted in error", refused.getMessage());
+      answer(message, account, updates.take(new Claim.Issued(token, claims)), "");
+    } catch (BadTokenException | IOException refused) {
+      answer(
+          message, account, "jwt update resulted in error", String.valueOf(refused.getMessage()));
     }
   }
 
@@ -101,7 +106,17 @@ final class ClaimsRequests {
 
   /** Where the answers of other servers come. */
   String inbox() {
-    return "$SYS._INBOX." + server.id() + ".CLAIMS";
+    return "$SYS._INBOX." + server.id() + INBOX_END;
+  }
+
+  /** Whether this server has sent a request. */
+  boolean isOwn(Message request) {
+    return request.replyLength() > 0 && request.reply().startsWith(inbox());
+  }
+
+  /** Runs a task between two requests. */
+  void execute(Runnable task) {
+    executor.execute(task);
   }
 
   /** Asks all servers, this one too; false if none listens. */
@@ -126,7 +141,7 @@ final class ClaimsRequests {
     if (error.isEmpty()) {
       LOG.debug("{} - {}", text, account);
     } else {
-      LOG.error("{} - {} - {}", text, account, BadTokenException.inOneLine(error));
+      LOG.error("{}", BadTokenException.inOneLine(text + " - " + account + " - " + error));
     }
     answer(
         request,

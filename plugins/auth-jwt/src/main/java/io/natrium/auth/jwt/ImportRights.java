@@ -8,11 +8,14 @@ import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.Ed25519Check;
 import io.natrium.shared.jwt.ExportClaim;
 import io.natrium.shared.jwt.ImportClaim;
+import io.natrium.shared.trust.SigningRules;
 import io.natrium.spi.subject.Subjects;
+import io.natrium.spi.wire.Quoted;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -20,8 +23,10 @@ import java.util.function.Function;
  * they form a cycle, is checked by the kernel.
  *
  * @param exporters gives the claims of an account, null while they are not known
+ * @param refusals told of each activation token whose signer may not sign it
  */
-record ImportRights(Function<String, AccountClaims> exporters) {
+record ImportRights(
+    Function<String, AccountClaims> exporters, SigningRules rules, Consumer<String> refusals) {
 
   /** The imports that need no activation token, or have a sound one. */
   List<ImportClaim> allowed(AccountClaims importer, Instant now) {
@@ -35,7 +40,7 @@ record ImportRights(Function<String, AccountClaims> exporters) {
     return allowed;
   }
 
-  private static boolean isAllowed(
+  private boolean isAllowed(
       AccountClaims importer, ImportClaim one, AccountClaims exporter, Instant now) {
     Optional<ExportClaim> export = export(exporter, one);
     if (export.isEmpty() || !export.get().tokenRequired()) {
@@ -75,24 +80,29 @@ record ImportRights(Function<String, AccountClaims> exporters) {
     }
   }
 
-  private static boolean holds(
+  private boolean holds(
       ActivationClaims token,
       AccountClaims importer,
       ImportClaim one,
       AccountClaims exporter,
       Instant now) {
-    String issuer = token.claims().issuer();
-    String account = exporter.claims().subject();
-    boolean issued =
-        token.issuerAccount().isEmpty()
-            ? issuer.equals(account)
-            : token.issuerAccount().equals(account)
-                && (issuer.equals(account) || exporter.signingKeys().containsKey(issuer));
-    return issued
-        && token.claims().subject().equals(importer.claims().subject())
+    try {
+      rules.checkActivation(exporter, token);
+    } catch (BadTokenException refused) {
+      refusals.accept(
+          "Account %s does not import %s from %s: the activation token signed by %s is refused: %s"
+              .formatted(
+                  ClaimAudit.named(importer),
+                  Quoted.of(one.subject()),
+                  ClaimAudit.named(exporter),
+                  token.claims().issuer(),
+                  refused.getMessage()));
+      return false;
+    }
+    return token.claims().subject().equals(importer.claims().subject())
         && token.service() == one.service()
         && covers(token.subject(), one.remote())
         && token.claims().problems(now).isEmpty()
-        && token.claims().end().filter(end -> !end.isAfter(now)).isEmpty();
+        && !token.claims().hasEnded(now);
   }
 }

@@ -3,9 +3,12 @@ package io.natrium.auth.jwt;
 import io.natrium.shared.callout.AnswerJudge;
 import io.natrium.shared.callout.Callout;
 import io.natrium.shared.callout.RequestClaims;
-import io.natrium.shared.jwt.AccountClaims;
 import io.natrium.shared.jwt.BadTokenException;
+import io.natrium.shared.jwt.OperatorClaims;
+import io.natrium.shared.trust.SigningRules;
+import io.natrium.spi.account.Accounts;
 import io.natrium.spi.auth.TrustedProxies;
+import io.natrium.spi.nkey.AllowedAlgorithms;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.PluginContext;
@@ -14,8 +17,10 @@ import io.natrium.spi.plugin.ServerPlugin;
 import io.natrium.spi.plugin.ServerProfile;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -34,24 +39,24 @@ public final class JwtAuthPlugin implements ServerPlugin {
   /** Requests to the web server of a resolver at the same time. */
   private static final int FETCHES = 256;
 
-  /** Routes are there by then, if the others are. */
-  private static final long FIRST_MILLIS = 1000;
-
   private ConfigHandle<OperatorOptions> options;
   private volatile Optional<TrustedProxies> proxies = Optional.empty();
   private volatile Optional<ServerKeys> keys = Optional.empty();
   private volatile Optional<ServerProfile> profile = Optional.empty();
+  private volatile Optional<String> version = Optional.empty();
+  private volatile AllowedAlgorithms algorithms = AllowedAlgorithms.ALL;
   private volatile Runnable reload = () -> {};
 
   public JwtAuthPlugin() {}
 
   @Override
   public void declare(Declaration declaration) {
-    options = declaration.section(new OperatorSection(() -> reload.run()));
+    options = declaration.section(new OperatorSection(() -> reload.run(), () -> version));
     declaration.authenticates();
     declaration.uses(TrustedProxies.class, false);
     declaration.uses(ServerKeys.class, false);
     declaration.uses(ServerProfile.class, false);
+    declaration.uses(AllowedAlgorithms.class, false);
   }
 
   @Override
@@ -60,7 +65,11 @@ public final class JwtAuthPlugin implements ServerPlugin {
     if (!read.isOn()) {
       return;
     }
+    version = Optional.of(context.server().version());
     read.operators().forEach(one -> LeastVersion.check(one, context.server().version()));
+    checkDates(read, context.accounts());
+    context.whenAvailable(
+        AllowedAlgorithms.class, found -> algorithms = found.orElse(AllowedAlgorithms.ALL));
     context.whenAvailable(TrustedProxies.class, found -> proxies = found);
     context.whenAvailable(ServerKeys.class, found -> keys = found);
     context.whenAvailable(ServerProfile.class, found -> profile = found);
@@ -68,20 +77,22 @@ public final class JwtAuthPlugin implements ServerPlugin {
     ScheduledExecutorService workers = context.executors().pool("tokens", THREADS);
     ClaimedAccounts accounts =
         new ClaimedAccounts(
-            options::get, context.accounts(), workers, context.executors().strand(workers), clock);
-    AccountResolver resolver = resolver(context, accounts, workers);
+            this::rules, context.accounts(), workers, context.executors().strand(workers), clock);
+    ClaimsRequests requests = requests(context);
+    Started resolver = resolver(context, requests, accounts, workers);
     LookupLimit limit =
         new LookupLimit(
             context.auth()::failedLoginRateLimit,
             context.executors()::nanoTime,
             (task, nanos) -> workers.schedule(task, nanos, TimeUnit.NANOSECONDS));
-    AccountLookup lookup = new AccountLookup(accounts, resolver, clock, limit);
+    AccountLookup lookup = new AccountLookup(accounts, resolver.resolver(), clock, limit);
     context.accounts().source(lookup::bring);
     new SystemAccount(context.accounts().system(), accounts, lookup, workers)
         .find(read.resolver() instanceof ResolverOptions.Memory);
     JwtAuthenticator authenticator =
         new JwtAuthenticator(
             options::get,
+            this::rules,
             new TokenCache(),
             lookup,
             () -> proxies,
@@ -89,10 +100,54 @@ public final class JwtAuthPlugin implements ServerPlugin {
             workers,
             clock);
     context.auth().register(authenticator);
-    OperatorDescription description = new OperatorDescription(read.operators(), accounts, clock);
+    OperatorDescription description =
+        new OperatorDescription(() -> options.get().operators(), accounts, clock);
     description.log();
     description.register(context.monitoring(), authenticator::notPinned);
+    Executor audits = context.executors().elastic("audit", 1);
+    audits.execute(this::audit);
+    reload =
+        () ->
+            requests.execute(
+                () -> {
+                  try {
+                    resolver.reload().run();
+                  } catch (IOException failed) {
+                    LOG.error("The account resolver could not follow the reload", failed);
+                  }
+                  accounts.reconsiderImports();
+                  audits.execute(this::audit);
+                });
   }
+
+  private SigningRules rules() {
+    return options.get().rules(algorithms);
+  }
+
+  /** An expired operator fails the start of the server, but not a reload of the plugin. */
+  private static void checkDates(OperatorOptions read, Accounts kernel) {
+    if (kernel.spec(kernel.system()).filter(spec -> !spec.token().token().isEmpty()).isPresent()) {
+      return;
+    }
+    try {
+      for (OperatorClaims operator : read.operators()) {
+        SigningRules.checkDates(operator, Instant.now());
+      }
+    } catch (BadTokenException invalid) {
+      throw new IllegalStateException(invalid.getMessage(), invalid);
+    }
+  }
+
+  private void audit() {
+    new ClaimAudit(options.get(), rules(), finding -> LOG.warn("{}", finding)).run(Instant.now());
+  }
+
+  /** What a resolver does after a reload of the configuration. */
+  private interface Reload {
+    void run() throws IOException;
+  }
+
+  private record Started(AccountResolver resolver, Reload reload) {}
 
   private Callout callout(PluginContext context, ClaimedAccounts accounts, AccountLookup lookup) {
     ServerKeys serverKeys = keys.orElseThrow(() -> new IllegalStateException("no keys to sign by"));
@@ -105,42 +160,50 @@ public final class JwtAuthPlugin implements ServerPlugin {
         new RequestClaims(context.server(), serverProfile, serverKeys),
         new AnswerJudge(
             context.server().id(),
-            new OperatorPlacement(options::get, accounts, lookup),
+            new OperatorPlacement(this::rules, accounts, lookup),
             () -> proxies),
         context.executors().pool("callout", THREADS));
   }
 
-  private AccountResolver resolver(
-      PluginContext context, ClaimedAccounts accounts, ScheduledExecutorService workers)
+  private Started resolver(
+      PluginContext context,
+      ClaimsRequests requests,
+      ClaimedAccounts accounts,
+      ScheduledExecutorService workers)
       throws IOException {
     ResolverOptions written = options.get().resolver();
     if (written instanceof ResolverOptions.Directory kept) {
-      return directory(context, kept, accounts, workers);
+      return directory(kept, requests, accounts, workers);
     }
-    requests(context).serveUpdates((claims, token) -> update(accounts, claims, token), false);
-    if (written instanceof ResolverOptions.Url url) {
-      UrlResolver resolver = new UrlResolver(url, context.executors().elastic("fetch", FETCHES));
-      resolver.probe();
-      reload = () -> workers.execute(() -> follow(resolver));
-      return resolver;
-    }
-    reload = () -> accounts.follow(options.get().preload());
-    return new MemoryResolver(() -> options.get().preload());
+    ClaimStore store =
+        new ClaimStore(new ClaimStorage.InMemory(), this::rules, accounts, Clock.systemUTC());
+    Started source =
+        written instanceof ResolverOptions.Url url
+            ? webServer(context, url)
+            : memory(store, accounts);
+    ReadOnlyResolver resolver = new ReadOnlyResolver(source.resolver(), store, Clock.systemUTC());
+    requests.serveUpdates(resolver::update, false);
+    return new Started(resolver, source.reload());
   }
 
-  private static String update(ClaimedAccounts accounts, AccountClaims claims, String token)
-      throws BadTokenException {
-    try {
-      boolean used =
-          accounts
-              .update(claims.claims().subject(), token)
-              .toCompletableFuture()
-              .join()
-              .isPresent();
-      return used ? "jwt updated" : "jwt update skipped";
-    } catch (CompletionException refused) {
-      throw new BadTokenException(BadTokenException.reason(refused));
-    }
+  private Started webServer(PluginContext context, ResolverOptions.Url url) throws IOException {
+    UrlResolver resolver = new UrlResolver(url, context.executors().elastic("fetch", FETCHES));
+    resolver.probe();
+    return new Started(resolver, () -> follow(resolver));
+  }
+
+  private Started memory(ClaimStore store, ClaimedAccounts accounts) {
+    Preload preload = new Preload(this::preloaded, store);
+    return new Started(
+        new MemoryResolver(this::preloaded),
+        () -> {
+          preload.offerAll();
+          accounts.retain(preloaded().keySet());
+        });
+  }
+
+  private Map<String, String> preloaded() {
+    return options.get().preload();
   }
 
   private void follow(UrlResolver resolver) {
@@ -152,35 +215,39 @@ public final class JwtAuthPlugin implements ServerPlugin {
     }
   }
 
-  private AccountResolver directory(
-      PluginContext context,
+  private Started directory(
       ResolverOptions.Directory kept,
+      ClaimsRequests requests,
       ClaimedAccounts accounts,
       ScheduledExecutorService workers)
       throws IOException {
-    ClaimsRequests requests = requests(context);
+    TokenDirectory directory = new TokenDirectory(kept, this::preloaded);
+    ClaimStore store = new ClaimStore(directory, this::rules, accounts, Clock.systemUTC());
+    store.reconcile(directory.contested());
+    Preload preload = new Preload(this::preloaded, store);
+    preload.offerAll();
     OtherResolvers others =
         new OtherResolvers(
             requests,
             workers,
             kept.timeout(),
             () -> profile.filter(own -> !own.cluster().isEmpty()).isPresent());
-    DirectoryResolver resolver =
-        new DirectoryResolver(
-            options::get, kept, new TokenDirectory(kept), workers, accounts, requests, others);
-    resolver.preload();
-    resolver.serve(context.accounts().system());
-    if (kept.full()) {
-      long millis = Math.max(1, kept.interval().toMillis());
-      workers.scheduleWithFixedDelay(
-          () -> resolver.compare(), Math.min(FIRST_MILLIS, millis), millis, TimeUnit.MILLISECONDS);
-    }
-    reload = () -> workers.execute(() -> resolver.reload());
+    Synchronization synchronization =
+        new Synchronization(
+            new Packs(kept, directory, store, this::rules), requests, others, workers);
+    synchronization.start();
+    new DirectoryRequests(kept, directory, store, requests, Clock.systemUTC())
+        .serve(synchronization, accounts);
     LOG.info(
         "Managing {} jwt in exclusive directory {}",
         kept.full() ? "all" : "some",
         kept.directory());
-    return resolver;
+    return new Started(
+        new DirectoryResolver(kept.full(), store, preload, others, this::rules, workers),
+        () -> {
+          store.reconcile(directory.read());
+          preload.offerAll();
+        });
   }
 
   private static ClaimsRequests requests(PluginContext context) {

@@ -7,7 +7,9 @@ import io.natrium.shared.callout.Callout;
 import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.CalloutClaims;
 import io.natrium.shared.jwt.NonceSignature;
+import io.natrium.shared.jwt.SignedToken;
 import io.natrium.shared.jwt.UserClaims;
+import io.natrium.shared.trust.SigningRules;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
@@ -38,6 +40,7 @@ final class JwtAuthenticator implements Authenticator {
   private static final int MOST_WAITING = 65_536;
 
   private final Supplier<OperatorOptions> options;
+  private final Supplier<SigningRules> rules;
   private final TokenCache tokens;
   private final AccountLookup accounts;
   private final Supplier<Optional<TrustedProxies>> proxies;
@@ -47,14 +50,13 @@ final class JwtAuthenticator implements Authenticator {
   private final AtomicInteger waiting = new AtomicInteger();
   private final LongAdder notPinned = new LongAdder();
 
-  /**
-   * The requests whose signatures were found to be good, for when clients are asked about again.
-   */
-  private final Cache<AuthRequest, Boolean> proven =
+  /** The requests of peers that were admitted, for when they are asked about again. */
+  private final Cache<AuthRequest, Boolean> admitted =
       Caffeine.newBuilder().executor(Runnable::run).weakKeys().build();
 
   JwtAuthenticator(
       Supplier<OperatorOptions> options,
+      Supplier<SigningRules> rules,
       TokenCache tokens,
       AccountLookup accounts,
       Supplier<Optional<TrustedProxies>> proxies,
@@ -62,6 +64,7 @@ final class JwtAuthenticator implements Authenticator {
       Executor workers,
       Clock clock) {
     this.options = options;
+    this.rules = rules;
     this.tokens = tokens;
     this.accounts = accounts;
     this.proxies = proxies;
@@ -86,11 +89,16 @@ final class JwtAuthenticator implements Authenticator {
   }
 
   @Override
+  public int maxConnectLine() {
+    return SignedToken.MAX_CONNECT_LINE;
+  }
+
+  @Override
   public CompletionStage<AuthDecision> decide(AuthRequest request) {
     if (waiting.incrementAndGet() > MOST_WAITING) {
       waiting.decrementAndGet();
       return CompletableFuture.completedStage(
-          new AuthDecision.Deny("too many tokens wait to be checked"));
+          new AuthDecision.Deny("too many tokens wait to be checked", Refusal.UNAVAILABLE));
     }
     CompletableFuture<AuthDecision> verdict = new CompletableFuture<>();
     verdict.whenComplete((decision, failure) -> waiting.decrementAndGet());
@@ -127,13 +135,44 @@ final class JwtAuthenticator implements Authenticator {
           .handle(
               (account, failure) ->
                   new Judged(account, judged(request, user, proxy, account, failure)))
-          .thenCompose(judged -> reviewed(request, user, judged));
+          .thenCompose(judged -> reviewed(request, user, judged))
+          .thenApply(verdict -> concluded(request, verdict));
     } catch (LoginRefused refused) {
       return CompletableFuture.completedStage(denial(request, refused, Grant.GLOBAL_ACCOUNT));
     } catch (RuntimeException
         | Error failure) { // whatever it is, the peer must not be left waiting
       return CompletableFuture.failedStage(failure);
     }
+  }
+
+  /** An expired operator admits nobody new, but connected peers stay. */
+  private void checkOperator(AuthRequest request, ClaimedAccount account) throws LoginRefused {
+    if (admitted.getIfPresent(request) == null) {
+      try {
+        rules.get().checkOperatorIsCurrent(account.claims().claims(), clock.instant());
+      } catch (BadTokenException expired) {
+        throw new LoginRefused(expired.getMessage());
+      }
+    }
+  }
+
+  /** A callout may have placed the peer into the account of another operator. */
+  private AuthDecision concluded(AuthRequest request, AuthDecision verdict) {
+    if (verdict instanceof AuthDecision.Admit admit) {
+      String name = admit.grant().account();
+      try {
+        checkOperator(
+            request,
+            accounts
+                .inForce(name)
+                .orElseThrow(
+                    () -> new LoginRefused("account missing: " + name, Refusal.ACCOUNT_EXPIRED)));
+      } catch (LoginRefused refused) {
+        return denial(request, refused, name);
+      }
+      admitted.put(request, true);
+    }
+    return verdict;
   }
 
   private void checkPinned(String account, Set<String> pinned) throws LoginRefused {
@@ -182,10 +221,11 @@ final class JwtAuthenticator implements Authenticator {
       if (failure != null) {
         throw new LoginRefused(
             "Account JWT lookup error: " + BadTokenException.reason(failure),
-            Refusal.ACCOUNT_EXPIRED);
+            AccountLookup.isOutage(failure) ? Refusal.UNAVAILABLE : Refusal.ACCOUNT_EXPIRED);
       }
       Instant now = clock.instant();
-      UserClaims placed = new UserChecks(options.get()).onItsTerms(user, account, now);
+      UserClaims placed = new UserChecks(rules.get()).onItsTerms(user, account, now);
+      checkOperator(request, account);
       UserChecks.checkPeer(placed, request, now);
       if (!placed.terms().bearer()) {
         checkSignature(request, placed);
@@ -226,7 +266,7 @@ final class JwtAuthenticator implements Authenticator {
   }
 
   private void checkSignature(AuthRequest request, UserClaims user) throws LoginRefused {
-    if (proven.getIfPresent(request) != null) {
+    if (admitted.getIfPresent(request) != null) {
       return;
     }
     String signature = request.credentials().signature();
@@ -236,7 +276,6 @@ final class JwtAuthenticator implements Authenticator {
     if (!NonceSignature.isValid(user.claims().subject(), request.nonce(), signature)) {
       throw new LoginRefused("Signature not verified");
     }
-    proven.put(request, true);
   }
 
   /** The trusted proxy that the peer comes through, empty for none. */

@@ -57,6 +57,10 @@ final class LookupLimit {
     return misses.isExceeded(address);
   }
 
+  boolean hasMissed(String account) {
+    return missed.getIfPresent(account) != null;
+  }
+
   void missed(String account, String address) {
     misses.add(address);
     missed.put(account, true);
@@ -64,7 +68,7 @@ final class LookupLimit {
 
   /** Completes when an address over the limit may have an account looked up; false for never. */
   CompletionStage<Boolean> turn(String account) {
-    long wait = missed.getIfPresent(account) == null ? reserve() : -1;
+    long wait = hasMissed(account) ? -1 : reserve();
     if (wait < 0) {
       return CompletableFuture.completedStage(false);
     }

@@ -13,19 +13,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Shows operators and the claims of accounts in the log and in monitoring. Thread: any. */
-record OperatorDescription(List<OperatorClaims> operators, ClaimedAccounts accounts, Clock clock) {
+record OperatorDescription(
+    Supplier<List<OperatorClaims>> operators, ClaimedAccounts accounts, Clock clock) {
   private static final Logger LOG = LoggerFactory.getLogger(OperatorDescription.class);
 
   void log() {
-    if (!operators.isEmpty()) {
+    if (!operators.get().isEmpty()) {
       LOG.info("Trusted Operators");
     }
-    for (OperatorClaims operator : operators) {
+    for (OperatorClaims operator : operators.get()) {
       ClaimsData claims = operator.claims();
       LOG.info("  System  : {}", Quoted.of(claims.audience()));
       LOG.info("  Operator: {}", Quoted.of(claims.name()));
@@ -35,12 +37,15 @@ record OperatorDescription(List<OperatorClaims> operators, ClaimedAccounts accou
   }
 
   void register(Monitoring monitoring, LongSupplier notPinned) {
-    List<String> tokens = operators.stream().map(OperatorClaims::token).toList();
-    if (!tokens.isEmpty()) {
-      String claims =
-          tokens.stream().map(SignedToken::claimsOf).collect(Collectors.joining(",", "[", "]"));
-      monitoring.describe("trusted_operators_jwt", out -> out.values(tokens));
-      monitoring.describe("trusted_operators_claim", out -> out.raw(claims));
+    if (!operators.get().isEmpty()) {
+      monitoring.describe("trusted_operators_jwt", out -> out.values(tokens()));
+      monitoring.describe(
+          "trusted_operators_claim",
+          out ->
+              out.raw(
+                  tokens().stream()
+                      .map(SignedToken::claimsOf)
+                      .collect(Collectors.joining(",", "[", "]"))));
     }
     monitoring.describe(
         "pinned_account_fails",
@@ -54,6 +59,10 @@ record OperatorDescription(List<OperatorClaims> operators, ClaimedAccounts accou
     describe(monitoring, "decoded_jwt", (one, out) -> out.raw(SignedToken.claimsOf(one.token())));
     describe(monitoring, "revoked_user", OperatorDescription::revocations);
     describe(monitoring, "validation_result_jwt", this::problems);
+  }
+
+  private List<String> tokens() {
+    return operators.get().stream().map(OperatorClaims::token).toList();
   }
 
   private void describe(

@@ -1,8 +1,9 @@
 package io.natrium.auth.jwt;
 
 import io.natrium.shared.jwt.OperatorClaims;
+import io.natrium.shared.trust.SigningRules;
 import io.natrium.spi.account.OperatorMode;
-import java.util.ArrayList;
+import io.natrium.spi.nkey.AllowedAlgorithms;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,19 +47,14 @@ record OperatorOptions(
 
   @Override
   public String systemAccount() {
-    return operators.isEmpty() ? "" : operators.get(0).systemAccount();
-  }
-
-  /** The keys that may sign accounts. */
-  List<String> trustedKeys() {
-    List<String> trusted = new ArrayList<>(keys);
-    operators.forEach(operator -> trusted.addAll(operator.trustedKeys()));
-    return trusted;
-  }
-
-  /** Whether accounts that a key signed have to sign their users by signing keys. */
-  boolean isStrict(String operatorKey) {
     return operators.stream()
-        .anyMatch(one -> one.strict() && one.signingKeys().contains(operatorKey));
+        .map(OperatorClaims::systemAccount)
+        .filter(name -> !name.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  SigningRules rules(AllowedAlgorithms algorithms) {
+    return new SigningRules(operators, keys, algorithms::allows);
   }
 }

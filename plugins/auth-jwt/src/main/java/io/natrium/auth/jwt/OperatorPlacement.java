@@ -6,6 +6,7 @@ import io.natrium.shared.callout.RefusedException;
 import io.natrium.shared.jwt.AuthorizationResponse;
 import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.UserClaims;
+import io.natrium.shared.trust.SigningRules;
 import io.natrium.spi.auth.Grant;
 import java.time.Instant;
 import java.util.concurrent.CompletionException;
@@ -16,18 +17,16 @@ import java.util.function.Supplier;
  * users into.
  */
 record OperatorPlacement(
-    Supplier<OperatorOptions> options, ClaimedAccounts accounts, AccountLookup lookup)
+    Supplier<SigningRules> rules, ClaimedAccounts accounts, AccountLookup lookup)
     implements Placement {
 
   @Override
-  public void checkSigner(Callee callee, AuthorizationResponse response) throws RefusedException {
-    String signer =
-        response.issuerAccount().isEmpty() ? response.claims().issuer() : response.issuerAccount();
+  public void checkSigner(Callee callee, AuthorizationResponse response) throws BadTokenException {
     ClaimedAccount account = accounts.get(callee.account());
-    if (!signer.equals(callee.account())
-        && (account == null || !account.claims().signingKeys().containsKey(signer))) {
-      throw new RefusedException("auth callout signing key is unknown");
+    if (account == null) {
+      throw new BadTokenException("auth callout account missing: " + callee.account());
     }
+    rules.get().checkResponse(account.claims(), response);
   }
 
   @Override
@@ -43,7 +42,7 @@ record OperatorPlacement(
     }
     try {
       ClaimedAccount account = lookup.find(target).toCompletableFuture().join();
-      UserClaims placed = new UserChecks(options.get()).onItsTerms(user, account, now);
+      UserClaims placed = new UserChecks(rules.get()).onItsTerms(user, account, now);
       Grant grant = UserChecks.grant(placed, "", account.claims(), "", now);
       String shownAs = user.claims().name().isEmpty() ? knownAs : user.claims().name();
       return new Grant(

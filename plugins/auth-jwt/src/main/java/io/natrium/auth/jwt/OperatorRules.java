@@ -1,12 +1,15 @@
 package io.natrium.auth.jwt;
 
 import io.natrium.shared.jwt.BadTokenException;
+import io.natrium.shared.jwt.OperatorClaims;
+import io.natrium.shared.trust.SigningRules;
 import io.natrium.spi.account.ConfiguredUsers;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigText;
 import io.natrium.spi.config.ConfigView;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
+import io.natrium.spi.nkey.AllowedAlgorithms;
 import io.natrium.spi.nkey.PublicNkey;
 import java.util.Optional;
 
@@ -50,7 +53,24 @@ record OperatorRules(OperatorOptions own, ConfigView all, Problems problems) {
         !own.keys().isEmpty(),
         "conflicting options for 'TrustedKeys' and 'TrustedOperators'");
     checkSystemAccount();
-    for (String key : own.trustedKeys()) {
+    SigningRules rules = own.rules(AllowedAlgorithms.in(all));
+    for (OperatorClaims operator : own.operators()) {
+      try {
+        rules.checkOperator(operator);
+      } catch (BadTokenException bad) {
+        error(
+            "operator",
+            true,
+            "operator " + operator.claims().subject() + " is not valid: " + bad.getMessage());
+      }
+    }
+    error(
+        "operator",
+        rules.trustedKeys().isEmpty(),
+        "trusted operators produced no usable signing keys: with strict_signing_key_usage, the identity key of operator "
+            + own.operators().get(0).claims().subject()
+            + " signs nothing");
+    for (String key : rules.trustedKeys()) {
       error(
           "operator",
           !PublicNkey.isValid(key, PublicNkey.Kind.OPERATOR),
@@ -60,7 +80,8 @@ record OperatorRules(OperatorOptions own, ConfigView all, Problems problems) {
       error(
           "resolver_pinned_accounts",
           !PublicNkey.isValid(key, PublicNkey.Kind.ACCOUNT),
-          "pinned account key \"" + key + "\" is not a valid public account nkey");
+          PublicNkey.postQuantumProblem(key)
+              .orElse("pinned account key \"" + key + "\" is not a valid public account nkey"));
     }
     error(
         "resolver_preload",
@@ -96,6 +117,18 @@ record OperatorRules(OperatorOptions own, ConfigView all, Problems problems) {
             .map(ConfigMap.Entry::value)
             .filter(ConfigText.class::isInstance)
             .map(value -> ((ConfigText) value).value());
+    written
+        .flatMap(PublicNkey::postQuantumProblem)
+        .ifPresent(problem -> error("system_account", true, problem));
+    for (OperatorClaims operator : own.operators()) {
+      error(
+          "operator",
+          !operator.systemAccount().isEmpty()
+              && !operator.systemAccount().equals(own.systemAccount()),
+          "system_account in operator JWTs must be identical: operator %s names %s, another %s"
+              .formatted(
+                  operator.claims().subject(), operator.systemAccount(), own.systemAccount()));
+    }
     boolean named = own.operators().stream().anyMatch(one -> !one.systemAccount().isEmpty());
     error(
         "system_account",

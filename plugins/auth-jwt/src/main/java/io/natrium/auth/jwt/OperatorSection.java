@@ -5,6 +5,7 @@ import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.Ed25519Check;
 import io.natrium.shared.jwt.OperatorClaims;
 import io.natrium.shared.jwt.UserClaims;
+import io.natrium.shared.trust.SigningRules;
 import io.natrium.spi.account.OperatorMode;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigMap;
@@ -16,16 +17,19 @@ import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.config.TextFile;
 import io.natrium.spi.config.TlsOptions;
+import io.natrium.spi.nkey.AllowedAlgorithms;
 import io.natrium.spi.nkey.PublicNkey;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Reads the operators and where the tokens of accounts come from. Texts of errors are the
@@ -41,8 +45,12 @@ final class OperatorSection implements ConfigSection<OperatorOptions> {
 
   private final Runnable reloaded;
 
+  /** Empty while no server runs. */
+  private final Supplier<Optional<String>> serverVersion;
+
   /** Makes the section; {@code reloaded} is called after a reload and must not block. */
-  OperatorSection(Runnable reloaded) {
+  OperatorSection(Runnable reloaded, Supplier<Optional<String>> serverVersion) {
+    this.serverVersion = serverVersion;
     this.reloaded = reloaded;
   }
 
@@ -87,7 +95,8 @@ final class OperatorSection implements ConfigSection<OperatorOptions> {
       if (!PublicNkey.isValid(key, PublicNkey.Kind.OPERATOR)) {
         problems.error(
             fields.positionOf(KEYS),
-            "trust key \"" + key + "\" required to be a valid public operator nkey");
+            PublicNkey.postQuantumProblem(key)
+                .orElse("trust key \"" + key + "\" required to be a valid public operator nkey"));
       }
     }
     Optional<TlsOptions> tls =
@@ -167,6 +176,45 @@ final class OperatorSection implements ConfigSection<OperatorOptions> {
     new OperatorRules(own, all, problems).check();
   }
 
+  /** Dates are no part of {@link #check}, so that a reload works after an operator has expired. */
+  @Override
+  public void test(OperatorOptions own, ConfigView all, Problems problems) {
+    if (!own.isOn()) {
+      return;
+    }
+    Position position =
+        all.root().findLast(OPERATORS).map(ConfigMap.Entry::keyPosition).orElse(Position.none());
+    Instant now = Instant.now();
+    for (OperatorClaims operator : own.operators()) {
+      try {
+        SigningRules.checkDates(operator, now);
+      } catch (BadTokenException invalid) {
+        problems.error(position, invalid.getMessage());
+      }
+    }
+    new ClaimAudit(
+            own,
+            own.rules(AllowedAlgorithms.in(all)),
+            finding -> problems.advice(position, finding))
+        .run(now);
+  }
+
+  private static List<String> subjects(OperatorOptions options) {
+    return options.operators().stream().map(one -> one.claims().subject()).sorted().toList();
+  }
+
+  private void checkRenewals(OperatorOptions from, OperatorOptions to) throws BadTokenException {
+    for (OperatorClaims next : to.operators()) {
+      for (OperatorClaims former : from.operators()) {
+        if (former.claims().subject().equals(next.claims().subject())
+            && !from.operators().contains(next)) {
+          SigningRules.checkRenewal(former, next, Instant.now());
+          serverVersion.get().ifPresent(version -> LeastVersion.check(next, version));
+        }
+      }
+    }
+  }
+
   /** Whether a token may stand for peers that show none. */
   static boolean isSentinel(String token) throws BadTokenException {
     UserClaims user = UserClaims.read(token, Ed25519Check::isGood);
@@ -175,8 +223,14 @@ final class OperatorSection implements ConfigSection<OperatorOptions> {
 
   @Override
   public ReloadPlan plan(OperatorOptions from, OperatorOptions to) {
-    if (!from.operators().equals(to.operators()) || !from.keys().equals(to.keys())) {
+    if (!subjects(from).equals(subjects(to)) || !from.keys().equals(to.keys())) {
       return ReloadPlan.reject("config reload does not allow trusted keys or operators to change");
+    }
+    try {
+      checkRenewals(from, to);
+    } catch (BadTokenException | IllegalStateException refused) {
+      return ReloadPlan.reject(
+          "config reload not supported for TrustedOperators: " + refused.getMessage());
     }
     boolean byUrl =
         from.resolver() instanceof ResolverOptions.Url

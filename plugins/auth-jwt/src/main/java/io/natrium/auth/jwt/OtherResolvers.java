@@ -1,6 +1,6 @@
 package io.natrium.auth.jwt;
 
-import io.natrium.spi.session.Message;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -42,11 +42,9 @@ final class OtherResolvers implements AccountResolver {
         requests.inbox() + ".*", (message, token) -> answered(message.subject(), token));
   }
 
-  /** Notes who sent a request that only resolvers send. */
-  void hear(Message request) {
-    if (request.replyLength() > 0 && !request.reply().equals(requests.inbox())) {
-      heard = true;
-    }
+  /** Notes that somebody else has sent a request that resolvers send. */
+  void hear() {
+    heard = true;
   }
 
   /** Whether there may be any: in the cluster, or behind a leaf node's connection. */
@@ -61,8 +59,21 @@ final class OtherResolvers implements AccountResolver {
     byReply.put(reply, found);
     boolean listened =
         requests.ask("$SYS.REQ.ACCOUNT." + account + ".CLAIMS.LOOKUP", reply, new byte[0]);
-    giveUp(reply, listened ? timeout : Duration.ZERO);
+    timers.schedule(
+        () -> unanswered(reply), listened ? timeout.toNanos() : 0, TimeUnit.NANOSECONDS);
     return found;
+  }
+
+  private void unanswered(String reply) {
+    if (mayExist()) {
+      Optional.ofNullable(byReply.remove(reply))
+          .ifPresent(
+              found ->
+                  found.completeExceptionally(
+                      new IOException("no server with a full resolver answers")));
+    } else {
+      end(reply, Optional.empty());
+    }
   }
 
   private void answered(String reply, String token) {

@@ -2,103 +2,74 @@ package io.natrium.auth.jwt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.natrium.shared.jwt.SignedToken;
-import io.natrium.spi.config.TextFile;
 import io.natrium.spi.nkey.PublicNkey;
-import io.natrium.spi.store.SegmentFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.channels.FileChannel;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Supplier;
 
 /**
- * A directory with a file for the token of each account, named as nats-server names them. Thread:
- * any that may read and write files, one at a time.
+ * The claims in a resolver's directory, with its limits and the digests by which servers compare
+ * directories. Thread: any that may read and write files, one at a time.
  */
-final class TokenDirectory {
+final class TokenDirectory implements ClaimStorage {
 
-  private static final Logger LOG = LoggerFactory.getLogger(TokenDirectory.class);
-  private static final String EXTENSION = ".jwt";
   private static final int DIGEST = 32;
-
-  /** Enough to see that a token is too long, at four bytes a character. */
-  private static final int MAX_FILE_BYTES = 4 * (SignedToken.LONGEST + 2);
 
   /** What is known of a file. */
   private record Held(byte[] digest, Instant used) {}
 
   private final ResolverOptions.Directory options;
+  private final Supplier<Map<String, String>> preload;
+  private final ClaimFiles files;
 
   /** The accounts whose tokens are there, the least recently used first. */
   private final Map<String, Held> held = new LinkedHashMap<>(16, 0.75f, true);
 
   private final byte[] sum = new byte[DIGEST];
 
+  /** Digests of the deletions, by account. */
+  private final Map<String, byte[]> deletions = new HashMap<>();
+
   /** Opens the directory and reads what is in it; creates it if it is not there. */
-  TokenDirectory(ResolverOptions.Directory options) throws IOException {
+  TokenDirectory(ResolverOptions.Directory options, Supplier<Map<String, String>> preload)
+      throws IOException {
     this.options = options;
+    this.preload = preload;
+    this.files = new ClaimFiles(options.directory());
     Files.createDirectories(options.directory());
     read();
   }
 
-  /** Reads the directory again; gives the accounts whose tokens were changed by others. */
-  synchronized List<String> read() throws IOException {
-    List<Path> files;
-    try (Stream<Path> all = Files.list(options.directory())) {
-      files =
-          all.filter(file -> account(file).isPresent() && Files.isRegularFile(file))
-              .sorted()
-              .toList();
+  /** Reads the directory again; gives the accounts whose files were changed by others. */
+  synchronized Set<String> read() throws IOException {
+    Set<String> changed = new TreeSet<>();
+    for (String account : files.accounts()) {
+      Optional<String> token = ClaimFiles.read(files.jwt(account));
+      if (token.isPresent() && !has(account, token.get())) {
+        note(account, digest(token.get()));
+        changed.add(account);
+      }
     }
-    List<String> changed = new ArrayList<>();
-    for (Path file : files) {
-      String account = account(file).orElseThrow();
-      byte[] digest = digest(text(file));
-      Held former = held.get(account);
-      if (former == null || !MessageDigest.isEqual(former.digest, digest)) {
-        note(account, digest);
+    Set<String> deleted = files.deletedAccounts();
+    deletions.keySet().retainAll(deleted);
+    for (String account : deleted) {
+      String request = files.readDeletion(account).orElse("");
+      if (!hasDeletion(account, request)) {
+        deletions.put(account, digest(account + request));
         changed.add(account);
       }
     }
     return changed;
-  }
-
-  /** What a file holds. Damage shows when the token is checked, and concerns that account alone. */
-  private static String text(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      TextFile decoded = TextFile.of(in.readNBytes(MAX_FILE_BYTES));
-      decoded.warning().ifPresent(warning -> LOG.warn("{}: {}", file, warning));
-      return TokenText.of(TextFile.unescape(decoded.text()));
-    }
-  }
-
-  private static Optional<String> account(Path file) {
-    String name = file.getFileName().toString();
-    return name.endsWith(EXTENSION)
-        ? Optional.of(name.substring(0, name.length() - EXTENSION.length()))
-            .filter(key -> PublicNkey.isValid(key, PublicNkey.Kind.ACCOUNT))
-        : Optional.empty();
-  }
-
-  private Path file(String account) {
-    return options.directory().resolve(account + EXTENSION);
   }
 
   /** The accounts whose tokens are there, in order. */
@@ -106,109 +77,143 @@ final class TokenDirectory {
     return List.copyOf(new TreeSet<>(held.keySet()));
   }
 
-  /** The token of an account, empty if there is none. */
-  synchronized Optional<String> load(String account) throws IOException {
+  synchronized List<String> deletedAccounts() {
+    return List.copyOf(new TreeSet<>(deletions.keySet()));
+  }
+
+  /** The accounts that have both a JWT and a deletion. */
+  synchronized List<String> contested() {
+    return deletions.keySet().stream().filter(held::containsKey).toList();
+  }
+
+  /** Whether there is any claim about an account, here or in the preload. */
+  synchronized boolean knows(String account) {
+    return held.containsKey(account)
+        || deletions.containsKey(account)
+        || preload.get().containsKey(account);
+  }
+
+  synchronized boolean has(String account, String token) {
+    Held known = held.get(account);
+    return known != null && MessageDigest.isEqual(known.digest, digest(token));
+  }
+
+  synchronized boolean hasDeletion(String account, String request) {
+    return MessageDigest.isEqual(deletions.get(account), digest(account + request));
+  }
+
+  @Override
+  public synchronized Optional<String> load(String account) throws IOException {
     if (!PublicNkey.isValid(account, PublicNkey.Kind.ACCOUNT)) {
       return Optional.empty();
     }
     Held known = held.get(account);
-    boolean tooOld =
-        known != null && !options.lifetime().isZero() && isBefore(known.used, options.lifetime());
-    if (tooOld || !Files.isRegularFile(file(account))) {
-      remove(account, true);
-      return Optional.empty();
+    if (known != null && isPastTtl(known) && mayEvict(account, known)) {
+      remove(account);
     }
-    String token = text(file(account));
-    note(account, known == null ? digest(token) : known.digest);
-    return Optional.of(token).filter(text -> !text.isEmpty());
+    Optional<String> token = ClaimFiles.read(files.jwt(account));
+    if (token.isPresent()) {
+      // A changed file keeps its former digest, so that a reload notices the change.
+      note(account, known == null ? digest(token.get()) : known.digest);
+    } else {
+      forget(account);
+    }
+    return token;
   }
 
-  private static boolean isBefore(Instant used, Duration lifetime) {
-    return used.plus(lifetime).isBefore(Instant.now());
+  private boolean isPastTtl(Held known) {
+    return !options.lifetime().isZero()
+        && known.used.plus(options.lifetime()).isBefore(Instant.now());
   }
 
-  /**
-   * Keeps a token. It is on the disk when this returns.
-   *
-   * @return whether it differs from what was there
-   * @throws IOException if it cannot be written, or there is no room for another account
-   */
-  synchronized boolean save(String account, String token) throws IOException {
-    if (!PublicNkey.isValid(account, PublicNkey.Kind.ACCOUNT)) {
-      throw new IOException("invalid public key");
+  /** A JWT that has replaced a preloaded one stays, or the next start would bring that one back. */
+  private boolean mayEvict(String account, Held known) {
+    String preloaded = preload.get().get(account);
+    return preloaded == null || MessageDigest.isEqual(known.digest, digest(preloaded));
+  }
+
+  @Override
+  public synchronized Optional<String> deletion(String account) throws IOException {
+    return deletions.containsKey(account) ? files.readDeletion(account) : Optional.empty();
+  }
+
+  @Override
+  public synchronized void save(String account, String token) throws IOException {
+    if (load(account).filter(token::equals).isEmpty()) {
+      if (!held.containsKey(account) && options.limit() > 0 && held.size() >= options.limit()) {
+        makeRoom();
+      }
+      files.write(files.jwt(account), token);
     }
-    if (load(account).filter(token::equals).isPresent()) {
-      return false;
-    }
-    if (!held.containsKey(account) && options.limit() > 0 && held.size() >= options.limit()) {
-      makeRoom();
-    }
-    write(file(account), token.getBytes(UTF_8));
     note(account, digest(token));
-    SegmentFiles.forceDirectory(options.directory());
-    return true;
+    if (deletions.containsKey(account)) {
+      ClaimFiles.remove(files.deletion(account, false));
+      ClaimFiles.remove(files.deletion(account, true));
+      deletions.remove(account);
+    }
   }
 
   private void makeRoom() throws IOException {
     if (options.full()) {
       throw new IOException("jwt store is full");
     }
-    remove(held.keySet().iterator().next(), true);
+    Optional<String> eldest =
+        held.entrySet().stream()
+            .filter(entry -> mayEvict(entry.getKey(), entry.getValue()))
+            .map(Map.Entry::getKey)
+            .findFirst();
+    if (eldest.isPresent()) {
+      remove(eldest.get());
+    }
   }
 
-  /** Writes beside the file and renames, so that no reader finds half of it. */
-  private static void write(Path file, byte[] bytes) throws IOException {
-    Path next = file.resolveSibling(file.getFileName() + ".new");
-    Files.write(next, bytes);
-    try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
-      channel.force(false);
+  /** The JWT goes last, so that a crash cannot leave the account without any claim. */
+  @Override
+  public synchronized void delete(String account, String request) throws IOException {
+    Optional<String> last = load(account);
+    if (last.isPresent() && !options.hardDelete()) {
+      files.write(files.lastJwt(account), last.get());
     }
-    try {
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } catch (AtomicMoveNotSupportedException onThisFileSystem) {
-      Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
-    }
+    files.write(files.deletion(account, options.hardDelete()), request);
+    deletions.put(account, digest(account + request));
+    ClaimFiles.remove(files.deletion(account, !options.hardDelete()));
+    remove(account);
+  }
+
+  private void remove(String account) throws IOException {
+    ClaimFiles.remove(files.jwt(account));
+    forget(account);
   }
 
   private void note(String account, byte[] digest) {
-    Held former = held.put(account, new Held(digest, Instant.now()));
-    if (former != null) {
-      add(former.digest);
-    }
-    add(digest);
+    forget(account);
+    held.put(account, new Held(digest, Instant.now()));
+    xor(sum, digest);
   }
 
-  private void add(byte[] digest) {
-    for (int i = 0; i < DIGEST; i++) {
-      sum[i] ^= digest[i];
-    }
-  }
-
-  /** Removes the token of an account; true if there was one. */
-  synchronized boolean delete(String account) throws IOException {
-    boolean removed = remove(account, options.hardDelete() || !Files.exists(file(account)));
-    SegmentFiles.forceDirectory(options.directory());
-    return removed;
-  }
-
-  private boolean remove(String account, boolean entirely) throws IOException {
+  private void forget(String account) {
     Held former = held.remove(account);
-    if (former == null) {
-      return false;
+    if (former != null) {
+      xor(sum, former.digest);
     }
-    add(former.digest);
-    if (entirely) {
-      Files.deleteIfExists(file(account));
-    } else {
-      Path renamed = options.directory().resolve(account + EXTENSION + ".deleted");
-      Files.move(file(account), renamed, StandardCopyOption.REPLACE_EXISTING);
-    }
-    return true;
   }
 
-  /** Tells whether two directories hold the same: all digests, exclusively or'ed. */
+  private static void xor(byte[] into, byte[] digest) {
+    for (int i = 0; i < DIGEST; i++) {
+      into[i] ^= digest[i];
+    }
+  }
+
+  /** Tells whether two directories hold the same JWTs, as nats-server computes it. */
   synchronized byte[] sum() {
     return sum.clone();
+  }
+
+  /** The same for their deletions. */
+  synchronized byte[] deletionSum() {
+    byte[] all = new byte[DIGEST];
+    deletions.values().forEach(digest -> xor(all, digest));
+    return all;
   }
 
   private static byte[] digest(String token) {

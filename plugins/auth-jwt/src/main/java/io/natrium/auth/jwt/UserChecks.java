@@ -4,6 +4,7 @@ import io.natrium.shared.jwt.AccountClaims;
 import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.UserClaims;
 import io.natrium.shared.jwt.UserTerms;
+import io.natrium.shared.trust.SigningRules;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.Refusal;
@@ -14,10 +15,8 @@ import java.util.List;
 /**
  * Checks a user against its account and the account against its operator. What the user has to
  * prove is checked elsewhere. Pure; any thread.
- *
- * @param options the operators that are trusted
  */
-record UserChecks(OperatorOptions options) {
+record UserChecks(SigningRules rules) {
 
   /** Refuses a user whose own token does not hold. */
   static void checkToken(UserClaims user, Instant now) throws LoginRefused {
@@ -34,13 +33,12 @@ record UserChecks(OperatorOptions options) {
    */
   UserClaims onItsTerms(UserClaims user, ClaimedAccount account, Instant now) throws LoginRefused {
     AccountClaims claims = account.claims();
-    String operator = claims.claims().issuer();
-    if (!account.token().isEmpty() && !options.trustedKeys().contains(operator)) {
+    if (!account.token().isEmpty() && !rules.trusts(claims.claims())) {
       throw new LoginRefused("Account JWT not signed by trusted operator");
     }
     UserTerms terms;
     try {
-      terms = claims.terms(user, options.isStrict(operator));
+      terms = claims.terms(user, rules.checkUser(claims, user));
     } catch (BadTokenException wrong) {
       throw new LoginRefused(
           "User JWT of account %s, signed by %s: %s"

@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.shared.trust.SigningRules;
+import io.natrium.spi.nkey.AllowedAlgorithms;
 import io.natrium.spi.nkey.PublicNkey.Kind;
+import java.io.IOException;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +52,11 @@ class ClaimedAccountsTest {
   private final FakeAccounts kernel = new FakeAccounts();
   private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
   private final ClaimedAccounts accounts =
-      new ClaimedAccounts(() -> options, kernel, timers, Runnable::run, Clock.systemUTC());
+      new ClaimedAccounts(this::rules, kernel, timers, Runnable::run, Clock.systemUTC());
+
+  private SigningRules rules() {
+    return options.rules(AllowedAlgorithms.ALL);
+  }
 
   @AfterEach
   void stop() {
@@ -80,18 +89,22 @@ class ClaimedAccountsTest {
   }
 
   @Test
-  void shouldImportFromAccountsThatAReloadBrings() {
+  void shouldImportFromAccountsThatAReloadBrings() throws IOException {
     String importer = IMPORTERS.get(0);
     String unused = IMPORTERS.get(1);
     put(importer, IMPORTS);
-    accounts.follow(
+    Map<String, String> tokens =
         Map.of(
             importer,
             token(importer, IMPORTS),
             EXPORTER.name(),
             token(EXPORTER.name(), EXPORTS),
             unused,
-            token(unused, IMPORTS)));
+            token(unused, IMPORTS));
+    new Preload(
+            () -> tokens,
+            new ClaimStore(new ClaimStorage.InMemory(), this::rules, accounts, Clock.systemUTC()))
+        .offerAll();
     assertEquals(1, kernel.applied.get(importer).imports().size());
     assertEquals(Set.of(importer, EXPORTER.name()), kernel.applied.keySet());
   }
@@ -167,5 +180,27 @@ class ClaimedAccountsTest {
     String imports = IMPORTS.replace("}", ",\"token\":\"" + activation + "\"}");
     put(IMPORTERS.get(0), imports);
     assertThrows(CompletionException.class, () -> put(IMPORTERS.get(1), imports));
+  }
+
+  @Test
+  void shouldEndAnAccountWhoseLatestTokenHasExpired() {
+    put(EXPORTER.name(), EXPORTS);
+    accounts.update(
+        EXPORTER.name(),
+        OPERATOR.token(EXPORTER.name(), 2, 0, 3, "{\"type\":\"account\",\"version\":2}"));
+    assertFalse(accounts.isUsable(accounts.get(EXPORTER.name())));
+  }
+
+  @Test
+  void shouldApplyAnUpdateOnceItBecomesValid() {
+    put(EXPORTER.name(), EXPORTS);
+    long begin = Instant.now().getEpochSecond() + 1;
+    String next =
+        OPERATOR.token(EXPORTER.name(), 2, begin, 0, "{\"type\":\"account\",\"version\":2}");
+    CompletableFuture<Long> appliedAt = new CompletableFuture<>();
+    accounts.onUpdate(account -> appliedAt.complete(Instant.now().getEpochSecond()));
+    accounts.update(EXPORTER.name(), next);
+    assertTrue(appliedAt.orTimeout(20, TimeUnit.SECONDS).join() >= begin);
+    assertEquals(next, accounts.get(EXPORTER.name()).token());
   }
 }

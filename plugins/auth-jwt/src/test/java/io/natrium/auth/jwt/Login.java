@@ -6,6 +6,7 @@ import io.natrium.shared.jwt.OperatorClaims;
 import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Credentials;
+import io.natrium.spi.nkey.AllowedAlgorithms;
 import io.natrium.spi.nkey.PublicNkey.Kind;
 import io.natrium.spi.transport.PeerInfo;
 import java.time.Clock;
@@ -135,11 +136,19 @@ final class Login {
     ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
     try {
       ClaimedAccounts accounts =
-          new ClaimedAccounts(() -> options, kernel, timers, Runnable::run, clock);
+          new ClaimedAccounts(
+              () -> options.rules(AllowedAlgorithms.ALL), kernel, timers, Runnable::run, clock);
       AccountLookup lookup = new AccountLookup(accounts, resolver, clock);
       JwtAuthenticator authenticator =
           new JwtAuthenticator(
-              () -> options, new TokenCache(), lookup, Optional::empty, null, Runnable::run, clock);
+              () -> options,
+              () -> options.rules(AllowedAlgorithms.ALL),
+              new TokenCache(),
+              lookup,
+              Optional::empty,
+              null,
+              Runnable::run,
+              clock);
       AuthRequest request = request();
       List<CompletionStage<AuthDecision>> verdicts =
           Stream.generate(() -> authenticator.decide(request)).limit(peers).toList();

@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Resolvers after restarts and reloads, with damaged files and with web servers that fail. */
 @Timeout(60)
@@ -234,7 +237,10 @@ class ResolversTest {
             "CLAIMS.DELETE",
             OPERATOR.token(OPERATOR.name(), "", "\"accounts\":[\"" + ACCOUNT.name() + "\"]"));
         assertEquals(REFUSED, login(server, ACCOUNT));
-        ask(server, "CLAIMS.UPDATE", OPERATOR.accountToken(ACCOUNT, ""));
+        ask(
+            server,
+            "CLAIMS.UPDATE",
+            OPERATOR.accountToken(ACCOUNT, Instant.now().getEpochSecond() + 1, ""));
         assertEquals("", login(server, ACCOUNT));
         assertTrue(ask(server, "ACCOUNT." + ACCOUNT.name() + ".SUBSZ", "").contains("\"orders\""));
       }
@@ -252,6 +258,24 @@ class ResolversTest {
           "CLAIMS.UPDATE",
           OPERATOR.accountToken(ACCOUNT, ",\"revocations\":{\"*\":4000000000}"));
       assertTrue(client.rest().endsWith("-ERR 'User Authentication Revoked'"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"MEMORY", "full", "cache"})
+  void shouldKeepARevocationThroughAnOlderPushAndReloads(String type) throws Exception {
+    String update = "ACCOUNT." + ACCOUNT.name() + ".CLAIMS.UPDATE";
+    try (NatsServer server =
+        start(type.equals("MEMORY") ? type : directory(type), SYSTEM, ACCOUNT)) {
+      // Before the first login, and most likely in the second of the preloaded JWT.
+      ask(server, update, OPERATOR.accountToken(ACCOUNT, ",\"revocations\":{\"*\":4000000000}"));
+      assertEquals(REFUSED, login(server, ACCOUNT));
+      server.reload();
+      String answer = ask(server, update, OPERATOR.accountToken(ACCOUNT, 1, ""));
+      assertTrue(answer.contains("jwt is older than the stored jwt"), answer);
+      assertEquals(REFUSED, login(server, ACCOUNT));
+      server.reloadPlugin("auth-jwt", Duration.ofSeconds(5)).join();
+      assertEquals(REFUSED, login(server, ACCOUNT));
     }
   }
 }

@@ -54,8 +54,11 @@ record TokenKey(NKey pair, String name) {
 
   /** A token that this key signs now; {@code nats} is what belongs to its kind, in JSON. */
   String token(String subject, String audience, String nats) {
-    ClaimsData claims =
-        new ClaimsData(audience, Instant.now().getEpochSecond(), name, "it", 0, subject, 0);
+    return token(subject, audience, Instant.now().getEpochSecond(), nats);
+  }
+
+  String token(String subject, String audience, long issuedAt, String nats) {
+    ClaimsData claims = new ClaimsData(audience, issuedAt, name, "it", 0, subject, 0);
     return SignedToken.write(claims, new JsonOut().raw('{' + nats + ",\"version\":2}"), this::sign);
   }
 
@@ -65,9 +68,14 @@ record TokenKey(NKey pair, String name) {
 
   /** The token of an account without limits but those in {@code more}. */
   String accountToken(TokenKey account, String more) {
+    return accountToken(account, Instant.now().getEpochSecond(), more);
+  }
+
+  String accountToken(TokenKey account, long issuedAt, String more) {
     return token(
         account.name,
         "",
+        issuedAt,
         "\"limits\":{\"subs\":-1,\"data\":-1,\"payload\":-1,\"imports\":-1,\"exports\":-1,"
             + "\"wildcards\":true,\"conn\":-1,\"leaf\":-1},\"type\":\"account\""
             + more);

@@ -43,8 +43,8 @@ public final class AnswerJudge {
       throw new RefusedException(
           "auth callout violation: \"no reason supplied\" on account \"" + account + '"');
     }
-    boolean sealed = box.isPresent() && !SignedToken.looksLike(answer);
-    String userToken = userToken(question, plain(answer, box, account), sealed, now);
+
+    String userToken = userToken(question, plain(answer, box, account), now);
     UserClaims user;
     try {
       user = UserClaims.read(userToken, Ed25519Check::isGood);
@@ -78,8 +78,7 @@ public final class AnswerJudge {
   }
 
   /** The user's token within an answer that is meant for the question. */
-  private String userToken(Question question, String answer, boolean sealed, Instant now)
-      throws RefusedException {
+  private String userToken(Question question, String answer, Instant now) throws RefusedException {
     AuthorizationResponse response;
     try {
       response = AuthorizationResponse.read(answer, Ed25519Check::isGood);
@@ -98,12 +97,15 @@ public final class AnswerJudge {
     if (!response.claims().audience().equals(serverId)) {
       throw new RefusedException("auth callout violation: auth callout response is not for server");
     }
+    try {
+      placement.checkSigner(question.callee(), response);
+    } catch (BadTokenException refused) {
+      throw new RefusedException(refused.getMessage());
+    }
     if (!response.error().isEmpty()) {
       throw new RefusedException("auth callout service returned an error: " + response.error());
     }
-    if (!sealed) {
-      placement.checkSigner(question.callee(), response);
-    }
+
     return response.jwt();
   }
 

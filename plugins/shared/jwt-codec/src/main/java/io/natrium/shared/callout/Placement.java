@@ -1,6 +1,7 @@
 package io.natrium.shared.callout;
 
 import io.natrium.shared.jwt.AuthorizationResponse;
+import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.UserClaims;
 import io.natrium.spi.auth.Grant;
 import java.time.Instant;
@@ -8,8 +9,8 @@ import java.time.Instant;
 /** Says what a service may answer. Thread: those of the callout; may block for a moment. */
 public interface Placement {
 
-  /** Refuses an answer that comes in the clear from somebody who may not give it. */
-  void checkSigner(Callee callee, AuthorizationResponse response) throws RefusedException;
+  /** Refuses an answer from somebody who may not give it. */
+  void checkSigner(Callee callee, AuthorizationResponse response) throws BadTokenException;
 
   /**
    * Finds the place of a user that the service lets in.

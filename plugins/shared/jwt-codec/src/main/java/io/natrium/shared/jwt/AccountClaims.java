@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param bearerForbidden whether its users have to prove that they have their keys
  * @param jetStream what it may use of JetStream, as the file has it; empty for nothing
  * @param signingKeys keys by which it signs users beside its own
+ * @param strict whether only the signing keys sign
  * @param revocations tokens of users that were taken back
  * @param defaultRights what users may do whose tokens say nothing
  * @param exports what others may have of it
@@ -43,6 +44,7 @@ public record AccountClaims(
     boolean bearerForbidden,
     Optional<ConfigValue> jetStream,
     Map<String, SigningKey> signingKeys,
+    boolean strict,
     Revocations revocations,
     ClaimedRights defaultRights,
     List<ExportClaim> exports,
@@ -89,7 +91,12 @@ public record AccountClaims(
     }
     read.issuedBy(PublicNkey.Kind.ACCOUNT, PublicNkey.Kind.OPERATOR);
     try {
-      return of(read);
+      AccountClaims account = of(read);
+      SignedToken.refusePostQuantum(account.signingKeys.keySet());
+      SignedToken.refusePostQuantum(account.callout.authUsers());
+      SignedToken.refusePostQuantum(account.callout.allowedAccounts());
+      SignedToken.refusePostQuantum(List.of(account.callout.curveKey()));
+      return account;
     } catch (JsonException malformed) {
       throw new BadTokenException(malformed.getMessage());
     }
@@ -106,6 +113,7 @@ public record AccountClaims(
         false,
         Optional.empty(),
         Map.of(),
+        false,
         new Revocations(Map.of()),
         ClaimedRights.of(nothing),
         List.of(),
@@ -132,6 +140,7 @@ public record AccountClaims(
         limits.flag("disallow_bearer"),
         old ? Optional.empty() : JetStreamClaims.of(limits).block(nats.text("cluster_traffic")),
         SigningKey.read(nats),
+        nats.flag("strict_signing_key_usage"),
         Revocations.of(nats.object("revocations")),
         ClaimedRights.of(nats.object("default_permissions")),
         nats.objects("exports").stream().map(ExportClaim::of).toList(),
@@ -160,6 +169,9 @@ public record AccountClaims(
     problems.addAll(callout.problems());
     trace.ifPresent(destination -> findProblems(destination, problems));
     problems.addAll(sharing.problems(exports, imports));
+    if (strict && signingKeys.isEmpty()) {
+      problems.add("strict signing key usage requires at least one signing key");
+    }
     for (String key : signingKeys.keySet()) {
       if (!PublicNkey.isValid(key, PublicNkey.Kind.ACCOUNT)) {
         problems.add('"' + key + "\" is not a valid account signing key");
@@ -186,19 +198,9 @@ public record AccountClaims(
   /**
    * The terms of a user that one of the account's keys signed: its own, or those of the key.
    *
-   * @param strict whether the account's own key signs no users
-   * @throws BadTokenException if the key is not the account's, or the user has terms beside those
-   *     of the key
+   * @throws BadTokenException if the user has terms beside those of the key
    */
-  public UserTerms terms(UserClaims user, boolean strict) throws BadTokenException {
-    String issuer = user.claims().issuer();
-    SigningKey key = signingKeys.get(issuer);
-    if (key == null && !strict && issuer.equals(claims.subject())) {
-      key = SigningKey.plain(issuer);
-    }
-    if (key == null) {
-      throw new BadTokenException("issuer is not known");
-    }
+  public UserTerms terms(UserClaims user, SigningKey key) throws BadTokenException {
     if (key.scope().isEmpty()) {
       return user.terms();
     }
@@ -240,6 +242,9 @@ public record AccountClaims(
 
   /** Whether other accounts may have the same of it as of another version of it. */
   public boolean sharesAs(AccountClaims other) {
-    return exports.equals(other.exports) && signingKeys.keySet().equals(other.signingKeys.keySet());
+    return exports.equals(other.exports)
+        && signingKeys.equals(other.signingKeys)
+        && strict == other.strict
+        && claims.issuer().equals(other.claims.issuer());
   }
 }

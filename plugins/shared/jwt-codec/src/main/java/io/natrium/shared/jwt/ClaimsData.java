@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param notBefore seconds since 1970, 0 for always
  * @param subject public key that they are about
  * @param expires seconds since 1970, 0 for never
+ * @param algorithm the {@code alg} of the header, in lower case
  */
 public record ClaimsData(
     String audience,
@@ -29,14 +30,27 @@ public record ClaimsData(
     String name,
     long notBefore,
     String subject,
-    long expires) {
+    long expires,
+    String algorithm) {
 
   private static final String ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
   /** In the year 2242. A later end counts as none, because nanoseconds until then overflow. */
   private static final long LATEST = 1L << 33;
 
-  static ClaimsData of(JsonObject fields) {
+  /** Claims that are yet to be signed. */
+  public ClaimsData(
+      String audience,
+      long issuedAt,
+      String issuer,
+      String name,
+      long notBefore,
+      String subject,
+      long expires) {
+    this(audience, issuedAt, issuer, name, notBefore, subject, expires, "ed25519-nkey");
+  }
+
+  static ClaimsData of(JsonObject fields, String algorithm) {
     return new ClaimsData(
         fields.text("aud"),
         fields.number("iat"),
@@ -44,7 +58,8 @@ public record ClaimsData(
         fields.text("name"),
         fields.number("nbf"),
         fields.text("sub"),
-        fields.number("exp"));
+        fields.number("exp"),
+        algorithm);
   }
 
   /** When they end, empty for never. */
@@ -54,13 +69,23 @@ public record ClaimsData(
         : Optional.of(Instant.ofEpochSecond(expires));
   }
 
+  /** Whether their end has come. */
+  public boolean hasEnded(Instant now) {
+    return end().filter(end -> !end.isAfter(now)).isPresent();
+  }
+
+  /** Whether the time before which they are not valid has come. */
+  public boolean hasBegun(Instant now) {
+    return notBefore <= now.getEpochSecond();
+  }
+
   /** What is wrong with them at a time. */
   public List<String> problems(Instant now) {
     List<String> problems = new ArrayList<>();
     if (expires > 0 && now.getEpochSecond() > expires) {
       problems.add("claim is expired");
     }
-    if (notBefore > now.getEpochSecond()) {
+    if (!hasBegun(now)) {
       problems.add("claim is not yet valid");
     }
     return problems;

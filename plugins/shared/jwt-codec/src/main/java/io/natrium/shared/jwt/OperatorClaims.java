@@ -3,7 +3,6 @@ package io.natrium.shared.jwt;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.nkey.PublicNkey;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -40,6 +39,8 @@ public record OperatorClaims(
     read.issuedBy(PublicNkey.Kind.OPERATOR);
     try {
       JsonObject nats = read.nats();
+      SignedToken.refusePostQuantum(nats.texts("signing_keys"));
+      SignedToken.refusePostQuantum(List.of(nats.text("system_account")));
       return new OperatorClaims(
           read.claims(),
           nats.texts("signing_keys"),
@@ -51,15 +52,5 @@ public record OperatorClaims(
     } catch (JsonException malformed) {
       throw new BadTokenException(malformed.getMessage());
     }
-  }
-
-  /** The keys by which accounts may be signed. */
-  public List<String> trustedKeys() {
-    List<String> keys = new ArrayList<>();
-    if (!strict) {
-      keys.add(claims.subject());
-    }
-    keys.addAll(signingKeys);
-    return keys;
   }
 }

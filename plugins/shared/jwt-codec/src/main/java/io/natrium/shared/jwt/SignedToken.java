@@ -8,6 +8,8 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.nkey.PublicNkey;
 import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -29,6 +31,9 @@ public record SignedToken(
 
   /** Characters of the longest token. */
   public static final int LONGEST = 1 << 20;
+
+  /** Bytes of a CONNECT that may carry a token, unless {@code max_connect_line} is set. */
+  public static final int MAX_CONNECT_LINE = 64 << 10;
 
   private static final int NEWEST_VERSION = 2;
 
@@ -64,7 +69,7 @@ public record SignedToken(
     if (parts.length != 3) {
       throw new BadTokenException("expected 3 chunks");
     }
-    checkHeader(JsonObject.read(new String(decode(parts[0]), UTF_8)));
+    String algorithm = algorithm(JsonObject.read(new String(decode(parts[0]), UTF_8)));
     JsonObject fields = JsonObject.read(new String(decode(parts[1]), UTF_8));
     JsonObject nats = fields.object("nats");
     boolean old = !fields.text("type").isEmpty();
@@ -76,9 +81,10 @@ public record SignedToken(
         new SignedToken(
             old ? fields.text("type") : nats.text("type"),
             version,
-            ClaimsData.of(fields),
+            ClaimsData.of(fields, algorithm),
             fields,
             nats);
+    read.checkKeys();
     String signed =
         version <= 1 ? parts[1] : token.substring(0, parts[0].length() + 1 + parts[1].length());
     Optional<byte[]> key = PublicNkey.decode(read.claims().issuer());
@@ -89,14 +95,36 @@ public record SignedToken(
     return read;
   }
 
-  private static void checkHeader(JsonObject header) throws BadTokenException {
+  private void checkKeys() throws BadTokenException {
+    String principal = nats.text("public_key");
+    refusePostQuantum(List.of(claims.issuer(), claims.subject(), principal));
+    if (!principal.isEmpty() && !principal.equals(claims.subject())) {
+      throw new BadTokenException("public_key does not match classical subject");
+    }
+  }
+
+  static void refusePostQuantum(Collection<String> keys) throws BadTokenException {
+    for (String key : keys) {
+      Optional<String> problem = PublicNkey.postQuantumProblem(key);
+      if (problem.isPresent()) {
+        throw new BadTokenException(problem.get());
+      }
+    }
+  }
+
+  private static String algorithm(JsonObject header) throws BadTokenException {
     if (!header.text("typ").toUpperCase(Locale.ROOT).equals("JWT")) {
       throw new BadTokenException("not supported type \"" + header.text("typ") + '"');
     }
     String algorithm = header.text("alg").toLowerCase(Locale.ROOT);
+    if (algorithm.matches("ml-dsa-\\d\\d")) {
+      throw new BadTokenException(
+          "post-quantum keys (" + header.text("alg") + ") are not supported");
+    }
     if (!algorithm.equals("ed25519-nkey") && !algorithm.equals("ed25519")) {
       throw new BadTokenException("unexpected \"" + header.text("alg") + "\" algorithm");
     }
+    return algorithm;
   }
 
   private static byte[] decode(String part) throws BadTokenException {
