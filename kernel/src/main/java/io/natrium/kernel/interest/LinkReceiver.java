@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 public final class LinkReceiver implements DeliveryFilter {
 
   private static final byte[] NOTHING = {};
+  private static final byte[] UNNAMED_ORIGIN = {'_'};
   private static final LinkHeads ENDED = (account, headers) -> NOTHING;
   private static final LinkHeads UNFILTERED = (account, headers) -> NOTHING;
 
@@ -36,6 +37,7 @@ public final class LinkReceiver implements DeliveryFilter {
   private final WayBack wayBack;
   private volatile byte[] replyPrefix = NOTHING;
   private volatile int rank;
+  private volatile boolean isolated;
   private volatile LinkHeads heads;
   private volatile Meter meter = (messages, bytes) -> {};
   private volatile Supplier<ReadLimit> readLimit = () -> null;
@@ -75,6 +77,27 @@ public final class LinkReceiver implements DeliveryFilter {
   /** The name of the origin cluster, empty for none. Not to be changed. */
   public byte[] cluster() {
     return cluster;
+  }
+
+  /**
+   * The origin that a route learns with the messages of this link, null for none. Not to be
+   * changed.
+   */
+  public byte[] originFor(LinkReceiver route) {
+    if (cluster.length > 0) {
+      return cluster;
+    }
+    return origin != null && route.heads.knowsUnnamedOrigin() ? UNNAMED_ORIGIN : null;
+  }
+
+  /** Keeps the messages of other leaf node connections from this one. */
+  public void isolate() {
+    isolated = true;
+  }
+
+  /** True if it is isolated, and another link stands for leaf nodes, here or behind a route. */
+  public boolean isIsolatedFrom(LinkReceiver from) {
+    return from.origin != null && isolated;
   }
 
   /**

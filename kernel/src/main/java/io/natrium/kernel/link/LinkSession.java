@@ -245,6 +245,9 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     outbound.headers(terms.headers());
     LinkedAccount linked =
         new LinkedAccount(this, account.name(), LeafOrigin.of(terms.cluster(), terms.identity()));
+    if (terms.isolated()) {
+      linked.link().isolate();
+    }
     accounts.put(account.name(), linked);
     linked.follow(account);
     return linked;

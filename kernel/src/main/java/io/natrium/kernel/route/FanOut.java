@@ -193,7 +193,7 @@ public final class FanOut {
     return true;
   }
 
-  /** True if a message would return to where it came from, and is not wanted there. */
+  /** True if a message would return to where it is not wanted, or reach an isolated leaf node. */
   boolean isEcho(Publisher publisher, SubscriptionEntry entry) {
     if (importDepth > 0 && entry.link() != null && imports[importDepth - 1].isOnlyHere()) {
       return false; // the server that sent it has not seen it in this account
@@ -205,6 +205,9 @@ public final class FanOut {
     LinkReceiver from = to == null ? null : publisher.link();
     if (from == null) {
       return false;
+    }
+    if (importDepth == 0 && to.isIsolatedFrom(from)) {
+      return true;
     }
     boolean imported = importDepth > 0 || entry.isShadow();
     // One entry of a route stands for all its subscribers outside queue groups, of any origin.
@@ -219,7 +222,7 @@ public final class FanOut {
       return null;
     }
     LinkReceiver from = publisher.link();
-    return from == null || from.cluster().length == 0 ? null : from.cluster();
+    return from == null ? null : from.originFor(to);
   }
 
   /** Appends the noted messages to their receivers. */

@@ -11,7 +11,7 @@ import java.util.Objects;
  *     messages return there
  * @param identity stands for a server without a cluster, and stays the same when it connects again;
  *     not empty
- * @param isolated true if it learns no interest that came over leaf node connections (LEAF-16)
+ * @param isolated true if it gets neither interest nor messages of other leaf node connections
  * @param solicited true if this server has opened the connection; otherwise the other server has
  *     chosen its role itself
  * @param headers true if it takes messages with headers

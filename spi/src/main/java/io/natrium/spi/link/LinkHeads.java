@@ -32,4 +32,12 @@ public interface LinkHeads {
   default boolean appliesReadLimits() {
     return false;
   }
+
+  /**
+   * Says whether a route knows the origin {@code _} of a leaf node without a cluster. An older one
+   * would take all such leaf nodes for one cluster. Thread: any.
+   */
+  default boolean knowsUnnamedOrigin() {
+    return false;
+  }
 }

@@ -53,6 +53,7 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
   private volatile Predicate<String> carried = name -> false;
   private volatile RouteInfo info;
   private volatile boolean appliesReadLimits;
+  private volatile boolean knowsUnnamedOrigin;
 
   /**
    * Makes the handler of a connection.
@@ -112,6 +113,11 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
   @Override
   public boolean appliesReadLimits() {
     return appliesReadLimits;
+  }
+
+  @Override
+  public boolean knowsUnnamedOrigin() {
+    return knowsUnnamedOrigin;
   }
 
   /** Interest with a wildcard may cover a subject that is not exported. */
@@ -276,6 +282,7 @@ public final class RouteConnection extends LinkConnection implements LinkHeads {
     state = State.ESTABLISHED;
     link().introduce(info.name(), info.protocol() >= ServerFields.TRACING);
     appliesReadLimits = ServerFields.appliesReadLimits(info.fields());
+    knowsUnnamedOrigin = info.fields().flag("ln");
     if (target != null) {
       send(
           mesh.ownInfo()

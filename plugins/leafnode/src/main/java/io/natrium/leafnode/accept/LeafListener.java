@@ -171,7 +171,8 @@ public final class LeafListener implements ProtocolProvider, ClusterGossip.Liste
     info.optional("ws_connect_urls", server.place().websocketUrls());
     Set<String> urls = new LinkedHashSet<>();
     urlsByServer.values().forEach(urls::addAll);
-    return info.optional("leafnode_urls", urls);
+    // Leaf nodes before 2.15 tell this port from the client port by the field, even if it is empty.
+    return info.name("leafnode_urls").values(urls);
   }
 
   /** A server that connects again replaces its former connection, which may be dead (LEAF-05). */

@@ -199,6 +199,23 @@ class HubRulesTest {
   }
 
   @Test
+  void shouldKeepMessagesOfLeafNodesFromAnIsolatedOne() throws IOException {
+    EmbeddedServer hub = servers.start("", LISTEN);
+    RawClient sender = servers.rawLeaf(hub, "");
+    RawClient open = servers.rawLeaf(hub, "'cluster':'EAST'");
+    RawClient isolated = servers.rawLeaf(hub, "'isolate':true");
+    for (RawClient leaf : List.of(isolated, open)) {
+      leaf.send("LS+ news\r\nLS+ work q 1\r\n");
+      leaf.flush();
+    }
+    sender.send("LMSG news 0\r\n\r\n".repeat(100) + "LMSG work | q 0\r\n\r\n".repeat(20));
+    sender.flush();
+
+    assertEquals(120, lines(open).stream().filter(line -> line.startsWith("LMSG")).count());
+    assertEquals(List.of(), lines(isolated));
+  }
+
+  @Test
   void shouldCloseALeafNodeWhosePermissionsChange() throws IOException {
     EmbeddedServer hub = servers.start(ACCOUNTS, LISTEN);
     RawClient leaf = servers.rawLeaf(hub, LOGIN);
