@@ -6,9 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The options that stay as they are until the server restarts, under the names that nats-server
@@ -37,8 +35,7 @@ final class FixedOptions {
           new Fixed("LogMaxFiles", options -> options.logging().maxFiles()),
           new Fixed("NoHeaderSupport", options -> options.features().noHeaderSupport()),
           new Fixed("NoSublistCache", options -> options.features().disableSublistCache()),
-          new Fixed("ProxyProtocol", options -> options.features().proxyProtocol()),
-          new Fixed("FeatureFlags", options -> options.features().featureFlags()));
+          new Fixed("ProxyProtocol", options -> options.features().proxyProtocol()));
 
   private FixedOptions() {}
 
@@ -66,12 +63,7 @@ final class FixedOptions {
     if (value instanceof Duration duration) {
       return GoDuration.format(duration);
     }
-    if (value instanceof Map<?, ?> map) {
-      return map.entrySet().stream()
-          .map(entry -> entry.getKey() + ":" + entry.getValue())
-          .sorted()
-          .collect(Collectors.joining(" ", "map[", "]"));
-    }
+
     if (value == WriteTimeout.DEFAULT) {
       return "";
     }

@@ -205,6 +205,8 @@ class ServerOptionsSectionTest {
         "server_metadata { a: b }",
         "max_connections: 5",
         "max_control_line: 5k",
+        "max_connect_line: 5k",
+        "feature_flags { js_ack_fc_v2: true }",
         "max_payload: 5k",
         "max_traced_msg_len: 5",
         "ping_interval: '5s'",
@@ -245,9 +247,7 @@ class ServerOptionsSectionTest {
         "log_max_num: 4 -> LogMaxFiles: old=0, new=4",
         "no_header_support: true -> NoHeaderSupport: old=false, new=true",
         "disable_sublist_cache: true -> NoSublistCache: old=false, new=true",
-        "proxy_protocol: true -> ProxyProtocol: old=false, new=true",
-        "feature_flags { js_ack_fc_v2: true } -> FeatureFlags: old=map[],"
-            + " new=map[js_ack_fc_v2:true]"
+        "proxy_protocol: true -> ProxyProtocol: old=false, new=true"
       })
   void refusesWhatCannotChange(String change) {
     String[] parts = change.split(" -> ");

@@ -25,6 +25,7 @@ import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.memory.HeapCap;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
+import io.natrium.spi.plugin.FeatureFlags;
 import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerProfile;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,7 +79,8 @@ final class RunningJetStream {
     memory = context.executors().memory().scope();
     EntitledAccounts entitled = new EntitledAccounts(context.accounts());
     ConsumerDirectory consumers = new ConsumerDirectory();
-    boolean longAcks = kernel.flags().isSet("js_ack_fc_v2");
+    FeatureFlags flags = kernel.flags();
+    BooleanSupplier longAcks = () -> flags.isSet("js_ack_fc_v2");
     streams =
         new StreamHost(
             options,

@@ -8,6 +8,6 @@ import io.natrium.spi.Preview;
 @DoNotImplement
 public interface FeatureFlags {
 
-  /** Whether the configuration sets a flag to true. A reload cannot change that. */
+  /** Whether the configuration sets a flag to true. A reload may change that. */
   boolean isSet(String flag);
 }

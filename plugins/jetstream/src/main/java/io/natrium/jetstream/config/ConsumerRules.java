@@ -29,6 +29,7 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
   private static final Duration PRIORITY_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration SHORTEST_HEARTBEAT = Duration.ofMillis(100);
   private static final Duration ACK_HEARTBEAT = Duration.ofSeconds(1);
+  private static final Duration MAX_ACK_HEARTBEAT = Duration.ofMinutes(1);
   private static final int MAX_WAITING = 512;
   private static final int MAX_ACK_PENDING = 1_000;
   private static final Pattern GROUP = Pattern.compile("[a-zA-Z0-9/_=-]{1,16}");
@@ -222,7 +223,10 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
       result.priorityTimeout(PRIORITY_TIMEOUT);
     }
     if (acks == AckPolicy.FLOW_CONTROL && !pedantic) {
-      result.flowControl(true).idleHeartbeat(ACK_HEARTBEAT);
+      result.flowControl(true);
+      if (config.idleHeartbeat().isZero()) {
+        result.idleHeartbeat(ACK_HEARTBEAT);
+      }
     }
     return result.ackWait(ackWait).maxAckPending(maxAckPending).build();
   }
@@ -270,8 +274,9 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
       ErrorCode.ACK_FLOW_CONTROL_REQUIRES_PUSH.when(config.deliverSubject().isEmpty());
       ErrorCode.ACK_FLOW_CONTROL_REQUIRES_FLOW_CONTROL.when(!config.flowControl());
       STREAM_INVALID_CONFIG.when(
-          !config.idleHeartbeat().equals(ACK_HEARTBEAT),
-          "flow control ack policy heartbeat needs to be 1s");
+          config.idleHeartbeat().compareTo(ACK_HEARTBEAT) < 0
+              || config.idleHeartbeat().compareTo(MAX_ACK_HEARTBEAT) > 0,
+          "flow control ack policy heartbeat needs to be between 1s and 1m0s");
       ErrorCode.ACK_FLOW_CONTROL_REQUIRES_MAX_ACK_PENDING.when(config.maxAckPending() <= 0);
       ErrorCode.ACK_FLOW_CONTROL_REQUIRES_NO_ACK_WAIT.when(!config.ackWait().isZero());
       ErrorCode.ACK_FLOW_CONTROL_REQUIRES_NO_MAX_DELIVER.when(config.maxDeliver() > 0);

@@ -81,11 +81,15 @@ final class SourceCheck {
       ErrorCode.MIRROR_INVALID_STREAM_NAME.when(!StreamCheck.isName(mirror.name()));
       ErrorCode.MIRROR_MAX_MESSAGE_SIZE_TOO_BIG.when(takesLess(mirror));
     }
-    filter(mirror, "mirror");
+    ErrorCode.STREAM_CREATE_FAILED.when(
+        hasInvalidFilter(mirror),
+        "subject filter '" + mirror.filterSubject() + "' for the mirror invalid subject");
   }
 
   private void source(StreamSource source) {
     ErrorCode.SOURCE_MULTIPLE_FILTERS_NOT_ALLOWED.when(hasTwoKindsOfFilters(source));
+    ErrorCode.SOURCE_INVALID_SUBJECT_FILTER.when(
+        hasInvalidFilter(source), "invalid subject " + source.filterSubject());
     transforms(
         source,
         ErrorCode.SOURCE_INVALID_SUBJECT_FILTER,
@@ -94,14 +98,10 @@ final class SourceCheck {
     ErrorCode.SOURCE_CONSUMER_INVALID.when(hasInvalidConsumer(source));
     ErrorCode.SOURCE_MAX_MESSAGE_SIZE_TOO_BIG.when(
         source.external().isEmpty() && takesLess(source));
-    filter(source, "source:");
   }
 
-  private static void filter(StreamSource source, String kind) {
-    String filter = source.filterSubject();
-    ErrorCode.STREAM_CREATE_FAILED.when(
-        !filter.isEmpty() && !Subjects.isValid(filter),
-        "subject filter '" + filter + "' for the " + kind + " invalid subject");
+  private static boolean hasInvalidFilter(StreamSource source) {
+    return !source.filterSubject().isEmpty() && !Subjects.isValid(source.filterSubject());
   }
 
   private static boolean hasTwoKindsOfFilters(StreamSource source) {

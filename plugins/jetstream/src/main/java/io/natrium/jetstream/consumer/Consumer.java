@@ -68,7 +68,10 @@ final class Consumer {
     gate = new DeliveryGate(context.outlet(), pull);
     requests = pull ? new PullRequests(config, gate, state, pinned, now) : null;
     subscribers =
-        pull ? null : new PushSubscribers(config, gate, state, context.flowPrefix() + place, now);
+        pull
+            ? null
+            : new PushSubscribers(
+                config, gate, state, () -> context.flowPrefix().get() + place, now);
     receivers = pull ? requests : subscribers;
     dispatcher = new Dispatcher(parts, config, settlement, gate, receivers);
     configure(config, now);

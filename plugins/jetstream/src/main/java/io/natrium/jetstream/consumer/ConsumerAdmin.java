@@ -142,6 +142,7 @@ final class ConsumerAdmin {
     if (host.config().retention() == Retention.WORKQUEUE
         && known.isLimited()
         && !workQueue.isUnique(known.name(), filters)) {
+      ErrorCode.WORKQUEUE_MULTIPLE_UNFILTERED.when(filters.isEmpty());
       throw ErrorCode.WORKQUEUE_CONSUMER_NOT_UNIQUE.exception();
     }
     ConsumerRules.change(old, changed);

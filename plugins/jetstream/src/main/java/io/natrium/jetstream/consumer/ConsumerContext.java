@@ -15,7 +15,8 @@ import java.util.function.Supplier;
  * @param settled takes the sequences of messages that a consumer does not need any more
  * @param events who learns of what is worth telling
  * @param ids makes ids that nobody had before
- * @param ackPrefix what reply subjects of messages begin with, up to the dot before the stream
+ * @param ackPrefix what reply subjects of messages begin with, up to the dot before the stream; a
+ *     reload may change it
  * @param flowPrefix what reply subjects of flow control begin with, likewise
  * @param largest bytes of the largest message there may be
  * @param record what a consumer reads into during its run
@@ -29,8 +30,8 @@ record ConsumerContext(
     LongConsumer settled,
     ConsumerEvents events,
     Supplier<String> ids,
-    String ackPrefix,
-    String flowPrefix,
+    Supplier<String> ackPrefix,
+    Supplier<String> flowPrefix,
     long largest,
     Record record,
     AddedHeader added,

@@ -185,7 +185,7 @@ final class DeadLetters {
     }
     return Message.of(
         message.subject(),
-        context.ackPrefix() + address + deliveries + '.' + sequence + ".0.0.0",
+        context.ackPrefix().get() + address + deliveries + '.' + sequence + ".0.0.0",
         block.append("\r\n").toString().getBytes(ISO_8859_1),
         message.payload());
   }

@@ -48,10 +48,12 @@ final class Dispatcher {
   private final Waiter waiter;
   private final Record record;
   private final Pacing pacing;
-  private final AckSubject ackSubject;
+
   private final DeliveryGate gate;
   private final Receivers receivers;
   private ConsumerConfig config;
+  private String ackPrefix;
+  private AckSubject ackSubject;
   private @Nullable KeyOrder order;
   private long sentBytes;
 
@@ -77,11 +79,23 @@ final class Dispatcher {
     reader = parts.reader();
     waiter = reader.waiter();
     record = context.record();
-    ackSubject =
-        new AckSubject(
-            (context.ackPrefix() + context.stream() + '.' + parts.name() + '.').getBytes(UTF_8));
+    ackPrefix = context.ackPrefix().get();
+    ackSubject = ackSubject(ackPrefix, parts);
     boolean replays = config.replayPolicy() == ReplayPolicy.ORIGINAL;
     pacing = new Pacing(context.largest(), replays ? context.messages().lastSequence() : 0);
+  }
+
+  private static AckSubject ackSubject(String prefix, ConsumerParts parts) {
+    return new AckSubject(
+        (prefix + parts.context().stream() + '.' + parts.name() + '.').getBytes(UTF_8));
+  }
+
+  private void followAckPrefix() {
+    String prefix = context.ackPrefix().get();
+    if (!prefix.equals(ackPrefix)) {
+      ackPrefix = prefix;
+      ackSubject = ackSubject(prefix, parts);
+    }
   }
 
   void configure(ConsumerConfig changed) {
@@ -111,6 +125,7 @@ final class Dispatcher {
    * @param max how many messages at most
    */
   TurnResult run(long now, int max, boolean isPaused) {
+    followAckPrefix();
     reader.onTime(now);
     heapDue = heapDue <= now ? NEVER : heapDue;
     pacing.restart();

@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The consumers of the streams of one shard. Owned by the shard's thread. */
 public final class HostedConsumers implements ShardConsumers {
@@ -31,7 +33,7 @@ public final class HostedConsumers implements ShardConsumers {
   private final Function<String, AccountStreams> accountStreams;
   private final ConsumerDirectory directory;
   private final String domain;
-  private final boolean longAcks;
+  private final BooleanSupplier longAcks;
   private final ConsumerSchedule schedule = new ConsumerSchedule();
   private final ConsumerLog log;
   private final HeldSends.Pool heldSends;
@@ -60,7 +62,7 @@ public final class HostedConsumers implements ShardConsumers {
       Function<String, AccountStreams> accountStreams,
       ConsumerDirectory directory,
       String domain,
-      boolean longAcks) {
+      BooleanSupplier longAcks) {
     this.shard = shard;
     this.accountStreams = accountStreams;
     this.directory = directory;
@@ -82,7 +84,7 @@ public final class HostedConsumers implements ShardConsumers {
         accounts.computeIfAbsent(
             stream.account(),
             account -> new AccountOutlet(shard, account, domain, accountStreams.apply(account)));
-    String origin = longAcks ? outlet.origin() : "";
+
     ConsumerContext context =
         new ConsumerContext(
             name,
@@ -91,8 +93,8 @@ public final class HostedConsumers implements ShardConsumers {
             retention::settled,
             new ConsumerAdvisories(name, outlet, directory.problems()),
             Advisories::id,
-            "$JS.ACK." + origin,
-            "$JS.FC." + origin,
+            prefix("$JS.ACK.", outlet),
+            prefix("$JS.FC.", outlet),
             config.maxMsgSize() > 0 ? config.maxMsgSize() : 1 << 20,
             record,
             added,
@@ -113,6 +115,11 @@ public final class HostedConsumers implements ShardConsumers {
         .streams()
         .put(stream.messages(), new ConsumerDirectory.Place(consumers, shard, null, null));
     return consumers;
+  }
+
+  private Supplier<String> prefix(String shortForm, AccountOutlet outlet) {
+    String longForm = shortForm + outlet.origin();
+    return () -> longAcks.getAsBoolean() ? longForm : shortForm;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.spi.session.Message;
+import java.util.function.Supplier;
 
 /**
  * The subscribers of the deliver subject of a push consumer. With flow control they get only so
@@ -26,12 +27,15 @@ final class PushSubscribers implements Receivers {
   /** With so many consumers more in a stream, each looks less often by its usual interval. */
   private static final int CROWD = 2000;
 
+  /** The pause after which it asks for the acknowledgement of a burst, before a later heartbeat. */
+  private static final long BURST_END = 1_000_000_000;
+
   private static final String DIGITS =
       "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
   private final DeliveryGate outlet;
   private final ConsumerState state;
-  private final String answerPrefix;
+  private final Supplier<String> answerPrefix;
   private ConsumerConfig config;
   private byte[] subject;
 
@@ -41,6 +45,7 @@ final class PushSubscribers implements Receivers {
   private boolean active;
   private long inactiveSince;
   private long heartbeatAt = NEVER;
+  private long burstEndsAt = NEVER;
   private long looksAt;
   private long window = LARGEST_WINDOW / 16;
   private long unanswered;
@@ -58,7 +63,7 @@ final class PushSubscribers implements Receivers {
       ConsumerConfig config,
       DeliveryGate outlet,
       ConsumerState state,
-      String answerPrefix,
+      Supplier<String> answerPrefix,
       long now) {
     this.outlet = outlet;
     this.state = state;
@@ -130,6 +135,9 @@ final class PushSubscribers implements Receivers {
       return false;
     }
     restartHeartbeat(now);
+    if (config.ackPolicy() == AckPolicy.FLOW_CONTROL && heartbeatAt > now + BURST_END) {
+      burstEndsAt = now + BURST_END;
+    }
     return true;
   }
 
@@ -154,7 +162,7 @@ final class PushSubscribers implements Receivers {
     for (int i = 0, rest = questions; i < number.length; i++, rest /= DIGITS.length()) {
       number[i] = DIGITS.charAt(rest % DIGITS.length());
     }
-    question = answerPrefix + new String(number);
+    question = answerPrefix.get() + new String(number);
     asked = unanswered;
     Status.flowControl(outlet, subject, question);
   }
@@ -203,17 +211,28 @@ final class PushSubscribers implements Receivers {
     if (active && now >= heartbeatAt) {
       Status.heartbeat(outlet, subject, state.deliveredNumber(), state.next() - 1, question);
       restartHeartbeat(now);
-      if (config.ackPolicy() == AckPolicy.FLOW_CONTROL
-          && state.pending().size() > 0
-          && question.isEmpty()) {
+      if (needsAcks()) {
         ask();
+      }
+    }
+    if (now >= burstEndsAt) {
+      burstEndsAt = NEVER;
+      if (active && needsAcks()) {
+        ask();
+        restartHeartbeat(now); // a heartbeat would report the new request as stalled
       }
     }
   }
 
+  private boolean needsAcks() {
+    return config.ackPolicy() == AckPolicy.FLOW_CONTROL
+        && state.pending().size() > 0
+        && question.isEmpty();
+  }
+
   @Override
   public long due() {
-    return Math.min(heartbeatAt, looksAt);
+    return Math.min(burstEndsAt, Math.min(heartbeatAt, looksAt));
   }
 
   @Override

@@ -21,7 +21,8 @@ final class Redeliveries {
   private final PendingMessages pending;
   private final SequenceQueue spent = new SequenceQueue();
   private SequenceQueue queue = new SequenceQueue();
-  private int most = Integer.MAX_VALUE;
+  private int maxDeliver = Integer.MAX_VALUE;
+  private int maxDeliverOnNak = Integer.MAX_VALUE;
   private long[] waits = {};
   private long due;
 
@@ -29,13 +30,12 @@ final class Redeliveries {
     this.pending = pending;
   }
 
-  /**
-   * Takes a changed configuration.
-   *
-   * @param changedMost after how many deliveries a message is spent
-   */
-  void configure(ConsumerConfig config, int changedMost) {
-    most = changedMost;
+  /** Takes a changed configuration. */
+  void configure(ConsumerConfig config) {
+    maxDeliver = config.maxDeliver() > 0 ? config.maxDeliver() : Integer.MAX_VALUE;
+    // Otherwise, as in nats-server, the next pull finds that a message with a NAK is spent.
+    boolean atOnce = maxDeliver == 1 || !config.deadLetterStream().isEmpty();
+    maxDeliverOnNak = atOnce ? maxDeliver : Integer.MAX_VALUE;
     if (config.backoff().isEmpty()) {
       long wait = Timestamp.span(config.ackWait());
       waits = wait > 0 ? new long[] {wait} : new long[0];
@@ -57,13 +57,17 @@ final class Redeliveries {
     }
   }
 
-  /** Queues a message, unless it is queued. */
-  void add(int slot) {
+  void onNak(int slot) {
+    add(slot, maxDeliverOnNak);
+  }
+
+  /** Queues a message, unless it is queued. After {@code max} deliveries it is spent. */
+  private void add(int slot, int max) {
     if (pending.isQueued(slot)) {
       return;
     }
     pending.queued(slot, true);
-    if (pending.deliveries(slot) >= most) {
+    if (pending.deliveries(slot) >= max) {
       spent.add(pending.sequence(slot));
     } else {
       queue.add(pending.sequence(slot));
@@ -141,7 +145,7 @@ final class Redeliveries {
       }
       long end = pending.time(slot) + ackWait(pending.deliveries(slot));
       if (end <= now) {
-        add(slot);
+        add(slot, maxDeliver);
       } else {
         next = Math.min(next, end);
       }

@@ -44,9 +44,7 @@ final class Settlement {
     if (deadLetters != null) {
       deadLetters.configure(stream);
     }
-    // Others learn that a message is spent when they ask for more.
-    boolean atOnce = changed.maxDeliver() == 1 || changed.maxDeliver() > 0 && !stream.isEmpty();
-    redeliveries.configure(changed, atOnce ? changed.maxDeliver() : Integer.MAX_VALUE);
+    redeliveries.configure(changed);
   }
 
   /**
@@ -163,7 +161,7 @@ final class Settlement {
     if (delay > 0) {
       state.take(Step.EXTENDED, sequence, redeliveries.postpone(slot, now + delay));
     } else {
-      redeliveries.add(slot);
+      redeliveries.onNak(slot);
     }
   }
 

@@ -41,6 +41,12 @@ final class OriginConsumer {
   /** An origin that says nothing for so long is asked again; it says something every second. */
   private static final long SILENCE = TimeUnit.SECONDS.toNanos(5);
 
+  /** With a slower heartbeat, so many must be missed, in no less than {@link #SLOW_SILENCE}. */
+  private static final int MISSED_HEARTBEATS = 3;
+
+  private static final long SLOW_SILENCE = TimeUnit.SECONDS.toNanos(10);
+  private static final long MAX_HEARTBEAT = TimeUnit.MINUTES.toNanos(1);
+
   private static final long SOON = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long LATEST = TimeUnit.SECONDS.toNanos(5);
 
@@ -83,6 +89,7 @@ final class OriginConsumer {
 
   private Subscription subscription;
   private long heard;
+  private long stallTime = SILENCE;
   private long due;
   private int level = ConsumerRequest.LEVEL;
 
@@ -193,8 +200,8 @@ final class OriginConsumer {
 
   /** Does what is due. */
   void run(long now) {
-    if (subscription != null && heard + SILENCE > now) {
-      due = heard + SILENCE;
+    if (subscription != null && heard + stallTime > now) {
+      due = heard + stallTime;
     } else if (!copying.hasApplied(barrier)) {
       due = now + SOON;
     } else {
@@ -306,13 +313,20 @@ final class OriginConsumer {
     copier.behind(consumer.number("num_pending"));
     error = null;
     heard = now;
-    askAt(now + SILENCE);
+    stallTime = stallTime(config.number("idle_heartbeat"));
+    askAt(now + stallTime);
     int number = asked;
     subscription =
         shard
             .outbox(copying.account())
             .client()
             .subscribe(to, null, shard.sink(copying.number(), new Deliveries(number)));
+  }
+
+  private static long stallTime(long heartbeat) {
+    return heartbeat <= ConsumerRequest.HEARTBEAT.toNanos()
+        ? SILENCE
+        : Math.max(SLOW_SILENCE, MISSED_HEARTBEATS * Math.min(heartbeat, MAX_HEARTBEAT));
   }
 
   /** The messages of one subscription. */

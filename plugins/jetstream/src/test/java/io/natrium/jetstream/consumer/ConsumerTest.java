@@ -337,4 +337,16 @@ class ConsumerTest {
     state.write(all);
     return java.util.Arrays.toString(java.util.Arrays.copyOf(all.bytes(), all.position()));
   }
+
+  @Test
+  void shouldGiveUpWhenTheLastDeliveryTimesOut() {
+    Fixture of = new Fixture().consumer(config -> config.maxDeliver(2)).publish("a", "1");
+    of.fetch(1);
+    of.pass(1000);
+    of.fetch(1);
+    of.pass(999);
+    assertEquals(List.of(), of.takeEvents());
+    of.pass(2);
+    assertEquals(List.of("given up 1 after 2"), of.takeEvents());
+  }
 }

@@ -321,7 +321,7 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
 
   @Override
   public ShardConsumers consumers(Shard of) {
-    return new HostedConsumers(of, account -> streams, directory, "", false);
+    return new HostedConsumers(of, account -> streams, directory, "", () -> false);
   }
 
   @Override
