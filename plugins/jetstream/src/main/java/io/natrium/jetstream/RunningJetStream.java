@@ -102,7 +102,7 @@ final class RunningJetStream {
             ? Optional.of(new JetStreamCluster(context, profile, options, streams, accounts))
             : Optional.empty();
     cluster.ifPresent(joined -> connect(consumers, joined));
-    cluster.ifPresent(this::gateArchives);
+    cluster.ifPresent(this::gateFeatures);
     services.add(kernel.accounts().observe(streams::onAccountChanged));
     meter.onUnwritten(
         new OutOfStorage(context, () -> profile.get().cluster(), options.get().domain()));
@@ -168,11 +168,14 @@ final class RunningJetStream {
     services.add(monitoring.health("archive", streams.archiving()));
   }
 
-  private void gateArchives(JetStreamCluster joined) {
+  private void gateFeatures(JetStreamCluster joined) {
     streams
         .archiving()
         .replicas((account, name) -> joined.obstacle(new StreamId(account, name), Feature.ARCHIVE));
     streams.archiving().allowLedgers(() -> joined.isSupportedByAll(Feature.ARCHIVE_LEDGER));
+    streams.gateScheduleEnds(
+        (account, name) ->
+            joined.obstacle(new StreamId(account, name), Feature.SCHEDULE_ENDS).isEmpty());
   }
 
   /** The streams to which the consumers of an account can send dead letters. */

@@ -16,6 +16,8 @@ public enum Feature {
   /** Consumers that keep the order of each key. */
   ORDER_BY("natrium.order_by", false),
 
+  /** A schedule ends when another one delivers to its subject. No metadata switches it on. */
+  SCHEDULE_ENDS("natrium.schedule_ends", false),
   /** Object buckets that keep former versions. */
   VERSIONS(KeptVersions.KEY, true);
 

@@ -17,6 +17,7 @@ import io.natrium.spi.session.InternalClient;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param accounts gives the streams of an account
  * @param consumers makes the consumers of a shard
  * @param sources makes what copies other streams into those of a shard
+ * @param endsSchedules see {@link StreamHost#gateScheduleEnds}
  */
 @NullMarked
 record ShardSettings(
@@ -38,7 +40,8 @@ record ShardSettings(
     OpenBatches batches,
     Archiving archiving,
     Function<Shard, ShardConsumers> consumers,
-    Function<Shard, ShardSources> sources) {
+    Function<Shard, ShardSources> sources,
+    BiPredicate<String, String> endsSchedules) {
 
   /** The log of a file shard. It learns of the shard's streams on the shard's thread. */
   interface FileLog {
@@ -128,7 +131,7 @@ record ShardSettings(
 
     @Override
     public StreamTable.Listener listener(Shard shard) {
-      return new Subscriptions(shard, accounts, options, batches);
+      return new Subscriptions(shard, accounts, options, batches, endsSchedules);
     }
   }
 

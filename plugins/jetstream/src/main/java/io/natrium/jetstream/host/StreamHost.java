@@ -46,6 +46,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -100,6 +101,7 @@ public final class StreamHost implements HealthCheck {
   private HostedReplicas replicas;
 
   private UncleanElection.Policy uncleanElections = UncleanElection.Policy.SILENT;
+  private volatile BiPredicate<String, String> endsSchedules = (account, stream) -> true;
 
   /** The shards that are open, for threads that must not wait for one to be opened. */
   private final List<Shard> shards = new CopyOnWriteArrayList<>();
@@ -150,7 +152,20 @@ public final class StreamHost implements HealthCheck {
             Archiving.WALL_CLOCK);
     settings =
         new ShardSettings(
-            options, budget, clients, this::local, batches, archiving, consumers, sources);
+            options,
+            budget,
+            clients,
+            this::local,
+            batches,
+            archiving,
+            consumers,
+            sources,
+            (account, stream) -> endsSchedules.test(account, stream));
+  }
+
+  /** Sets what tells, by account and stream, whether all replicas let one schedule end another. */
+  public void gateScheduleEnds(BiPredicate<String, String> isSupported) {
+    endsSchedules = isSupported;
   }
 
   /** What keeps old messages in archives. */

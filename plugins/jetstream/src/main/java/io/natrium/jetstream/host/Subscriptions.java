@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -82,23 +83,31 @@ final class Subscriptions implements StreamTable.Listener {
   private final Function<String, LocalStreams> accounts;
   private final Supplier<JetStreamOptions> options;
   private final OpenBatches batches;
+  private final BiPredicate<String, String> endsSchedules;
   private final Map<Stream, Interest> interests = new HashMap<>();
 
   Subscriptions(
       Shard shard,
       Function<String, LocalStreams> accounts,
       Supplier<JetStreamOptions> options,
-      OpenBatches batches) {
+      OpenBatches batches,
+      BiPredicate<String, String> endsSchedules) {
     this.shard = shard;
     this.accounts = accounts;
     this.options = options;
     this.batches = batches;
+    this.endsSchedules = endsSchedules;
   }
 
   @Override
   public Stream make(long number, StreamState state) {
     StorageUsage usage = accounts.apply(state.account()).bytes();
-    return new Stream(number, state, shard.log(), usage, batches, options.get().domain());
+    Stream stream = new Stream(number, state, shard.log(), usage, batches, options.get().domain());
+    stream
+        .scheduleEnds()
+        .gate(
+            () -> stream.replica() == null || endsSchedules.test(stream.account(), stream.name()));
+    return stream;
   }
 
   @Override

@@ -70,6 +70,7 @@ public final class PublishCheck {
   private final DuplicateWindow ids;
   private final StorageUsage usage;
   private final Counters counters;
+  private final ScheduleEnds scheduleEnds;
   private final StreamHeap heap;
   private final PendingChanges changes = new PendingChanges();
   private final PendingRemovals removals;
@@ -94,6 +95,7 @@ public final class PublishCheck {
     this.usage = usage;
     subjects = messages.subjects();
     counters = new Counters(messages);
+    scheduleEnds = new ScheduleEnds(messages);
     removals = new PendingRemovals(messages, inFlight, changes);
     reads = new PublishReads(messages, inFlight);
     heap = new StreamHeap(usage.heap(), messages, inFlight, ids);
@@ -156,6 +158,10 @@ public final class PublishCheck {
    */
   public Lookup loadDisplaced(Message message, PublishHeaders headers, boolean mayFail) {
     return reads.loadDisplaced(config, message, headers, mayFail);
+  }
+
+  public ScheduleEnds scheduleEnds() {
+    return scheduleEnds;
   }
 
   public Counters counters() {
@@ -437,6 +443,11 @@ public final class PublishCheck {
       return error == null ? size(passed) : error;
     }
     passed = withLongerLife(message, headers);
+    if (headers.has(SCHEDULE)) {
+      scheduleEnds.onSchedule(inFlight.next() + batch.count());
+    } else if (headers.has(SCHEDULER)) {
+      passed = scheduleEnds.mark(passed, find(message), batch);
+    }
     if (headers.has(SCHEDULE) && !headers.has(ROLLUP)) {
       // One schedule a subject: a new one takes the place of the one before.
       byte[] block = HeaderBlock.with(HeaderBlock.of(passed), "Nats-Rollup", "sub");

@@ -25,6 +25,7 @@ public enum PublishHeader {
   SCHEDULE_TTL("Nats-Schedule-TTL"),
   SCHEDULE_ROLLUP("Nats-Schedule-Rollup"),
   SCHEDULE_NEXT("Nats-Schedule-Next"),
+  SCHEDULE_ENDED("Nats-Schedule-Ended"),
   SCHEDULER("Nats-Scheduler"),
   STREAM_SOURCE("Nats-Stream-Source"),
   REQUEST_INFO("Nats-Request-Info"),

@@ -9,6 +9,7 @@ import io.natrium.jetstream.ingest.Outbox;
 import io.natrium.jetstream.ingest.PublishHeader;
 import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Removals;
+import io.natrium.jetstream.ingest.ScheduleEnds;
 import io.natrium.jetstream.messages.ArchivedMessages;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
@@ -138,6 +139,12 @@ public final class AppliedState {
     boolean isWithheld = message.headerLength() > 0 && schedules.withholds(headers.read(message));
     if (isWithheld) {
       messages.withhold(stored);
+    }
+    // A rollup removes the schedule instead.
+    if (config.allowMsgSchedules()
+        && (message.headerLength() == 0
+            || (ScheduleEnds.isEnd(headers) && !headers.has(PublishHeader.ROLLUP)))) {
+      schedules.end(subject);
     }
     messages.add(stored, position, subject);
     if (republisher != null && outbox != null && !isReplaying) {

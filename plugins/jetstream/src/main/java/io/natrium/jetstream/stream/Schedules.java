@@ -17,6 +17,7 @@ import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.jetstream.ingest.ScheduleCheck;
+import io.natrium.jetstream.ingest.ScheduleEnds;
 import io.natrium.jetstream.messages.ReadResult;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamMessages;
@@ -73,7 +74,7 @@ final class Schedules {
   /** When messages are due, by their sequence. */
   private Map<Long, Long> due = new HashMap<>();
 
-  /** Of those that repeat when they are due next, once they have been due. */
+  /** When those that have fired are due next; never for those that a later message has ended. */
   private Map<Long, Long> repeated = new HashMap<>();
 
   /** For schedules that others send copies to: up to which sequence there are only such copies. */
@@ -93,6 +94,7 @@ final class Schedules {
     this.publishing = publishing;
     this.expiry = expiry;
     waiter = Waiter.retrying(expiry::wake);
+    publishing.check().scheduleEnds().schedules(subject -> isRunning(scheduleOn(subject)));
   }
 
   /**
@@ -140,9 +142,7 @@ final class Schedules {
       messages.keep(subject, 0);
       return;
     }
-    // A schedule rolls its subject up, so it is the first one where others have sent copies.
-    long last = messages.subjects().last(subject);
-    long sequence = due.containsKey(last) ? last : messages.subjects().first(subject);
+    long sequence = scheduleOn(subject);
     if (due.containsKey(sequence)) {
       // The header of a copied or restored message has passed no check.
       time(next)
@@ -151,6 +151,30 @@ final class Schedules {
                 repeated.put(sequence, nanos);
                 set(sequence, nanos);
               });
+    }
+  }
+
+  /** The sequence of the schedule on a subject, if it has one. */
+  private long scheduleOn(int subject) {
+    // A schedule rolls its subject up, so it is the first one where others have sent copies.
+    long last = messages.subjects().last(subject);
+    return last == 0 || due.containsKey(last) ? last : messages.subjects().first(subject);
+  }
+
+  private boolean isRunning(long sequence) {
+    Long time = due.get(sequence);
+    return time != null && time != Stream.NEVER;
+  }
+
+  /** Ends the schedule on a subject that gets another message, even if that is removed again. */
+  void end(int subject) {
+    if (due.isEmpty()) {
+      return;
+    }
+    long sequence = scheduleOn(subject);
+    if (isRunning(sequence)) {
+      due.put(sequence, Stream.NEVER);
+      repeated.put(sequence, Stream.NEVER);
     }
   }
 
@@ -210,8 +234,8 @@ final class Schedules {
   }
 
   /**
-   * A later message on its subject ends the schedule in {@link #entry}, unless another schedule has
-   * sent it.
+   * Looks for a later message that has ended the schedule in {@link #entry}. A restore or a
+   * snapshot brings messages without {@link #end}.
    */
   private Standing standing(long sequence) {
     long last = messages.subjects().last(entry.subject);
@@ -233,17 +257,13 @@ final class Schedules {
       if (read == ReadResult.PENDING || read == ReadResult.FAILED) {
         break;
       }
-      if (read == ReadResult.FOUND && !isCopy(headers.read(found.message()))) {
+      if (read == ReadResult.FOUND && ScheduleEnds.isEnd(headers.read(found.message()))) {
         return Standing.ENDED;
       }
       at++;
     }
     checked.put(sequence, at);
     return at < last ? Standing.UNKNOWN : Standing.ACTIVE;
-  }
-
-  private static boolean isCopy(PublishHeaders of) {
-    return of.has(PublishHeader.SCHEDULER) && !of.has(PublishHeader.SCHEDULE);
   }
 
   private void fire(long sequence, long time, long now) {

@@ -16,6 +16,7 @@ import io.natrium.jetstream.ingest.PublishCheck;
 import io.natrium.jetstream.ingest.PublishTarget;
 import io.natrium.jetstream.ingest.Publishing;
 import io.natrium.jetstream.ingest.Removals;
+import io.natrium.jetstream.ingest.ScheduleEnds;
 import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.messages.SourceInfo;
 import io.natrium.jetstream.messages.StreamInfo;
@@ -106,6 +107,10 @@ public final class Stream implements PublishTarget {
     timers = new StreamTimers(this, ingest, schedules, changes.pending());
 
     acknowledgement = Answer.start(config.name(), domain);
+  }
+
+  public ScheduleEnds scheduleEnds() {
+    return publishing.check().scheduleEnds();
   }
 
   public long number() {

@@ -71,16 +71,57 @@ class SchedulesTest {
     assertEquals("1 2 3 4", it.messages());
   }
 
-  @Test
-  void shouldGoOnWithAScheduleThatAnotherOneSendsTo() {
+  private void sendToASchedule() {
     it.store("s.late", "Nats-Schedule", "@every 10s", "Nats-Schedule-Target", "s.out");
     it.store(
         "s.early", "Nats-Schedule", "@at 2023-11-14T22:13:25Z", "Nats-Schedule-Target", "s.late");
     it.pass(5 * SECOND);
+  }
+
+  @Test
+  void shouldEndAScheduleThatAnotherOneSendsTo() {
+    sendToASchedule();
+    it.stream.scheduleEnds().gate(() -> false);
+    it.pass(20 * SECOND);
+    assertEquals("1 3", it.messages());
+  }
+
+  @Test
+  void shouldEndAScheduleThatIsStillInFlight() {
+    it.store(
+        "s.early", "Nats-Schedule", "@at 2023-11-14T22:13:25Z", "Nats-Schedule-Target", "s.late");
+    it.publish("r", "s.late", "Nats-Schedule", "@every 10s", "Nats-Schedule-Target", "s.out");
+    it.pass(5 * SECOND);
+    it.pass(20 * SECOND);
+    assertEquals("2 3", it.messages());
+  }
+
+  @Test
+  void shouldNotResumeAScheduleWhenTheLaterMessageIsGone() {
+    it.store("s.1", "Nats-Schedule", "@every 10s", "Nats-Schedule-Target", "s.out");
+    it.store("s.1", "Nats-TTL", "1s");
+    it.pass(5 * SECOND);
+    it.pass(20 * SECOND);
+    assertEquals("1", it.messages());
+
+    Stream restored = it.make(2, StreamState.read(it.stream.applied().state(new Record())));
+    Record record = new Record();
+    it.stream.messages().readBlocking(1, record);
+    restored.applied().restore(record, 0);
+    restored.recovered();
+    assertEquals(Stream.NEVER, restored.expire(it.now - 20 * SECOND));
+  }
+
+  @Test
+  void shouldGoOnWithAScheduleThatGotACopyBeforeTheUpgrade() {
+    it.stream.scheduleEnds().gate(() -> false);
+    sendToASchedule();
+    it.stream.scheduleEnds().gate(() -> true);
     it.pass(5 * SECOND);
     it.pass(10 * SECOND);
     assertEquals("1 3 4 5", it.messages());
-    it.store("s.late");
+
+    it.store("s.late", "Nats-Scheduler", "s.early", "Nats-Schedule-Next", "purge");
     it.pass(10 * SECOND);
     assertEquals("1 3 4 5 6", it.messages());
   }
