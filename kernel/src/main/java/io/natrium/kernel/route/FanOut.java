@@ -72,6 +72,7 @@ public final class FanOut {
   private int importDepth;
   private Backlog behind;
   private boolean stalled;
+  private int withheld;
 
   /** Whether deliveries are shown in the log; looked up once a batch. */
   private boolean logged = LOG.isTraceEnabled();
@@ -329,7 +330,7 @@ public final class FanOut {
     if (!entry.isWire()) {
       return entry.importTarget() instanceof ImportRoute route
           ? cross(route, publisher, publication)
-          : !isWithheld(entry, publication) && deliverToSink(target, publication, publisher);
+          : !withholds(entry, publication) && deliverToSink(target, publication, publisher);
     }
     if (publisher.dropsWhenStalled() && outbound.stalled()) {
       return false;
@@ -356,7 +357,7 @@ public final class FanOut {
   private boolean append(
       Publisher publisher, SubscriptionEntry entry, Publication publication, Frame frame) {
     Message message = publication.message();
-    int bits = isWithheld(entry, publication) ? 0 : entry.outbound().append(entry, frame);
+    int bits = withholds(entry, publication) ? 0 : entry.outbound().append(entry, frame);
     if (bits == 0) {
       return false;
     }
@@ -373,10 +374,19 @@ public final class FanOut {
   }
 
   /** True if a consumer delivers a message whose own subject the receiver may not read. */
-  private static boolean isWithheld(SubscriptionEntry entry, Publication publication) {
-    return publication.isReaddressed()
+  private boolean withholds(SubscriptionEntry entry, Publication publication) {
+    if (publication.isReaddressed()
         && publication.isBeyond(
-            entry.link() == null ? entry.owner().readLimit() : entry.link().readLimit());
+            entry.link() == null ? entry.owner().readLimit() : entry.link().readLimit())) {
+      withheld++;
+      return true;
+    }
+    return false;
+  }
+
+  /** Counts the deliveries that read limits have stopped. It wraps around. */
+  public int withheld() {
+    return withheld;
   }
 
   private static void log(SubscriptionEntry entry, Message message, Frame frame) {

@@ -109,7 +109,10 @@ final class InternalPublisher implements MessagePublisher, Publisher {
     Publication routed = mapped == null ? publication : mapped.of(account, publication);
     Message named = routed.message();
     MatchResult match = cache.match(named.buffer(), named.subjectOffset(), named.subjectLength());
+    int withheld = fanOut.withheld();
     boolean delivered = !match.isEmpty() && fanOut.route(this, match, routed);
+    // A consumer goes on behind a withheld message, as it does if another server withholds it.
+    delivered |= fanOut.withheld() != withheld;
     if (routed != publication) {
       fanOut.endRun();
     }

@@ -157,4 +157,9 @@ public final class ReadLimit {
     }
     return true;
   }
+
+  /** The characters that it takes in a header. */
+  public int length() {
+    return text.length();
+  }
 }

@@ -11,6 +11,8 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
 import io.natrium.jetstream.consumer.AccountConsumers.Listing;
+import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.wire.Quoted;
@@ -139,7 +141,7 @@ final class ConsumerEndpoints {
                 tell(call, "CREATED", "create", info.name());
               }
               warn(call, info.name(), config);
-              return out -> json.in(call.account().name()).writeChanged(info, out);
+              return out -> json.in(call.account().name()).writeChanged(shown(call, info), out);
             });
   }
 
@@ -229,7 +231,7 @@ final class ConsumerEndpoints {
         .thenApply(
             reset ->
                 out -> {
-                  json.in(call.account().name()).writeChanged(reset.info(), out);
+                  json.in(call.account().name()).writeChanged(shown(call, reset.info()), out);
                   out.name("reset_seq").value(reset.sequence());
                 });
   }
@@ -266,7 +268,7 @@ final class ConsumerEndpoints {
         Page.DESCRIPTIONS,
         (part, out) -> {
           out.beginArray();
-          part.running().forEach(info -> own.writeElement(info, true, out));
+          part.running().forEach(info -> own.writeElement(shown(call, info), true, out));
           Page.writeOffline(part.offline(), out.endArray());
         });
   }
@@ -274,6 +276,10 @@ final class ConsumerEndpoints {
   private CompletionStage<Consumer<JsonOut>> info(ApiCall call) {
     return consumers(call)
         .info(call.stream(), call.consumer())
-        .thenApply(info -> out -> json.in(call.account().name()).write(info, out));
+        .thenApply(info -> out -> json.in(call.account().name()).write(shown(call, info), out));
+  }
+
+  private static ConsumerInfo shown(ApiCall call, ConsumerInfo info) {
+    return ReadLimit.in(call.request().headers()).map(info::shownTo).orElse(info);
   }
 }

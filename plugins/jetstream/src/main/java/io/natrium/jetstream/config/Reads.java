@@ -86,6 +86,13 @@ public record Reads(ReadLimit limit) {
     bounded(consumer.filterSubjects()).forEach(filter -> require(filter, stream));
   }
 
+  /** Whether a consumer's filters match only what may be read, whatever its stream has stored. */
+  public boolean coversFilters(ConsumerConfig consumer) {
+    return consumer.filterSubjects().isEmpty()
+        ? limit.covers(orAll(consumer.filterSubject()))
+        : consumer.filterSubjects().stream().allMatch(limit::covers);
+  }
+
   /** Requires what a consumer delivers, and the subject that it delivers to. */
   public void requireToDefine(ConsumerConfig consumer, StreamConfig stream) {
     // The stream of the dead letters may rename or republish them.

@@ -7,6 +7,7 @@ import io.natrium.jetstream.consumer.Progress.Step;
 import io.natrium.jetstream.ingest.Requester;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.Timestamp;
+import io.natrium.spi.account.ReadLimit;
 
 /**
  * One consumer as its clients see it: its configuration, pulls, acknowledgements, pause and
@@ -176,14 +177,16 @@ final class Consumer {
    *
    * @param reply becomes its own
    * @param requester who has sent it through a service import, else null
+   * @param limit what the client may read, null for all that the consumer delivers
    */
-  void pull(byte[] reply, Requester requester, String body, long now) {
+  void pull(byte[] reply, Requester requester, ReadLimit limit, String body, long now) {
     if (requests == null) {
       Status.send(context.outlet(), reply, Status.PUSH_BASED);
     } else {
       requests.add(
           reply,
           requester,
+          limit,
           body,
           upcoming.estimate() + redeliveries.size() + pending.held(),
           requests.size() == 0 || dispatcher.hasHeap(reply.length),

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.spi.account.ReadLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -55,6 +56,22 @@ public record ConsumerInfo(
   ConsumerInfo withPendingOf(ConsumerInfo later) {
     long counted =
         later.pending + Math.max(0, later.delivered.consumerSeq() - delivered.consumerSeq());
+    return with(counted, waitsFor, order);
+  }
+
+  /** This info without the keys of messages that a requester may not read. */
+  public ConsumerInfo shownTo(ReadLimit limit) {
+    List<Long> readable =
+        order.stream()
+            .flatMap(each -> each.blocked().stream())
+            .filter(key -> limit.covers(key.subject()))
+            .map(BlockedKey::sequence)
+            .toList();
+    return with(
+        pending, KeyOrder.hideBlocker(waitsFor, readable), order.map(each -> each.shownTo(limit)));
+  }
+
+  private ConsumerInfo with(long newPending, String newWaitsFor, Optional<Order> newOrder) {
     return new ConsumerInfo(
         stream,
         name,
@@ -66,12 +83,12 @@ public record ConsumerInfo(
         ackPending,
         redelivered,
         waiting,
-        counted,
+        newPending,
         pushBound,
         pauseRemaining,
         groups,
-        waitsFor,
-        order);
+        newWaitsFor,
+        newOrder);
   }
 
   /**
@@ -92,15 +109,31 @@ public record ConsumerInfo(
    * @param blocked the keys that hold the most messages
    */
   public record Order(
-      boolean isInForce, int held, int lookAhead, String reason, List<BlockedKey> blocked) {}
+      boolean isInForce, int held, int lookAhead, String reason, List<BlockedKey> blocked) {
+
+    private Order shownTo(ReadLimit limit) {
+      return new Order(
+          isInForce,
+          held,
+          lookAhead,
+          reason,
+          blocked.stream().map(key -> key.shownTo(limit)).toList());
+    }
+  }
 
   /**
    * A key whose messages wait for an earlier one.
    *
    * @param key empty for messages without a key, and if it would take a read to tell
    * @param sequence the message that they wait for
+   * @param subject that of the message, empty if it would take a read to tell
    */
-  public record BlockedKey(String key, long sequence, int held) {}
+  public record BlockedKey(String key, long sequence, String subject, int held) {
+
+    private BlockedKey shownTo(ReadLimit limit) {
+      return limit.covers(subject) ? this : new BlockedKey("", sequence, "", held);
+    }
+  }
 
   /**
    * A priority group.

@@ -80,16 +80,19 @@ final class ConsumerTraffic {
   }
 
   private void pull(ScheduledConsumer from, Message request, String body, long now) {
-    if (request.headerLength() > 0) {
+    ReadLimit limit =
+        request.headerLength() == 0 ? null : ReadLimit.in(HeaderBlock.of(request)).orElse(null);
+    if (limit != null) {
+      Reads reads = new Reads(limit);
       try {
-        ReadLimit.in(HeaderBlock.of(request))
-            .ifPresent(limit -> new Reads(limit).require(from.config(), consumers.host().config()));
+        reads.require(from.config(), consumers.host().config());
       } catch (ApiException refusal) {
         Status.send(outlet, reply(request), Reads.status(refusal));
         return;
       }
+      limit = reads.coversFilters(from.config()) ? null : limit;
     }
-    from.consumer().pull(reply(request), Requester.of(request), body, now);
+    from.consumer().pull(reply(request), Requester.of(request), limit, body, now);
   }
 
   /** Takes the waiting pull requests from the consumers, and keeps new ones with them. */

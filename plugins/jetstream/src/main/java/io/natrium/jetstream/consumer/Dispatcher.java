@@ -208,7 +208,12 @@ final class Dispatcher {
     if (bytes < 0) {
       return DeliveryResult.HELD;
     }
-    state.take(Step.DELIVERED, sequence, now);
+    if (bytes == 0 && config.ackPolicy() == AckPolicy.NONE) {
+      // An ordered consumer would take a gap in the numbers for a loss, and start over for ever.
+      state.take(Step.SKIPPED, sequence + 1, now);
+    } else {
+      state.take(Step.DELIVERED, sequence, now);
+    }
     if (order != null) {
       order.onAdded(sequence);
     }
@@ -258,7 +263,10 @@ final class Dispatcher {
     return upcoming.size() + pending.held();
   }
 
-  /** Sends the message that was read; gives its size, or -1 if it does not go now. */
+  /**
+   * Sends the message that was read; gives its size, 0 if it is withheld, or -1 if it does not go
+   * now.
+   */
   private int send(long sequence, int deliveries, long left, long now) {
     Message message = record.message();
     if (config.headersOnly()) {
@@ -271,8 +279,9 @@ final class Dispatcher {
     }
     ackSubject.write(deliveries, sequence, state.deliveredNumber() + 1, record.time(), left);
     int reply = ackSubject.length();
-    if (!receivers.send(message, ackSubject.bytes(), reply, left, now)) {
-      return -1;
+    Receivers.Outcome outcome = receivers.send(message, ackSubject.bytes(), reply, left, now);
+    if (outcome != Receivers.Outcome.SENT) {
+      return outcome == Receivers.Outcome.WITHHELD ? 0 : -1;
     }
     pacing.delivered(record.time(), bytes, now);
     return bytes + reply;

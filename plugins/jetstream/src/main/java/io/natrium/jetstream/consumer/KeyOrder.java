@@ -13,6 +13,8 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.wire.Quoted;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,9 @@ final class KeyOrder {
 
   private static final int INDEXED_IN_A_TURN = 1024;
   private static final int BLOCKED_KEYS_SHOWN = 10;
+  private static final String UNNAMED_BLOCKER = ": a key waits for message ";
+  private static final Pattern NAMED_BLOCKER =
+      Pattern.compile("(?s): key \".* waits for message (\\d+)$");
 
   private final ConsumerParts parts;
   private final StoredMessages messages;
@@ -286,8 +291,10 @@ final class KeyOrder {
       }
       if (held > 0) {
         long sequence = queues.sequence(node);
-        String text = isDescribed(sequence) ? key.text(record.message()) : "";
-        blocked.add(new ConsumerInfo.BlockedKey(text, sequence, held));
+        boolean isKnown = messages.describe(sequence, record) == Lookup.FOUND;
+        String text = isKnown && key.isInSubject() ? key.text(record.message()) : "";
+        String subject = isKnown ? record.message().subject() : "";
+        blocked.add(new ConsumerInfo.BlockedKey(text, sequence, subject, held));
       }
     }
     return blocked;
@@ -311,11 +318,19 @@ final class KeyOrder {
     boolean isRead =
         isDescribed(sequence) || messages.read(sequence, record, nameWaiter) == ReadResult.FOUND;
     if (!isRead) {
-      return ": a key waits for message " + sequence;
+      return UNNAMED_BLOCKER + sequence;
     }
     String text = key.text(record.message());
     String who =
         text.isEmpty() ? "messages without a key wait" : "key " + Quoted.of(text) + " waits";
     return ": " + who + " for message " + sequence;
+  }
+
+  /** Takes the name of the {@link #blocker} out of a text, unless its message is a readable one. */
+  static String hideBlocker(String waitsFor, List<Long> readable) {
+    Matcher named = NAMED_BLOCKER.matcher(waitsFor);
+    return named.find() && !readable.contains(Long.valueOf(named.group(1)))
+        ? named.replaceFirst(UNNAMED_BLOCKER + "$1")
+        : waitsFor;
   }
 }

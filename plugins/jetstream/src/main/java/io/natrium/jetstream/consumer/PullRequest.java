@@ -2,9 +2,11 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.ingest.Requester;
 import io.natrium.jetstream.messages.Timestamp;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.session.Message;
 import java.time.Duration;
 import java.util.Map;
 
@@ -54,6 +56,9 @@ final class PullRequest {
   /** Who has sent it through a service import, else null. */
   Requester requester;
 
+  /** What its client may read, null for all that the consumer delivers. */
+  ReadLimit limit;
+
   /** Whether this server has seen the subscription of the {@link #requester}. */
   boolean isRequesterSeen;
 
@@ -100,9 +105,14 @@ final class PullRequest {
     return new PullRequest(reply, number ? Integer.parseInt(text) : 1);
   }
 
+  boolean mayRead(Message message) {
+    return limit == null
+        || limit.allows(message.buffer(), message.subjectOffset(), message.subjectLength());
+  }
+
   /** Bytes of heap that it takes, with its record in a replicated stream. */
   long memory() {
-    return 256 + 3L * reply.length + group.length();
+    return 256 + 3L * reply.length + group.length() + (limit == null ? 0 : 10L * limit.length());
   }
 
   /** How long it may wait, as clients are told. */

@@ -2,8 +2,10 @@ package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.PriorityPolicy;
+import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.jetstream.ingest.Requester;
 import io.natrium.jetstream.messages.Timestamp;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
@@ -76,11 +78,18 @@ final class PullRequests implements Receivers {
    * Takes a request, or answers why not.
    *
    * @param requester who has sent it through a service import, else null
+   * @param limit what the client may read, null for all that the consumer delivers
    * @param pending how many messages could be delivered now
    * @param hasHeap whether the heap has room for one more waiting request
    */
   void add(
-      byte[] reply, Requester requester, String body, long pending, boolean hasHeap, long now) {
+      byte[] reply,
+      Requester requester,
+      ReadLimit limit,
+      String body,
+      long pending,
+      boolean hasHeap,
+      long now) {
     activeAt = now;
     PullRequest request;
     try {
@@ -105,6 +114,7 @@ final class PullRequests implements Receivers {
       return;
     }
     request.requester = requester;
+    request.limit = limit;
     hasRequester(request);
     recorder.onBegun(request);
     enqueue(request);
@@ -290,7 +300,7 @@ final class PullRequests implements Receivers {
   }
 
   @Override
-  public boolean send(Message message, byte[] reply, int replyLength, long pending, long now) {
+  public Outcome send(Message message, byte[] reply, int replyLength, long pending, long now) {
     long length =
         (long) message.subjectLength()
             + replyLength
@@ -298,6 +308,7 @@ final class PullRequests implements Receivers {
             + message.payloadLength();
     PullRequest before = null;
     PullRequest request = first;
+    Outcome unsent = Outcome.NOT_TAKEN;
     while (request != null) {
       if (request.expires <= now) {
         expire(before, request, now);
@@ -305,19 +316,26 @@ final class PullRequests implements Receivers {
         end(before, request, Status.WRONG_PIN);
       } else if (!pinned.admits(request) || !isOverflowing(request, pending)) {
         before = request;
+      } else if (!request.mayRead(message)) {
+        if (hasClient(request)) {
+          unsent = Outcome.WITHHELD;
+          before = request;
+        } else {
+          remove(before, request);
+        }
       } else if (request.bytes > 0 && length > request.bytes) {
         end(before, request, Status.TOO_LARGE);
       } else if (hasRequester(request)
           && gate.deliver(request.reply, pinned.mark(message, request), reply, replyLength)) {
         pinned.served(request, now);
         served(before, request, length, now);
-        return true;
+        return Outcome.SENT;
       } else {
         remove(before, request);
       }
       request = request.next;
     }
-    return false;
+    return unsent;
   }
 
   /** The inactive threshold counts from here, so that the client has time to pull again. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.jetstream.messages.Timestamp;
 import io.natrium.spi.session.Message;
 import java.util.function.Supplier;
@@ -129,16 +130,16 @@ final class PushSubscribers implements Receivers {
   }
 
   @Override
-  public boolean send(Message message, byte[] reply, int replyLength, long pending, long now) {
+  public Outcome send(Message message, byte[] reply, int replyLength, long pending, long now) {
     if (!outlet.deliver(subject, message, reply, replyLength)) {
       checkInterest(now);
-      return false;
+      return Outcome.NOT_TAKEN;
     }
     restartHeartbeat(now);
     if (config.ackPolicy() == AckPolicy.FLOW_CONTROL && heartbeatAt > now + BURST_END) {
       burstEndsAt = now + BURST_END;
     }
-    return true;
+    return Outcome.SENT;
   }
 
   /** Counts a message that was delivered, and asks for an answer if it is time. */

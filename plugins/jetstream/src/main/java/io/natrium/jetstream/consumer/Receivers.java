@@ -5,6 +5,15 @@ import io.natrium.spi.session.Message;
 /** Who gets the messages of a consumer: pull requests, or the subscribers of a subject. */
 interface Receivers {
 
+  /** What became of a message. */
+  enum Outcome {
+    SENT,
+    /** Only receivers that may not read it are waiting, and the consumer passes over it. */
+    WITHHELD,
+    /** Nobody takes it now. */
+    NOT_TAKEN
+  }
+
   /** Whether somebody takes messages now. */
   boolean isReady();
 
@@ -14,9 +23,8 @@ interface Receivers {
    * @param message subject, headers and payload, borrowed for the call
    * @param reply the reply subject, from the beginning of the array
    * @param pending how many messages there are to deliver after this one
-   * @return false if nobody takes it now
    */
-  boolean send(Message message, byte[] reply, int replyLength, long pending, long now);
+  Outcome send(Message message, byte[] reply, int replyLength, long pending, long now);
 
   /** There is nothing to deliver now. */
   void onEnd(long now);

@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.shared.log.Record;
+import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
@@ -29,6 +30,9 @@ final class Fixture implements ConsumerEvents {
   int ids;
   int inboxNumber;
   Consumer consumer;
+
+  /** What the next pulls may read, null for everything. */
+  ReadLimit limit;
 
   /** Makes the consumer: pull, explicit acknowledgements within a second, from the beginning. */
   Fixture consumer(UnaryOperator<ConsumerConfig.Builder> changes) {
@@ -111,7 +115,7 @@ final class Fixture implements ConsumerEvents {
   String pull(String body) {
     String inbox = "_INBOX." + ++inboxNumber;
     inboxes.open(inbox);
-    consumer.pull(inbox.getBytes(UTF_8), null, body, now);
+    consumer.pull(inbox.getBytes(UTF_8), null, limit, body, now);
     run();
     return inbox;
   }

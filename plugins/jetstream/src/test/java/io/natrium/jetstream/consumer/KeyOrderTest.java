@@ -107,7 +107,7 @@ class KeyOrderTest {
     assertEquals(
         IntStream.iterate(11, key -> key - 1)
             .limit(10)
-            .mapToObj(key -> new ConsumerInfo.BlockedKey("k" + key, key + 1, key))
+            .mapToObj(key -> new ConsumerInfo.BlockedKey("k" + key, key + 1, "k" + key, key))
             .toList(),
         it.consumer.dispatcher().order().blocked());
   }

@@ -2,7 +2,9 @@ package io.natrium.jetstream.consumer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.PriorityPolicy;
+import io.natrium.spi.account.ReadLimit;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -258,5 +260,46 @@ class PullRequestsTest {
     assertEquals(
         List.of("423 Nats-Wrong-Pin-Id | Nats-Pending-Messages: 7 | Nats-Pending-Bytes: 0"),
         it.inboxes.texts(waits));
+  }
+
+  private static Fixture ofAlice(AckPolicy acks) {
+    Fixture of = new Fixture().consumer(config -> config.ackPolicy(acks));
+    of.limit = ReadLimit.in("NATS/1.0\r\nNatrium-Read-Limit: +alice |\r\n\r\n").orElseThrow();
+    return of;
+  }
+
+  private static List<String> positions(List<Inboxes.Got> messages) {
+    return messages.stream().map(each -> each.numbers()[1] + " as " + each.numbers()[2]).toList();
+  }
+
+  @Test
+  void shouldPassOverWhatARequestMayNotReadAndRedeliverIt() {
+    Fixture of = ofAlice(AckPolicy.EXPLICIT).publish("bob", "1", "2").publish("alice", "3");
+    assertEquals(List.of("3 as 3"), positions(of.fetch(1)));
+    of.pass(1000);
+    of.limit = null;
+    assertEquals(List.of("1 as 4", "2 as 5"), positions(of.fetch(2)));
+  }
+
+  @Test
+  void shouldLeaveNoGapForAWithheldMessageWithoutAcks() {
+    Fixture of =
+        ofAlice(AckPolicy.NONE)
+            .publish("alice", "1")
+            .publish("bob", "2", "3")
+            .publish("alice", "4");
+    assertEquals(List.of("1 as 1", "4 as 2"), positions(of.fetch(2)));
+    assertEquals(0, of.consumer.upcoming().size());
+  }
+
+  @Test
+  void shouldPreferARequestThatMayReadTheMessage() {
+    Fixture of = ofAlice(AckPolicy.NONE);
+    String alice = of.pull("1");
+    of.limit = null;
+    String admin = of.pull("1");
+    of.publish("bob", "1").publish("alice", "2").run();
+    assertEquals(List.of("1 as 1"), positions(of.inboxes.take(admin)));
+    assertEquals(List.of("2 as 2"), positions(of.inboxes.take(alice)));
   }
 }
