@@ -9,7 +9,7 @@ import java.util.Properties;
 public final class Version {
 
   /** Level of the NATS protocol and features, as told to clients. */
-  public static final String LEVEL = "2.15.3";
+  public static final String LEVEL = "2.15.4";
 
   /** Version of the contracts that plugins name in {@code Plugin-Requires}. */
   public static final String SPI = "1.1.0";

@@ -107,7 +107,6 @@ public final class ConfigDigest {
         case '\t' -> json.append("\\t");
         case '\b' -> json.append("\\b");
         case '\f' -> json.append("\\f");
-        case '\uFFFD' -> json.append("\\ufffd");
         default -> {
           if (c < 0x20 || c == '<' || c == '>' || c == '&' || c == '\u2028' || c == '\u2029') {
             json.append("\\u").append(HexFormat.of().toHexDigits(c));

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What a server says to another one, line by line, as recorded from nats-server 2.15.3: once where
+ * What a server says to another one, line by line, as recorded from nats-server 2.15.4: once where
  * the other has opened the route, once where the server has.
  */
 @Timeout(60)

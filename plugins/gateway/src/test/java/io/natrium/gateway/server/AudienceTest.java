@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Who learns whose interest and who gets whose messages, for every pair of link kinds, as recorded
- * from nats-server 2.15.3. A wrong cell loses messages or sends them in a circle.
+ * from nats-server 2.15.4. A wrong cell loses messages or sends them in a circle.
  */
 @Timeout(120)
 class AudienceTest {

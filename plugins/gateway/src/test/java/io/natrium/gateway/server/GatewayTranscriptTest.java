@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a server says on both ends of a gateway, as recorded from nats-server 2.15.3. */
+/** What a server says on both ends of a gateway, as recorded from nats-server 2.15.4. */
 @Timeout(120)
 class GatewayTranscriptTest {
 

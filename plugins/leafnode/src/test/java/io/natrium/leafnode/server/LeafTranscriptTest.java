@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What a server says as a hub and as a leaf node, as recorded from nats-server 2.15.3. In a
+ * What a server says as a hub and as a leaf node, as recorded from nats-server 2.15.4. In a
  * transcript, {@code >} marks what the test sends, {@code <} what it gets, and {@code ~} a line
  * end. With {@code -Dnatrium.reference=PROGRAM} the test records the answers of that server anew.
  */
