@@ -18,7 +18,9 @@ public interface LinkPort {
   long id();
 
   /** The option {@code max_connect_line}, 0 if it is not set. Thread: any. */
-  int maxConnectLine();
+  default int maxConnectLine() {
+    return 0;
+  }
 
   /**
    * Says who the other server is, as traces show it.
