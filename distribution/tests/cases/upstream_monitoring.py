@@ -6,9 +6,8 @@ import urllib.error
 import urllib.request
 from typing import Any
 
-from edge_lib import Key
 from parity_lib import until
-from peer import Server, check, done
+from peer import Key, Server, check, done
 
 
 def get(server: Server, path: str) -> Any:

@@ -334,7 +334,8 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
                 of,
                 account -> streams,
                 () -> options,
-                new OpenBatches(options.limits()::batches, memory()))),
+                new OpenBatches(options.limits()::batches, memory()),
+                (account, stream) -> true)),
         this);
   }
 
