@@ -67,5 +67,47 @@ public interface ServerView {
       Duration writeDeadline,
       String writeTimeout,
       String configDigest,
-      Instant configLoaded) {}
+      Instant configLoaded) {
+
+    /** The same with the defaults of {@code maxConnectLine} and {@code allowedAlgorithms}. */
+    public Settings(
+        int port,
+        List<String> connectUrls,
+        Optional<TlsOptions> tls,
+        boolean allowNonTls,
+        boolean authRequired,
+        Duration authTimeout,
+        int maxConnections,
+        int maxSubscriptions,
+        int maxControlLine,
+        int maxPayload,
+        long maxPending,
+        Duration pingInterval,
+        int pingMax,
+        Duration writeDeadline,
+        String writeTimeout,
+        String configDigest,
+        Instant configLoaded) {
+      this(
+          port,
+          connectUrls,
+          tls,
+          allowNonTls,
+          authRequired,
+          authTimeout,
+          maxConnections,
+          maxSubscriptions,
+          maxControlLine,
+          maxControlLine,
+          List.of(),
+          maxPayload,
+          maxPending,
+          pingInterval,
+          pingMax,
+          writeDeadline,
+          writeTimeout,
+          configDigest,
+          configLoaded);
+    }
+  }
 }
