@@ -218,7 +218,7 @@ final class Dispatcher {
       order.onAdded(sequence);
     }
     upcoming.onDelivered();
-    sent(1, bytes, now);
+    sent(sequence, 1, bytes, now);
     if (config.ackPolicy() == AckPolicy.NONE) {
       context.settled().accept(sequence);
     }
@@ -250,7 +250,7 @@ final class Dispatcher {
       return DeliveryResult.HELD;
     }
     state.take(isHeld ? Step.EXTENDED : Step.REDELIVERED, sequence, now);
-    sent(deliveries, bytes, now);
+    sent(sequence, deliveries, bytes, now);
     return DeliveryResult.SENT;
   }
 
@@ -287,7 +287,10 @@ final class Dispatcher {
     return bytes + reply;
   }
 
-  private void sent(int deliveries, int bytes, long now) {
+  private void sent(long sequence, int deliveries, int bytes, long now) {
+    if (bytes == 0 && config.ackPolicy() != AckPolicy.NONE) {
+      pending.withhold(pending.find(sequence));
+    }
     sentBytes += bytes;
     redeliveries.delivered(deliveries, now);
     receivers.delivered(bytes);
@@ -305,11 +308,11 @@ final class Dispatcher {
     return own + more <= GUARANTEED_HEAP || context.heap().admitsConsumer(own, more);
   }
 
-  /** Whether it has to wait for acknowledgements. */
+  /** Whether it has to wait for acknowledgements. None will come for a withheld message. */
   boolean isFull() {
     return config.maxAckPending() > 0
         && config.ackPolicy() != AckPolicy.NONE
-        && pending.inFlight() >= config.maxAckPending();
+        && pending.inFlight() - pending.withheld() >= config.maxAckPending();
   }
 
   /** What has to come before it delivers, in a few words; empty if nothing has to. */

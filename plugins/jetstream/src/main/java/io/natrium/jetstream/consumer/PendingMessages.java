@@ -23,6 +23,8 @@ final class PendingMessages {
   private static final int KEPT = 1 << 10;
   private static final int SLOT = 28;
   private static final int QUEUED = 1 << 31;
+  private static final int WITHHELD = 1 << 30;
+  private static final int COUNT = WITHHELD - 1;
 
   private long[] sequences = {};
   private long[] numbers = {};
@@ -36,6 +38,7 @@ final class PendingMessages {
   private int recent;
 
   private int held;
+  private int withheld;
   private int head;
   private int slots;
   private int size;
@@ -113,7 +116,8 @@ final class PendingMessages {
   void hold(int slot) {
     held += isHeld(slot) ? 0 : 1;
     time(slot, HELD);
-    queued(slot, false);
+    withheld -= withheldAt(index(slot));
+    deliveries[index(slot)] &= COUNT;
   }
 
   /** A message that was held is delivered. */
@@ -178,7 +182,23 @@ final class PendingMessages {
   }
 
   int deliveries(int slot) {
-    return deliveries[index(slot)] & ~QUEUED;
+    return deliveries[index(slot)] & COUNT;
+  }
+
+  /** How many were last offered only to pulls that may not read them. It is not stored. */
+  int withheld() {
+    return withheld;
+  }
+
+  /** Counts a message as withheld until its next delivery. */
+  void withhold(int slot) {
+    int at = index(slot);
+    withheld += 1 - withheldAt(at);
+    deliveries[at] |= WITHHELD;
+  }
+
+  private int withheldAt(int at) {
+    return (deliveries[at] & WITHHELD) == 0 ? 0 : 1;
   }
 
   /** Whether it waits for another delivery. */
@@ -194,9 +214,10 @@ final class PendingMessages {
   /** Counts another delivery, and takes the message out of the queue for it. */
   void redelivered(int slot, long time) {
     int at = index(slot);
-    int count = deliveries[at] & ~QUEUED;
+    int count = deliveries[at] & COUNT;
+    withheld -= withheldAt(at);
     redelivered += count == 1 ? 1 : 0;
-    deliveries[at] = count + 1;
+    deliveries[at] = Math.min(COUNT, count + 1);
     times[at] = time;
   }
 
@@ -248,7 +269,7 @@ final class PendingMessages {
     sequences[at] = sequence;
     numbers[at] = number;
     times[at] = time;
-    deliveries[at] = count;
+    deliveries[at] = Math.min(COUNT, count);
     size++;
     held += time == HELD ? 1 : 0;
     redelivered += count > 1 ? 1 : 0;
@@ -258,7 +279,8 @@ final class PendingMessages {
   void remove(int slot) {
     int at = index(slot);
     numbers[at] = 0;
-    redelivered -= (deliveries[at] & ~QUEUED) > 1 ? 1 : 0;
+    redelivered -= (deliveries[at] & COUNT) > 1 ? 1 : 0;
+    withheld -= withheldAt(at);
     held -= times[at] == HELD ? 1 : 0;
     size--;
     if (size == 0) {
@@ -281,6 +303,7 @@ final class PendingMessages {
     size = 0;
     held = 0;
     redelivered = 0;
+    withheld = 0;
     if (sequences.length > KEPT) {
       allocate(0);
     }

@@ -302,4 +302,15 @@ class PullRequestsTest {
     assertEquals(List.of("1 as 1"), positions(of.inboxes.take(admin)));
     assertEquals(List.of("2 as 2"), positions(of.inboxes.take(alice)));
   }
+
+  @Test
+  void shouldNotCountWithheldMessagesAgainstMaxAckPending() {
+    Fixture of = ofAlice(AckPolicy.EXPLICIT).consumer(config -> config.maxAckPending(1));
+    of.publish("bob", "1", "2").publish("alice", "3", "4", "5");
+    assertEquals(List.of("3 as 3"), positions(of.fetch(1)));
+    of.pass(1000);
+    of.answer(of.fetch(1).get(0), "+ACK");
+    of.consumer.gone().onRemoved(1, of.now);
+    assertEquals(List.of("4 as 7"), positions(of.fetch(2)));
+  }
 }
