@@ -105,16 +105,16 @@ class ConsumerTest {
   }
 
   @Test
-  void givesUpWhenTheNextDeliveryWouldBeOneTooMany() {
+  void givesUpWhenTheLastDeliveryTimesOut() {
     it.consumer(config -> config.maxDeliver(2)).publish("s.a", "1", "2");
     it.answer(it.fetch(2).get(1), "+ACK");
     it.pass(1000);
     assertEquals(List.of("1"), payloads(it.fetch(1)));
     it.takeEvents();
-    it.pass(1000);
-    assertEquals(List.of(), it.takeEvents(), "nothing happens until somebody asks");
+    it.pass(999);
+    assertEquals(List.of(), it.takeEvents());
     assertEquals(1, ackPending());
-    assertEquals(List.of(), it.fetch(1));
+    it.pass(2);
     assertEquals(List.of("given up 1 after 2"), it.takeEvents());
     assertEquals(0, ackPending());
     assertEquals("0/0", floor());
@@ -336,17 +336,5 @@ class ConsumerTest {
     Packed all = new Packed();
     state.write(all);
     return java.util.Arrays.toString(java.util.Arrays.copyOf(all.bytes(), all.position()));
-  }
-
-  @Test
-  void shouldGiveUpWhenTheLastDeliveryTimesOut() {
-    Fixture of = new Fixture().consumer(config -> config.maxDeliver(2)).publish("a", "1");
-    of.fetch(1);
-    of.pass(1000);
-    of.fetch(1);
-    of.pass(999);
-    assertEquals(List.of(), of.takeEvents());
-    of.pass(2);
-    assertEquals(List.of("given up 1 after 2"), of.takeEvents());
   }
 }
