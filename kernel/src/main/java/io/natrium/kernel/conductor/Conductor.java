@@ -41,7 +41,6 @@ import io.natrium.kernel.system.MonitorRegistry;
 import io.natrium.kernel.transport.TransportRegistry;
 import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.account.ConfiguredUsers;
-import io.natrium.spi.config.Problem;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.memory.MemoryBudget;
@@ -72,6 +71,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -218,21 +218,21 @@ public final class Conductor {
 
   /** Reads the configuration without starting anything. */
   public ConfigCheck test() {
-    return thread.run(() -> test(() -> {}));
+    return thread.run(() -> test(advice -> {}));
   }
 
   /** Also tests whether a server with this configuration could reload another. */
   public ConfigCheck testReload(ConfigOrigin next) throws ReloadException {
     List<String> reasons = new ArrayList<>();
     ConfigCheck found =
-        thread.run(() -> test(() -> reasons.addAll(configuration.testReload(next))));
+        thread.run(() -> test(advice -> reasons.addAll(configuration.testReload(next, advice))));
     if (!reasons.isEmpty()) {
       throw new ReloadException(reasons);
     }
     return found;
   }
 
-  private ConfigCheck test(Runnable more) {
+  private ConfigCheck test(Consumer<List<String>> more) {
     plugins.discover();
     plugins.declare();
     try {
@@ -244,9 +244,10 @@ public final class Conductor {
       if (setup.listening()) {
         ClientListener.refuse(plugins.faultOf(ClientListener.SCHEME));
       }
-      more.run();
-      return new ConfigCheck(
-          tested.digest(), tested.warnings().stream().map(Problem::toString).toList());
+      List<String> advice = new ArrayList<>();
+      tested.warnings().forEach(warning -> advice.add(warning.toString()));
+      more.accept(advice);
+      return new ConfigCheck(tested.digest(), advice);
     } finally {
       plugins.close();
     }

@@ -135,9 +135,11 @@ final class Configuration implements ConfigSections {
     }
   }
 
-  /** The reasons why a server with this configuration could not reload another. */
-  List<String> testReload(ConfigOrigin next) {
-    return loader.testReload(origin, next);
+  /**
+   * The reasons why a server with this configuration could not reload another; adds to the advice.
+   */
+  List<String> testReload(ConfigOrigin next, List<String> advice) {
+    return loader.testReload(origin, next, advice::add);
   }
 
   LoadedConfig current() {
@@ -146,7 +148,7 @@ final class Configuration implements ConfigSections {
 
   /** Reads everything again; {@code accepted} is called before the new values are applied. */
   ReloadOutcome reload(Consumer<Reading> accepted) {
-    return coordinator.reload(current().origin(), accepted);
+    return coordinator.reload(current().origin(), warning -> LOG.warn("{}", warning), accepted);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.natrium.spi.config.Problem;
 import io.natrium.spi.config.Problems;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * From origin to values: parse, lay the command line over, let every section read and check.
@@ -33,15 +34,21 @@ public final class ConfigLoader {
 
   /** Loads a configuration to run with. */
   public LoadedConfig load(ConfigOrigin origin) {
+    return load(origin, warning -> {});
+  }
+
+  /** Also passes on what may be misread in the text, even if the configuration is then refused. */
+  LoadedConfig load(ConfigOrigin origin, Consumer<String> onMisread) {
     List<String> misread = new ArrayList<>();
     ConfigMap root = parse(origin, misread);
     Problems problems = new Problems();
     warnOfEmptyFile(origin, root, problems);
+    misread.forEach(onMisread);
     Reading reading = registry.read(overlay.apply(root), problems);
-    warnOfEncodings(misread, problems);
-    refuse(root, problems);
+    refuse(root, problems, misread);
     registry.check(reading, problems);
-    refuse(root, problems);
+    refuse(root, problems, misread);
+    misread.forEach(text -> problems.advice(Position.none(), text));
     String digest = origin instanceof ConfigOrigin.File ? ConfigDigest.of(root) : "";
     Problems harmless = speakable(root, problems);
     List<Problem> told = new ArrayList<>(harmless.warnings());
@@ -63,15 +70,15 @@ public final class ConfigLoader {
     Problems problems = new Problems();
     warnOfEmptyFile(origin, root, problems);
     Reading reading = registry.read(root, problems);
-    warnOfEncodings(misread, problems);
     if (problems.hasErrors() || !problems.warnings().isEmpty()) {
-      throw new ConfigRejectedException(speakable(root, problems));
+      throw rejection(root, problems, misread);
     }
+    misread.forEach(text -> problems.advice(Position.none(), text));
     Problems across = new Problems();
     registry.check(reading, across);
-    refuse(root, across);
+    refuse(root, across, misread);
     registry.test(reading, across);
-    refuse(root, across);
+    refuse(root, across, misread);
     Problems harmless = speakable(root, across);
     List<Problem> advice = new ArrayList<>(speakable(root, problems).advice());
     advice.addAll(harmless.warnings());
@@ -84,14 +91,15 @@ public final class ConfigLoader {
    * second one as a reload would, and asks whether a server that runs with the first could change
    * to it. The command line is laid over both.
    *
+   * @param onMisread takes what may be misread in the second text
    * @return why the server would have to be restarted; empty if it would not
    */
-  public List<String> testReload(ConfigOrigin from, ConfigOrigin to) {
+  public List<String> testReload(ConfigOrigin from, ConfigOrigin to, Consumer<String> onMisread) {
     Reading before = load(from).reading();
-    Reading after = load(to).reading();
+    Reading after = load(to, onMisread).reading();
     Problems problems = new Problems();
     registry.test(after, problems);
-    refuse(after.root(), problems);
+    refuse(after.root(), problems, List.of());
     return registry.testReload(before, after).stream()
         .map(EnvironmentValues.in(before.root())::hide)
         .map(EnvironmentValues.in(after.root())::hide)
@@ -114,27 +122,23 @@ public final class ConfigLoader {
     }
   }
 
-  /** A wrong encoding fails nothing by itself, but may be the cause of the errors. */
-  private static void warnOfEncodings(List<String> misread, Problems problems) {
-    for (String text : misread) {
-      if (problems.hasErrors()) {
-        problems.warning(Position.none(), text);
-      } else {
-        problems.advice(Position.none(), text);
-      }
-    }
-  }
-
   private static void warnOfEmptyFile(ConfigOrigin origin, ConfigMap root, Problems problems) {
     if (root.isEmpty() && origin instanceof ConfigOrigin.File file) {
       problems.warning(Position.none(), file.path() + ": config has no values or is empty");
     }
   }
 
-  private static void refuse(ConfigMap root, Problems problems) {
+  private static void refuse(ConfigMap root, Problems problems, List<String> misread) {
     if (problems.hasErrors()) {
-      throw new ConfigRejectedException(speakable(root, problems));
+      throw rejection(root, problems, misread);
     }
+  }
+
+  /** A wrong encoding or a pasted character fails nothing by itself, but may cause the errors. */
+  private static ConfigRejectedException rejection(
+      ConfigMap root, Problems problems, List<String> misread) {
+    misread.forEach(text -> problems.warning(Position.none(), text));
+    return new ConfigRejectedException(speakable(root, problems));
   }
 
   /** What may be logged: see {@link EnvironmentValues}. */

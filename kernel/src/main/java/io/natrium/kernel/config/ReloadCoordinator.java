@@ -53,19 +53,21 @@ public final class ReloadCoordinator {
 
   /** Reloads from another origin, which becomes the one of later reloads. */
   public ReloadOutcome reload(ConfigOrigin origin) {
-    return reload(origin, reading -> {});
+    return reload(origin, warning -> {}, reading -> {});
   }
 
   /**
    * Reloads from another origin, which becomes the one of later reloads.
    *
+   * @param onMisread told of wrong encodings and pasted characters, even if the reload is refused
    * @param accepted told what is about to come into effect, once every section accepted it and
    *     before the first commit
    */
-  public ReloadOutcome reload(ConfigOrigin origin, Consumer<Reading> accepted) {
+  public ReloadOutcome reload(
+      ConfigOrigin origin, Consumer<String> onMisread, Consumer<Reading> accepted) {
     LoadedConfig next;
     try {
-      next = loader.load(origin);
+      next = loader.load(origin, onMisread);
     } catch (ConfigException e) {
       return new ReloadOutcome.Refused(List.of(e.getMessage()));
     } catch (ConfigRejectedException e) {

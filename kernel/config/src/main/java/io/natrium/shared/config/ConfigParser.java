@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Parses configuration text into a tree: nats-server's language with its includes and variables.
@@ -31,6 +32,8 @@ public final class ConfigParser {
   private static final String ENVIRONMENT_KEY = "pk";
   private static final String BCRYPT_PREFIX = "2a$";
   private static final String CYCLE = "it is part of a variable reference cycle";
+  private static final String NEEDS_QUOTES =
+      " (if the value contains a space, put it in double quotes)";
   private static final String UNREADABLE =
       "its text is read like a value of this file and needs quotes of its own if it holds blanks or"
           + " other special characters";
@@ -46,17 +49,13 @@ public final class ConfigParser {
     return parseFile(path, new ArrayList<>());
   }
 
-  /** Parses a file, and adds a text to {@code misread} for each input in a wrong encoding. */
+  /**
+   * Parses a file, and adds a text to {@code misread} for each input in a wrong encoding, and for
+   * invisible characters and look-alike quotes.
+   */
   public ConfigMap parseFile(String path, List<String> misread) {
-    try {
-      return new Run(misread).file(path);
-    } catch (ConfigSyntaxException e) {
-      if (misread.isEmpty()) {
-        throw e;
-      }
-      throw new ConfigSyntaxException(
-          e.position(), e.text() + " (" + String.join("; ", misread) + ")", e);
-    }
+    Run run = new Run(misread);
+    return run.complete(() -> run.file(path));
   }
 
   /** Parses text. Includes are relative to the working directory. */
@@ -65,7 +64,8 @@ public final class ConfigParser {
   }
 
   public ConfigMap parseText(String text, List<String> misread) {
-    return new Run(misread).parse(text.startsWith("\uFEFF") ? text.substring(1) : text, "");
+    Run run = new Run(misread);
+    return run.complete(() -> run.parse(text.startsWith("\uFEFF") ? text.substring(1) : text, ""));
   }
 
   /** One call: remembers what is being included and looked up, to find cycles. */
@@ -73,10 +73,30 @@ public final class ConfigParser {
 
     private final Set<String> openFiles = new LinkedHashSet<>();
     private final Set<String> openVariables = new HashSet<>();
+    private final PastedCharacters pasted = new PastedCharacters();
     private final List<String> misread;
 
     Run(List<String> misread) {
       this.misread = misread;
+    }
+
+    /** Adds the warnings to a syntax error, of which they may be the cause. */
+    ConfigMap complete(Supplier<ConfigMap> parsing) {
+      try {
+        ConfigMap root = parsing.get();
+        misread.addAll(pasted.warnings());
+        return root;
+      } catch (ConfigSyntaxException e) {
+        if (misread.isEmpty() && pasted.warnings().isEmpty()) {
+          throw e;
+        }
+        StringBuilder text = new StringBuilder(e.text());
+        if (!misread.isEmpty()) {
+          text.append(" (").append(String.join("; ", misread)).append(')');
+        }
+        pasted.warnings().forEach(warning -> text.append('\n').append(warning));
+        throw new ConfigSyntaxException(e.position(), text.toString(), e);
+      }
     }
 
     private void warn(String text) {
@@ -106,13 +126,27 @@ public final class ConfigParser {
 
     public ConfigMap parse(String text, String file) {
       TreeBuilder tree = new TreeBuilder(file);
-      Lexer lexer = new Lexer(text);
-      Token token = lexer.nextToken();
-      while (token.kind() != TokenKind.END) {
-        accept(token, tree);
-        token = lexer.nextToken();
+      // A column would tell about the value of a variable, which may be a secret.
+      boolean isVariable = !openVariables.isEmpty();
+      Lexer lexer =
+          new Lexer(
+              text,
+              (c, line, column) ->
+                  pasted.add(c, isVariable ? file : tree.positionAt(line, column).toString()));
+      try {
+        Token token = lexer.nextToken();
+        while (token.kind() != TokenKind.END) {
+          accept(token, tree);
+          token = lexer.nextToken();
+        }
+        return tree.finish(token);
+      } catch (ConfigSyntaxException e) {
+        throw lexer.isValueCutAtSpace()
+            ? new ConfigSyntaxException(e.position(), e.text() + NEEDS_QUOTES, e)
+            : e;
+      } finally {
+        lexer.finish();
       }
-      return tree.finish(token);
     }
 
     private void accept(Token token, TreeBuilder tree) {

@@ -15,8 +15,8 @@ import java.util.Locale;
  */
 final class Lexer extends ValueLexer {
 
-  Lexer(String input) {
-    super(input);
+  Lexer(String input, PastedCharacters.Listener pasted) {
+    super(input, pasted);
     begin(this::top);
   }
 

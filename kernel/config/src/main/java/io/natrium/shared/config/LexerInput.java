@@ -26,6 +26,7 @@ abstract class LexerInput {
 
   private final String input;
   private final char[] characters;
+  private final UnquotedScan unquoted;
   private final Deque<Token> ready = new ArrayDeque<>();
   private final Deque<State> returns = new ArrayDeque<>();
   private final ByteArrayOutputStream escaped = new ByteArrayOutputStream();
@@ -40,9 +41,13 @@ abstract class LexerInput {
   private int tokenStart;
   private State state;
 
-  LexerInput(String input) {
+  /** Where the last token ends, before any closing quote; -1 unless it is a scalar or include. */
+  private int valueEnd = -1;
+
+  LexerInput(String input, PastedCharacters.Listener pasted) {
     this.input = input;
     this.characters = input.toCharArray();
+    this.unquoted = new UnquotedScan(characters, pasted);
   }
 
   final void begin(State first) {
@@ -55,6 +60,28 @@ abstract class LexerInput {
       state = state.run();
     }
     return ready.poll();
+  }
+
+  /**
+   * Reports the remaining pasted characters of what was read. Call it last, also after an error.
+   */
+  final void finish() {
+    unquoted.scanTo(position);
+  }
+
+  /** Whether the last value has no quotes, and a space and another word follow it. */
+  final boolean isValueCutAtSpace() {
+    if (valueEnd < 0) {
+      return false;
+    }
+    int at = valueEnd;
+    while (at < characters.length && isBlank(characters[at])) {
+      at++;
+    }
+    return at > valueEnd
+        && at < characters.length
+        && "\r\n,;]}#".indexOf(characters[at]) < 0
+        && !input.startsWith("//", at);
   }
 
   // ---- reading
@@ -114,6 +141,16 @@ abstract class LexerInput {
 
   // ---- the token being collected
 
+  /** Marks what was collected as a quoted string or comment, where any character is fine. */
+  final void markVerbatim() {
+    unquoted.skip(tokenStart, position);
+  }
+
+  /** Marks a string whose closing quote was just read. */
+  final void markQuoted() {
+    unquoted.skip(tokenStart, position - 1);
+  }
+
   final boolean hasCollected() {
     return position > start;
   }
@@ -171,12 +208,15 @@ abstract class LexerInput {
 
   /** Emits a key or an include. Of their backslashes only JSON's escapes in double quotes count. */
   final void emitName(TokenKind kind, int quote) {
+    markVerbatim();
+    valueEnd = -1;
     String name = quote == '"' ? TextFile.unescape(collected()) : collected();
     ready.add(new Token(kind, name, line, tokenStart - tokenColumnBase));
     ignore();
   }
 
   final void emit(TokenKind kind) {
+    valueEnd = kind.isScalar() || kind == TokenKind.INCLUDE ? position : -1;
     String text = collected();
     if (hasEscapes) {
       escaped.writeBytes(text.getBytes(StandardCharsets.UTF_8));
@@ -189,6 +229,7 @@ abstract class LexerInput {
   }
 
   final State error(String message) {
+    unquoted.failedAt(position - width);
     ready.add(new Token(TokenKind.ERROR, message, line, position - lineStart));
     return null;
   }

@@ -15,5 +15,12 @@ enum TokenKind {
   MAP_START,
   MAP_END,
   VARIABLE,
-  INCLUDE
+  INCLUDE;
+
+  boolean isScalar() {
+    return switch (this) {
+      case TEXT, BOOLEAN, INTEGER, DECIMAL, TIME, VARIABLE -> true;
+      default -> false;
+    };
+  }
 }

@@ -50,8 +50,12 @@ final class TreeBuilder {
   }
 
   Position positionOf(Token token) {
-    int first = file.isEmpty() && token.line() == 1 ? 1 : 0;
-    return new Position(file, token.line(), token.column() + first);
+    return positionAt(token.line(), token.column());
+  }
+
+  Position positionAt(int line, int column) {
+    int first = file.isEmpty() && line == 1 ? 1 : 0;
+    return new Position(file, line, column + first);
   }
 
   void key(Token token) {

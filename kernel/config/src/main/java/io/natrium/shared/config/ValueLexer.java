@@ -12,8 +12,8 @@ abstract class ValueLexer extends LexerInput {
 
   private State afterEscape;
 
-  ValueLexer(String input) {
-    super(input);
+  ValueLexer(String input, PastedCharacters.Listener pasted) {
+    super(input, pasted);
   }
 
   /** Enters a scalar; the first character was not consumed yet. */
@@ -81,6 +81,7 @@ abstract class ValueLexer extends LexerInput {
   private State singleQuoted() {
     int c = next();
     if (c == '\'') {
+      markQuoted();
       return closeQuote(TokenKind.TEXT);
     }
     return c == END ? unfinished() : this::singleQuoted;
@@ -93,6 +94,7 @@ abstract class ValueLexer extends LexerInput {
       return this::escape;
     }
     if (c == '"') {
+      markQuoted();
       return closeQuote(TokenKind.TEXT);
     }
     return c == END ? unfinished() : this::doubleQuoted;
@@ -200,6 +202,7 @@ abstract class ValueLexer extends LexerInput {
       return this::block;
     }
     unread(')');
+    markVerbatim();
     next();
     return closeQuote(TokenKind.TEXT);
   }
@@ -329,6 +332,7 @@ abstract class ValueLexer extends LexerInput {
     for (int c = peek(); !isLineEnd(c) && c != END; c = peek()) {
       next();
     }
+    markVerbatim();
     ignore();
     return pop();
   }

@@ -21,7 +21,8 @@ class BrokenInputTest {
         arguments(
             "a 1 2",
             "1:5: Parse error on line 1: 'Expected a top-level value to end with a new line,"
-                + " comment or EOF, but got '2' instead.'"),
+                + " comment or EOF, but got '2' instead.'"
+                + " (if the value contains a space, put it in double quotes)"),
         arguments("\n\na: \"x", "3:6: Parse error on line 3: 'Unexpected EOF.'"),
         arguments("a: 'x", "1:5: Parse error on line 1: 'Unexpected EOF.'"),
         arguments("\"a", "1:2: Parse error on line 1: 'Unexpected EOF.'"),
