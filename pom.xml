@@ -47,6 +47,7 @@
     <module>plugins/jetstream/server-tests</module>
     <module>plugins/mqtt</module>
     <module>plugins/store-chronicle</module>
+    <module>plugins/shared/http</module>
     <module>plugins/shared/jwt-codec</module>
     <module>plugins/shared/link</module>
     <module>plugins/shared/log</module>
@@ -213,6 +214,11 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-plugin-auth-oidc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-http</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
+      <artifactId>natrium-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
       <artifactId>natrium-jwt-codec</artifactId>
     </dependency>
     <!-- Keeps verified tokens. -->

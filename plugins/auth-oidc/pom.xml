@@ -22,6 +22,10 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-http</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
       <version>${nimbus.version}</version>
@@ -60,6 +64,7 @@
               <!-- Maven gives the Netty of the tests the scope runtime. -->
               <artifactSet>
                 <includes>
+                  <include>io.natrium:natrium-http</include>
                   <include>com.nimbusds:nimbus-jose-jwt</include>
                 </includes>
               </artifactSet>

@@ -21,6 +21,10 @@
       <artifactId>slf4j-api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-http</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -55,6 +59,7 @@
               <!-- Maven gives the Netty of the tests the scope runtime. -->
               <artifactSet>
                 <includes>
+                  <include>io.natrium:natrium-http</include>
                   <include>io.natrium:natrium-plugin-opentelemetry</include>
                 </includes>
               </artifactSet>

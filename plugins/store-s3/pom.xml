@@ -22,6 +22,10 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-http</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.github.davidmoten</groupId>
       <artifactId>aws-lightweight-client-java</artifactId>
       <version>${aws-lightweight-client.version}</version>
@@ -61,6 +65,7 @@
               <!-- The test kit brings Netty in a scope that would be packed. -->
               <artifactSet>
                 <includes>
+                  <include>io.natrium:natrium-http</include>
                   <include>com.github.davidmoten:*</include>
                 </includes>
               </artifactSet>

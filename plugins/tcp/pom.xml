@@ -22,6 +22,10 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-http</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>

@@ -62,6 +62,7 @@
             <classpathDependencyExclude>io.natrium:natrium-plugin-tcp</classpathDependencyExclude>
             <classpathDependencyExclude>io.natrium:natrium-plugin-websocket</classpathDependencyExclude>
             <classpathDependencyExclude>io.natrium:natrium-plugin-monitoring</classpathDependencyExclude>
+            <classpathDependencyExclude>io.natrium:natrium-http</classpathDependencyExclude>
             <classpathDependencyExclude>io.prometheus:*</classpathDependencyExclude>
             <classpathDependencyExclude>at.favre.lib:*</classpathDependencyExclude>
             <classpathDependencyExclude>org.webjars.npm:*</classpathDependencyExclude>
@@ -129,6 +130,7 @@
                   <include>io.natrium:natrium-plugin-tcp</include>
                   <include>io.natrium:natrium-plugin-websocket</include>
                   <include>io.natrium:natrium-plugin-monitoring</include>
+                  <include>io.natrium:natrium-http</include>
                   <include>io.netty:*</include>
                   <include>io.prometheus:*</include>
                   <include>at.favre.lib:*</include>
@@ -153,6 +155,10 @@
                 <relocation>
                   <pattern>at.favre</pattern>
                   <shadedPattern>io.natrium.embedded.at.favre</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.natrium.shared.http</pattern>
+                  <shadedPattern>io.natrium.embedded.http</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>META-INF/resources/webjars</pattern>
@@ -195,6 +201,12 @@
                 </filter>
                 <filter>
                   <artifact>at.favre.lib:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.natrium:natrium-http</artifact>
                   <excludes>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                   </excludes>

@@ -13,6 +13,7 @@
       <scope>runtime</scope>
       <includes>
         <include>io.natrium:natrium-plugin-tcp</include>
+        <include>io.natrium:natrium-http</include>
         <include>io.netty:*</include>
       </includes>
       <useStrictFiltering>true</useStrictFiltering>

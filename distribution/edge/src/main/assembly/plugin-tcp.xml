@@ -12,6 +12,7 @@
       <unpack>true</unpack>
       <includes>
         <include>io.natrium:natrium-plugin-tcp</include>
+        <include>io.natrium:natrium-http</include>
         <include>io.netty:*</include>
       </includes>
       <useStrictFiltering>true</useStrictFiltering>

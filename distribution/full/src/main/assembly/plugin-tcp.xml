@@ -24,6 +24,7 @@
       </unpackOptions>
       <includes>
         <include>io.natrium:natrium-plugin-tcp</include>
+        <include>io.natrium:natrium-http</include>
         <include>io.netty:netty-tcnative-*</include>
       </includes>
     </dependencySet>

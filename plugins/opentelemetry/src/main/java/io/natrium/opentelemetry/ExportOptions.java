@@ -1,5 +1,6 @@
 package io.natrium.opentelemetry;
 
+import io.natrium.shared.http.ProxyOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +21,7 @@ record ExportOptions(
     String endpoint,
     Map<String, String> headers,
     String caFile,
+    ProxyOption proxy,
     Map<String, String> resource,
     Set<String> accounts,
     int sampling,
@@ -30,7 +32,8 @@ record ExportOptions(
   static final int MAX_RETRIES = 4;
 
   static final ExportOptions OFF =
-      new ExportOptions("", Map.of(), "", Map.of(), Set.of(), 100, TIMEOUT, MAX_RETRIES);
+      new ExportOptions(
+          "", Map.of(), "", ProxyOption.jvm(), Map.of(), Set.of(), 100, TIMEOUT, MAX_RETRIES);
 
   boolean isOn() {
     return !endpoint.isEmpty();

@@ -1,5 +1,6 @@
 package io.natrium.opentelemetry;
 
+import io.natrium.shared.http.ProxyOption;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.config.ConfigView;
@@ -43,6 +44,7 @@ record ExportSection(Consumer<Collector> onChange, Map<String, String> environme
             endpoint,
             variables.headers(),
             variables.caFile(),
+            ProxyOption.jvm(),
             variables.resource(),
             Set.of(),
             100,
@@ -98,6 +100,7 @@ record ExportSection(Consumer<Collector> onChange, Map<String, String> environme
         endpoint,
         sameCollector && !fields.has("headers") ? variables.headers() : headers,
         fields.text("ca_file").orElse(sameCollector ? variables.caFile() : ""),
+        ProxyOption.read(fields, "proxy").orElseGet(ProxyOption::jvm),
         resource,
         Set.copyOf(fields.texts("accounts").orElse(List.of())),
         (int) sampling,

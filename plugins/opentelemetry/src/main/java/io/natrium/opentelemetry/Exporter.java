@@ -1,12 +1,12 @@
 package io.natrium.opentelemetry;
 
+import io.natrium.shared.http.Exchange;
 import io.natrium.spi.intercept.TraceObserver;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.ServerIdentity;
 import io.natrium.spi.wire.Quoted;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ final class Exporter implements TraceObserver {
   private final LongAdder droppedTraces = new LongAdder();
   private final LongAdder failedRequests = new LongAdder();
   private final List<Span> batch = new ArrayList<>();
-  private volatile Collector collector = new Collector(ExportOptions.OFF, Optional.empty());
+  private volatile Collector collector = Collector.off();
   private volatile Runnable abortRequest = () -> {};
 
   /** The last request timed out, or its answer asked for a pause. */
@@ -69,14 +69,17 @@ final class Exporter implements TraceObserver {
   void sendTo(Collector next) {
     Collector former = collector;
     collector = next;
-    if (next.options().isOn() && !next.options().endpoint().equals(former.options().endpoint())) {
+    boolean isSameRoute =
+        next.options().endpoint().equals(former.options().endpoint())
+            && next.options().proxy().equals(former.options().proxy());
+    if (next.options().isOn() && !isSameRoute) {
       thread.execute(() -> resumeAt = System.nanoTime());
     }
   }
 
   /** Sends no further request, and gives up the one in flight. */
   void stop() {
-    sendTo(new Collector(ExportOptions.OFF, Optional.empty()));
+    sendTo(Collector.off());
     timeouts.execute(abortRequest);
   }
 
@@ -157,13 +160,16 @@ final class Exporter implements TraceObserver {
   private boolean send(Collector to) {
     ExportResponse response;
     long began = System.nanoTime();
+    Exchange exchange = null;
     try {
-      response = post(to);
+      exchange = to.prepare(request(to.options()));
+      response = post(exchange, to.options().timeout());
     } catch (IOException | RuntimeException e) { // the timer would end with the exception
       unavailable =
           e instanceof SocketTimeoutException
               || System.nanoTime() - began >= to.options().timeout().toNanos();
-      failed(to, unavailable ? "no answer in time" : e.toString(), true, Duration.ZERO);
+      String reason = unavailable ? "no answer in time" : e.toString();
+      failed(to, exchange == null ? reason : reason + exchange.proxyNote(), true, Duration.ZERO);
       return false;
     }
     unavailable = response.isRetryable() && !response.retryAfter().isZero();
@@ -173,7 +179,7 @@ final class Exporter implements TraceObserver {
       String detail = response.message().isEmpty() ? "" : " " + Quoted.of(response.message());
       failed(
           to,
-          "HTTP status " + response.status() + detail,
+          "HTTP status " + response.status() + detail + exchange.proxyNote(),
           response.isRetryable(),
           response.retryAfter());
     }
@@ -181,13 +187,11 @@ final class Exporter implements TraceObserver {
   }
 
   /** The socket's timeout covers neither a blocked write nor an answer that trickles in. */
-  private ExportResponse post(Collector to) throws IOException {
-    HttpURLConnection http = to.open();
-    abortRequest = http::disconnect;
-    Future<?> timeout =
-        timeouts.schedule(abortRequest, to.options().timeout().toNanos(), TimeUnit.NANOSECONDS);
+  private ExportResponse post(Exchange exchange, Duration limit) throws IOException {
+    abortRequest = exchange::abort;
+    Future<?> timeout = timeouts.schedule(abortRequest, limit.toNanos(), TimeUnit.NANOSECONDS);
     try {
-      return Collector.post(http, request(to.options()));
+      return Collector.post(exchange);
     } finally {
       timeout.cancel(false);
       abortRequest = () -> {};

@@ -1,5 +1,7 @@
 package io.natrium.s3;
 
+import io.natrium.shared.http.ProxyOption;
+import io.natrium.shared.http.WebClient;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.store.ArchiveStore;
 import java.io.IOException;
@@ -25,6 +27,7 @@ record Bucket(
     String region,
     String prefix,
     String caFile,
+    ProxyOption proxy,
     Duration timeout,
     Login login,
     ServerEncryption encryption)
@@ -76,6 +79,7 @@ record Bucket(
         required(fields, "region", isAmazon ? "" : "us-east-1"),
         prefix.isEmpty() ? "" : prefix + "/",
         fields.text("ca_file").orElse(""),
+        ProxyOption.read(fields, "proxy").orElseGet(ProxyOption::jvm),
         timeout,
         Login.read(fields, environment),
         ServerEncryption.read(fields));
@@ -108,9 +112,9 @@ record Bucket(
 
   @Override
   public Function<Requests, ArchiveStore> prepare() throws IOException {
-    TlsSockets tls = TlsSockets.trusting(caFile);
+    WebClient client = Http.newClient(proxy, caFile);
     return requests -> {
-      Http http = new Http(tls, requests, new Uplink());
+      Http http = new Http(client, requests, new Uplink());
       return new S3Store(new S3Client(this, http, login.identity(http, timeout)), requests);
     };
   }

@@ -2,39 +2,49 @@ package io.natrium.s3;
 
 import com.github.davidmoten.aws.lw.client.HttpClient;
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
+import io.natrium.shared.http.Authorities;
+import io.natrium.shared.http.ClientTls;
+import io.natrium.shared.http.Exchange;
+import io.natrium.shared.http.ProxyOption;
+import io.natrium.shared.http.WebClient;
+import io.natrium.shared.http.WebRequest;
 import java.io.ByteArrayInputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
 import java.net.URL;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries the requests of the S3 library. Unlike that library's own client it keeps connections,
  * follows no redirect, and reads each response whole, so that one that is cut off is retried.
  * Thread: any that may block.
  */
-record Http(TlsSockets tls, Requests requests, Uplink uplink) implements HttpClient {
-
-  /** Connecting cannot be aborted, so it ends before the server stops waiting for the thread. */
-  private static final int CONNECT_MILLIS = 3000;
+record Http(WebClient client, Requests requests, Uplink uplink) implements HttpClient {
 
   private static final List<String> PASSED_HEADERS =
       List.of("Content-Range", "ETag", ServerEncryption.HEADER);
 
+  private static final Logger LOG = LoggerFactory.getLogger(Http.class);
   private static final int MAX_DOCUMENT = 8 << 20;
-  private static final int PIECE = 64 << 10;
+
   private static final Pattern RANGE = Pattern.compile("bytes=(\\d+)-(\\d+)");
+
+  /** Reads {@code caFile}, unless it is empty. */
+  static WebClient newClient(ProxyOption proxy, String caFile) throws IOException {
+    try {
+      return new WebClient(
+          proxy, ClientTls.trusting(Authorities.ofFile(caFile, LOG::warn)).withAbortableWrites());
+    } catch (IOException e) {
+      throw new IOException("ca_file cannot be read: " + e, e);
+    }
+  }
 
   /** The body of a response, without the copies of {@code readAllBytes}. */
   static byte[] body(ResponseInputStream response) throws IOException {
@@ -52,13 +62,13 @@ record Http(TlsSockets tls, Requests requests, Uplink uplink) implements HttpCli
       int connectMillis,
       int readMillis)
       throws IOException {
-    return request(url, method, headers, body, connectMillis, readMillis, content -> {});
+    return request(url, method, headers, body, readMillis, content -> {});
   }
 
   /** The same client, which also passes on the body of each response. That saves a copy. */
   HttpClient passing(Consumer<byte[]> bodies) {
     return (url, method, headers, body, connectMillis, readMillis) ->
-        request(url, method, headers, body, connectMillis, readMillis, bodies);
+        request(url, method, headers, body, readMillis, bodies);
   }
 
   private ResponseInputStream request(
@@ -66,22 +76,16 @@ record Http(TlsSockets tls, Requests requests, Uplink uplink) implements HttpCli
       String method,
       Map<String, String> headers,
       byte @Nullable [] body,
-      int connectMillis,
       int readMillis,
       Consumer<byte[]> bodies)
       throws IOException {
-    HttpURLConnection http = (HttpURLConnection) url.openConnection();
-    if (http instanceof HttpsURLConnection https) {
-      https.setSSLSocketFactory(tls);
-    }
-    http.setConnectTimeout(Math.min(connectMillis, CONNECT_MILLIS));
     int length = body == null ? 0 : body.length;
-    http.setReadTimeout(readMillis + (int) uplink.drainMillis(length));
-    http.setInstanceFollowRedirects(false);
-    http.setUseCaches(false);
-    http.setRequestMethod(method);
-    http.setRequestProperty("Accept", "*/*");
-    headers.forEach(http::setRequestProperty);
+    WebRequest request =
+        new WebRequest(method, url, readMillis + (int) uplink.drainMillis(length))
+            .body(body)
+            .keepAlive();
+    headers.forEach(request::header);
+    Exchange exchange = client.exchange(request);
     Matcher range = RANGE.matcher(headers.getOrDefault("Range", ""));
     long asked =
         range.matches() ? Long.parseLong(range.group(2)) - Long.parseLong(range.group(1)) + 1 : 0;
@@ -89,88 +93,49 @@ record Http(TlsSockets tls, Requests requests, Uplink uplink) implements HttpCli
       return requests.watch(
           asked + length,
           readMillis,
-          () -> disconnect(http),
-          watchdog -> exchange(http, body, Math.max(asked, MAX_DOCUMENT), bodies, watchdog));
+          exchange::abort,
+          watchdog -> {
+            int status = exchange.send(progress(watchdog));
+            if (status == Exchange.OK) {
+              uplink.carried(length, watchdog.elapsedMillis());
+            }
+            byte[] content = exchange.body(Math.max(asked, MAX_DOCUMENT));
+            bodies.accept(content);
+            return response(exchange, method, status, content);
+          });
     } catch (IOException e) {
-      disconnect(http);
+      exchange.abort();
       uplink.failed();
-      throw e;
-    }
-  }
-
-  /** The JDK fails if the timer and the exchange's thread disconnect at once. */
-  private static void disconnect(HttpURLConnection http) {
-    synchronized (http) {
-      http.disconnect();
-    }
-  }
-
-  private ResponseInputStream exchange(
-      HttpURLConnection http,
-      byte @Nullable [] body,
-      long max,
-      Consumer<byte[]> bodies,
-      Watchdog watchdog)
-      throws IOException {
-    if (body != null) {
-      http.setDoOutput(true);
-      http.setFixedLengthStreamingMode(body.length);
-      try (OutputStream out = http.getOutputStream()) {
-        for (int at = 0; at < body.length; at += PIECE) {
-          int piece = Math.min(PIECE, body.length - at);
-          watchdog.sent(uplink.drainMillis(at + piece));
-          out.write(body, at, piece);
-        }
+      if (exchange.proxyNote().isEmpty() || !Watchdog.allowsRetry(e)) {
+        throw e;
       }
-      watchdog.sent(uplink.drainMillis(body.length));
+      throw new Refusal(Refusal.describe(e) + exchange.proxyNote(), e);
     }
-    int status = http.getResponseCode();
-    watchdog.received();
-    if (body != null && status == HttpURLConnection.HTTP_OK) {
-      uplink.carried(body.length, watchdog.elapsedMillis());
-    }
-    byte[] content;
-    try (InputStream in =
-        status < HttpURLConnection.HTTP_BAD_REQUEST
-            ? http.getInputStream()
-            : http.getErrorStream()) {
-      content =
-          in == null ? new byte[0] : read(watched(in, watchdog), http.getContentLengthLong(), max);
-    }
-    bodies.accept(content);
-    Map<String, List<String>> known = new HashMap<>();
-    known.put("Content-Length", List.of(Integer.toString(content.length)));
-    for (String name : PASSED_HEADERS) {
-      known.put(name, List.of(Objects.requireNonNullElse(http.getHeaderField(name), "")));
-    }
-    boolean isData = status / 100 == 2 && http.getRequestMethod().equals("GET");
-    known.put(S3Client.ERROR_CODE, List.of(isData ? "" : S3Client.errorCode(content)));
-    return new ResponseInputStream(() -> {}, status, known, new ByteArrayInputStream(content));
   }
 
-  private static InputStream watched(InputStream body, Watchdog watchdog) {
-    return new FilterInputStream(body) {
+  private Exchange.Progress progress(Watchdog watchdog) {
+    return new Exchange.Progress() {
       @Override
-      public int read(byte[] into, int offset, int length) throws IOException {
+      public void sending(int total) throws IOException {
+        watchdog.sent(uplink.drainMillis(total));
+      }
+
+      @Override
+      public void receiving() throws IOException {
         watchdog.received();
-        return super.read(into, offset, length);
       }
     };
   }
 
-  private static byte[] read(InputStream in, long announced, long max) throws IOException {
-    byte[] content;
-    if (announced < 0) {
-      content = in.readNBytes((int) Math.min(max + 1, Integer.MAX_VALUE));
-    } else {
-      content = new byte[announced > max ? 0 : (int) announced];
-      if (in.readNBytes(content, 0, content.length) < content.length) {
-        throw new Refusal("the response is cut off");
-      }
+  private static ResponseInputStream response(
+      Exchange exchange, String method, int status, byte[] content) {
+    Map<String, List<String>> known = new HashMap<>();
+    known.put("Content-Length", List.of(Integer.toString(content.length)));
+    for (String name : PASSED_HEADERS) {
+      known.put(name, List.of(exchange.header(name)));
     }
-    if (Math.max(announced, content.length) > max) {
-      throw new Refusal("the response is too long");
-    }
-    return content;
+    boolean isData = status / 100 == 2 && method.equals("GET");
+    known.put(S3Client.ERROR_CODE, List.of(isData ? "" : S3Client.errorCode(content)));
+    return new ResponseInputStream(() -> {}, status, known, new ByteArrayInputStream(content));
   }
 }

@@ -1,5 +1,6 @@
 package io.natrium.s3;
 
+import io.natrium.shared.http.HttpException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -21,13 +22,17 @@ final class Refusal extends IOException {
     super(message);
   }
 
+  Refusal(String message, Throwable cause) {
+    super(message, cause);
+  }
+
   /** Of any other failure it tells only the kind. */
   static String describe(Throwable failure) {
     Throwable cause = failure;
     while (!(cause instanceof IOException) && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    if (cause instanceof Refusal) {
+    if (cause instanceof Refusal || cause instanceof HttpException) {
       return String.valueOf(cause.getMessage());
     }
     if (cause instanceof SSLException) {

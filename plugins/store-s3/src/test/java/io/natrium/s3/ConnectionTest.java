@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
+import io.natrium.shared.http.ProxyOption;
 import io.natrium.testkit.Authority;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -108,7 +109,7 @@ class ConnectionTest {
   /** One attempt. */
   private ResponseInputStream exchange(String method, byte[] body, int timeoutMillis)
       throws IOException {
-    return new Http(TlsSockets.trusting(caFile), requests, uplink)
+    return new Http(Http.newClient(ProxyOption.jvm(), caFile), requests, uplink)
         .request(
             URI.create(endpoint).toURL(), method, Map.of(), body, timeoutMillis, timeoutMillis);
   }

@@ -16,6 +16,7 @@ import io.natrium.spi.config.ReloadPlan;
 import io.natrium.tcp.ocsp.StaplingOptions;
 import io.natrium.tcp.ocsp.StaplingSection;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -107,5 +108,26 @@ class StaplingSectionTest {
   @Test
   void shouldRefuseOtherTypes() {
     assertRefused(text("always"), "expected true, false or a map");
+  }
+
+  @Test
+  void shouldReadTheClockSkew() {
+    assertEquals(Duration.ofSeconds(30), read(block("mode", text("auto"))).allowedClockSkew());
+    assertEquals(
+        Duration.ZERO,
+        read(block("allowed_clockskew", new ConfigInteger(0, HERE))).allowedClockSkew());
+    assertEquals(
+        Duration.ofMinutes(5), read(block("allowed_clockskew", text("5m"))).allowedClockSkew());
+    assertTrue(problems.errors().isEmpty());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "301s, 5m1s is not between 0 and 5m0s",
+    "-1s, -1s is not between",
+    "soon, invalid duration"
+  })
+  void shouldRefuseOtherClockSkews(String written, String because) {
+    assertRefused(block("allowed_clockskew", text(written)), because);
   }
 }

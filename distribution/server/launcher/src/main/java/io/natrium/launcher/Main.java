@@ -9,6 +9,8 @@ public final class Main {
 
   /** Runs a server, or what else the arguments ask for, and ends the JVM. */
   public static void main(String[] arguments) {
+    // By default the JDK withholds a proxy's Basic credentials from CONNECT. It reads this once.
+    System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
     String[] restored = Secrets.restore(arguments, System.getenv());
     if (String.join(" ", restored).indexOf('\uFFFD') >= 0) {
       System.err.println(

@@ -1,5 +1,7 @@
 package io.natrium.auth.jwt;
 
+import io.natrium.shared.http.Authorities;
+import io.natrium.shared.http.ProxyOption;
 import io.natrium.spi.config.TlsOptions;
 import java.net.URI;
 import java.nio.file.Path;
@@ -24,8 +26,15 @@ sealed interface ResolverOptions {
    * @param base without credentials, since it appears in the log
    * @param login {@code user:password}, empty for none
    * @param tls how it is encrypted, where {@code resolver_tls} says so
+   * @param authorities those of the resolver's own {@code ca_file}
    */
-  record Url(URI base, String login, Optional<TlsOptions> tls) implements ResolverOptions {
+  record Url(
+      URI base,
+      String login,
+      Optional<TlsOptions> tls,
+      Optional<Authorities> authorities,
+      ProxyOption proxy)
+      implements ResolverOptions {
     @Override
     public String toString() {
       return "Url[" + base + ']';

@@ -1,5 +1,7 @@
 package io.natrium.auth.jwt;
 
+import io.natrium.shared.http.Authorities;
+import io.natrium.shared.http.ProxyOption;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigText;
@@ -56,10 +58,16 @@ record ResolverReader(Problems problems, Optional<TlsOptions> tls) {
 
   /** The resolver at an address. */
   ResolverOptions url(String text, Position position) {
+    return url(text, position, Optional.empty(), ProxyOption.jvm());
+  }
+
+  private ResolverOptions url(
+      String text, Position position, Optional<Authorities> authorities, ProxyOption proxy) {
     try {
       Url base = Url.parse(text).below("");
       if (base.isHttp()) {
-        return new ResolverOptions.Url(base.toUri(), base.decodedCredentials(), tls);
+        return new ResolverOptions.Url(
+            base.toUri(), base.decodedCredentials(), tls, authorities, proxy);
       }
     } catch (IllegalArgumentException malformed) {
       problems.error(position, "error parsing account resolver url [\"" + text + "\"]");
@@ -73,6 +81,9 @@ record ResolverReader(Problems problems, Optional<TlsOptions> tls) {
   private ResolverOptions block(ConfigMap map) {
     ConfigFields fields = ConfigFields.of(map, problems);
     String type = fields.text("type").orElse("").toUpperCase(Locale.ROOT);
+    if (type.equals("URL")) {
+      return urlBlock(fields);
+    }
     String directory = fields.text("dir").orElse("");
     boolean allowDelete = fields.bool("allow_delete").orElse(false);
     Optional<Boolean> hardDelete = fields.bool("hard_delete");
@@ -113,6 +124,24 @@ record ResolverReader(Problems problems, Optional<TlsOptions> tls) {
         lifetime.orElse(Duration.ZERO),
         interval.filter(time -> !time.isZero()).orElse(Duration.ofMinutes(1)),
         timeout);
+  }
+
+  private ResolverOptions urlBlock(ConfigFields fields) {
+    Optional<String> address = fields.text("url");
+    Optional<Authorities> authorities = Authorities.read(fields, "ca_file");
+    ProxyOption proxy = ProxyOption.read(fields, "proxy").orElseGet(ProxyOption::jvm);
+    fields.finish();
+    boolean trustsOtherwise =
+        tls.filter(block -> block.insecure() || !block.caFile().isEmpty()).isPresent();
+    refuse(
+        fields,
+        authorities.isPresent() && trustsOtherwise,
+        "ca_file",
+        "ca_file conflicts with ca_file or insecure in resolver_tls");
+    refuse(fields, address.isEmpty(), "type", "a resolver of type URL needs url");
+    return address
+        .map(text -> url(text, fields.positionOf("url"), authorities, proxy))
+        .orElseGet(ResolverOptions.None::new);
   }
 
   private static void refuse(ConfigFields fields, boolean wrong, String name, String text) {

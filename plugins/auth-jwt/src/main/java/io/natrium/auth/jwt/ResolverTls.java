@@ -1,5 +1,7 @@
 package io.natrium.auth.jwt;
 
+import io.natrium.shared.http.Authorities;
+import io.natrium.shared.http.ClientTls;
 import io.natrium.spi.config.CertificatePair;
 import io.natrium.spi.config.TextFile;
 import io.natrium.spi.config.TlsOptions;
@@ -10,22 +12,16 @@ import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
@@ -48,45 +44,22 @@ final class ResolverTls {
   private static final String RSA = "1.2.840.113549.1.1.1";
   private static final String EC = "1.2.840.10045.2.1";
 
-  private final SSLSocketFactory sockets;
-  private final boolean insecure;
+  private ResolverTls() {}
 
   /** Reads the certificates of {@code resolver_tls}. */
-  ResolverTls(TlsOptions options) throws IOException {
-    insecure = options.insecure();
+  static ClientTls of(ResolverOptions.Url resolver) throws IOException {
+    if (resolver.tls().isEmpty()) {
+      return ClientTls.trusting(resolver.authorities());
+    }
+    TlsOptions options = resolver.tls().get();
     try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(
-          keys(options),
-          insecure ? new TrustManager[] {new AnyServer()} : trust(options.caFile()),
-          null);
-      sockets = context.getSocketFactory();
+      // With insecure, the tokens still need the signature of an operator.
+      Optional<Authorities> authorities =
+          options.insecure() ? Optional.empty() : Authorities.ofFile(options.caFile(), LOG::warn);
+      return new ClientTls(
+          authorities.or(resolver::authorities), keys(options), options.insecure(), false);
     } catch (GeneralSecurityException | IllegalArgumentException unusable) {
       throw new IOException("resolver_tls cannot be used: " + unusable.getMessage(), unusable);
-    }
-  }
-
-  void applyTo(HttpsURLConnection connection) {
-    connection.setSSLSocketFactory(sockets);
-    if (insecure) {
-      connection.setHostnameVerifier((host, session) -> true);
-    }
-  }
-
-  /** For {@code insecure: true}. The tokens still need the signature of an operator. */
-  private static final class AnyServer implements X509TrustManager {
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type)
-        throws CertificateException {
-      throw new CertificateException("the resolver has no clients");
-    }
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-      return new X509Certificate[0];
     }
   }
 
@@ -101,26 +74,10 @@ final class ResolverTls {
     return store;
   }
 
-  /** Null for the platform's. */
-  private static TrustManager[] trust(String caFile) throws IOException, GeneralSecurityException {
-    if (caFile.isEmpty()) {
-      return null;
-    }
-    KeyStore store = emptyStore();
-    for (Certificate authority : certificates(caFile)) {
-      store.setCertificateEntry("ca" + store.size(), authority);
-    }
-    TrustManagerFactory factory =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    factory.init(store);
-    return factory.getTrustManagers();
-  }
-
-  /** Null if the server is shown no certificate. */
-  private static KeyManager[] keys(TlsOptions options)
+  private static List<KeyManager> keys(TlsOptions options)
       throws IOException, GeneralSecurityException {
     if (options.certificates().isEmpty()) {
-      return null;
+      return List.of();
     }
     KeyStore store = emptyStore();
     for (CertificatePair pair : options.certificates()) {
@@ -133,7 +90,7 @@ final class ResolverTls {
     KeyManagerFactory factory =
         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     factory.init(store, NO_PASSWORD);
-    return factory.getKeyManagers();
+    return List.of(factory.getKeyManagers());
   }
 
   private static PrivateKey key(String file) throws IOException, GeneralSecurityException {

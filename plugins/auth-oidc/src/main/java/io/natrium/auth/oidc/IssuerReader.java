@@ -1,6 +1,7 @@
 package io.natrium.auth.oidc;
 
 import io.natrium.auth.oidc.KeySource.Kind;
+import io.natrium.shared.http.ProxyOption;
 import io.natrium.spi.account.PermissionsReader;
 import io.natrium.spi.auth.ConnectionType;
 import io.natrium.spi.auth.Grant;
@@ -92,7 +93,7 @@ record IssuerReader(ConfigFields fields) {
             .or(() -> discovery)
             .orElse(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration");
     if (kind == Kind.FILE) {
-      for (String key : List.of("ca_file", "bearer_token_file", "allow_http")) {
+      for (String key : List.of("ca_file", "bearer_token_file", "allow_http", "proxy")) {
         if (fields.entry(key).isPresent()) {
           fields.error(key, key + " has no effect with key_file");
         }
@@ -108,6 +109,7 @@ record IssuerReader(ConfigFields fields) {
         kind,
         location,
         fields.text("ca_file").orElse(""),
+        ProxyOption.read(fields, "proxy").orElseGet(ProxyOption::jvm),
         fields.text("bearer_token_file").orElse(""),
         duration("timeout", Duration.ofSeconds(5), Duration.ofMillis(100)),
         duration("refresh_interval", Duration.ofMinutes(15), second),

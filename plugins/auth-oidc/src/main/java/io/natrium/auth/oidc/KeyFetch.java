@@ -4,25 +4,23 @@ import static io.natrium.auth.oidc.RefusedException.shown;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.nimbusds.jose.util.JSONObjectUtils;
+import io.natrium.shared.http.Authorities;
+import io.natrium.shared.http.ClientTls;
+import io.natrium.shared.http.Exchange;
+import io.natrium.shared.http.WebClient;
+import io.natrium.shared.http.WebRequest;
 import io.natrium.spi.config.TextFile;
 import io.natrium.spi.config.Url;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.text.ParseException;
 import java.util.Map;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,11 +34,8 @@ final class KeyFetch {
   private static final Logger LOG = LoggerFactory.getLogger(KeyFetch.class);
   private static final int MAX_BYTES = 1 << 20;
 
-  /** Connecting cannot be aborted, so it ends before the server stops waiting for the thread. */
-  private static final int MAX_CONNECT_MILLIS = 3000;
-
   private final KeySource source;
-  private volatile @Nullable HttpURLConnection current;
+  private volatile @Nullable Exchange current;
   private volatile boolean isAborted;
 
   KeyFetch(KeySource source) {
@@ -52,9 +47,7 @@ final class KeyFetch {
     if (source.kind() == KeySource.Kind.FILE) {
       run().requireUsable("key_file " + source.location());
     }
-    if (!source.caFile().isEmpty()) {
-      sockets();
-    }
+    authorities();
     if (!source.bearerTokenFile().isEmpty()) {
       bearerToken();
     }
@@ -65,9 +58,10 @@ final class KeyFetch {
       String text = read("key_file", source.location());
       return parse("key_file " + source.location(), text, !text.strip().startsWith("{"));
     }
+    WebClient client = new WebClient(source.proxy(), ClientTls.trusting(authorities()));
     Url url = Url.parse(source.location());
-    url = source.kind() == KeySource.Kind.DISCOVERY ? discover(url) : url;
-    return parse(url.toString(), get(url), false);
+    url = source.kind() == KeySource.Kind.DISCOVERY ? discover(client, url) : url;
+    return parse(url.toString(), get(client, url), false);
   }
 
   private static SigningKeys parse(String origin, String text, boolean isPem) throws IOException {
@@ -78,9 +72,9 @@ final class KeyFetch {
     }
   }
 
-  private Url discover(Url url) throws IOException {
+  private Url discover(WebClient client, Url url) throws IOException {
     try {
-      Map<String, Object> document = JSONObjectUtils.parse(get(url));
+      Map<String, Object> document = JSONObjectUtils.parse(get(client, url));
       if (!source.issuer().equals(document.get("issuer"))) {
         throw new IOException(url + " describes the issuer " + shown(document.get("issuer")));
       }
@@ -111,36 +105,28 @@ final class KeyFetch {
     return url.scheme().equals("http") && url.host().matches("localhost|127(\\.\\d+){3}|::1");
   }
 
-  private String get(Url url) throws IOException {
-    HttpURLConnection http = (HttpURLConnection) url.toUri().toURL().openConnection();
-    if (http instanceof HttpsURLConnection https && !source.caFile().isEmpty()) {
-      https.setSSLSocketFactory(sockets());
-    }
-    int millis = (int) source.timeout().toMillis();
-    http.setConnectTimeout(Math.min(millis, MAX_CONNECT_MILLIS));
-    http.setReadTimeout(millis);
-    http.setInstanceFollowRedirects(false); // they lead to addresses that are not configured
-    http.setRequestProperty("Accept", "application/json, application/jwk-set+json");
-    http.setRequestProperty("Connection", "close");
+  /** Follows no redirect, which would lead to an address that is not configured. */
+  private String get(WebClient client, Url url) throws IOException {
+    WebRequest request =
+        new WebRequest("GET", url.toUri().toURL(), (int) source.timeout().toMillis())
+            .header("Accept", "application/json, application/jwk-set+json");
     if (!source.bearerTokenFile().isEmpty()) {
-      http.setRequestProperty("Authorization", "Bearer " + bearerToken());
+      request.header("Authorization", "Bearer " + bearerToken());
     }
-    current = http;
-    try {
-      http.connect();
-      if (isAborted) {
-        throw new IOException("the request is aborted");
+    Exchange exchange = client.exchange(request);
+    current = exchange;
+    if (isAborted) {
+      exchange.abort();
+    }
+    try (exchange) {
+      int status = exchange.send();
+      if (status != Exchange.OK) {
+        throw new IOException("HTTP status " + status);
       }
-      if (http.getResponseCode() != HttpURLConnection.HTTP_OK) {
-        throw new IOException("HTTP status " + http.getResponseCode());
-      }
-      try (InputStream body = http.getInputStream()) {
-        return new String(bounded(body), UTF_8);
-      }
-    } catch (IOException e) {
-      throw new IOException(url + ": " + (isAborted ? "no complete answer in time" : e), e);
-    } finally {
-      http.disconnect();
+      return new String(exchange.body(MAX_BYTES), UTF_8);
+    } catch (IOException | RuntimeException e) { // an abort can make the JDK fail in any way
+      throw new IOException(
+          url + ": " + (isAborted ? "no complete answer in time" : e) + exchange.proxyNote(), e);
     }
   }
 
@@ -159,9 +145,9 @@ final class KeyFetch {
   /** Ends a request that runs, and prevents the next one. */
   void abort() {
     isAborted = true;
-    HttpURLConnection http = current;
-    if (http != null) {
-      http.disconnect();
+    Exchange exchange = current;
+    if (exchange != null) {
+      exchange.abort();
     }
   }
 
@@ -181,19 +167,10 @@ final class KeyFetch {
     }
   }
 
-  private SSLSocketFactory sockets() throws IOException {
+  private Optional<Authorities> authorities() throws IOException {
     try {
-      KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
-      authorities.load(null, null);
-      for (Certificate each : TextFile.readCertificates(Path.of(source.caFile()), LOG::debug)) {
-        authorities.setCertificateEntry("ca" + authorities.size(), each);
-      }
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(authorities);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context.getSocketFactory();
-    } catch (IOException | GeneralSecurityException | InvalidPathException e) {
+      return Authorities.ofFile(source.caFile(), LOG::debug);
+    } catch (IOException e) {
       throw unreadable("ca_file", source.caFile(), e);
     }
   }

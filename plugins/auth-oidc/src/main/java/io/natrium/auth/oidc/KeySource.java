@@ -1,5 +1,6 @@
 package io.natrium.auth.oidc;
 
+import io.natrium.shared.http.ProxyOption;
 import java.time.Duration;
 
 /**
@@ -17,6 +18,7 @@ record KeySource(
     Kind kind,
     String location,
     String caFile,
+    ProxyOption proxy,
     String bearerTokenFile,
     Duration timeout,
     Duration refreshInterval,

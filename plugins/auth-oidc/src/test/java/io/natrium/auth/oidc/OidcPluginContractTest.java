@@ -9,6 +9,7 @@ import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.inproc.InProcessConnection;
+import io.natrium.shared.http.WebClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -50,6 +51,7 @@ class OidcPluginContractTest extends PluginContractTest {
   @Override
   protected Path jar() throws IOException {
     return PluginJar.of("auth-oidc", OidcPlugin.class)
+        .libraryOf(WebClient.class)
         .libraryOf(SignedJWT.class)
         .write(folder(), "auth-oidc.jar");
   }

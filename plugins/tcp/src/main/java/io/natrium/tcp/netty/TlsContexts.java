@@ -49,7 +49,7 @@ public final class TlsContexts {
     this.responders = responders;
     this.stapling = stapling;
     this.answers = answers;
-    this.revocation = new PeerRevocation(answers, host, fetchers);
+    this.revocation = new PeerRevocation(answers, host, stapling, fetchers);
     this.host = host;
   }
 

@@ -1,10 +1,12 @@
 package io.natrium.tcp.netty;
 
+import io.natrium.shared.http.Authorities;
 import io.natrium.spi.config.CertificatePair;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.tcp.ocsp.Staple;
 import io.natrium.tcp.ocsp.Stapling;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,9 +50,16 @@ record TlsMaterial(
 
   /** The authorities of the files or else of the environment; null leaves it to the platform. */
   X509Certificate[] named() throws TlsMaterialException {
-    return authorities != null
-        ? authorities
-        : EnvironmentTrust.authorities(System.getenv()).orElse(null);
+    if (authorities != null) {
+      return authorities;
+    }
+    try {
+      return Authorities.ofEnvironment(System.getenv())
+          .map(found -> found.certificates().toArray(X509Certificate[]::new))
+          .orElse(null);
+    } catch (GeneralSecurityException e) {
+      throw new TlsMaterialException("the authorities of Java cannot be read: " + e, e);
+    }
   }
 
   /** Whether any certificate has to be shown with its status. */

@@ -29,6 +29,7 @@ public final class PeerRevocation {
 
   private final PeerAnswerStore store;
   private final OcspHost host;
+  private final Stapling stapling;
   private final Executor fetchers;
 
   /** Peers that show the same certificate at the same time share one request. */
@@ -41,7 +42,9 @@ public final class PeerRevocation {
    *
    * @param fetchers waits for responders; a peer whose status is cached does not need it
    */
-  public PeerRevocation(PeerAnswerStore store, OcspHost host, Executor fetchers) {
+  public PeerRevocation(
+      PeerAnswerStore store, OcspHost host, Stapling stapling, Executor fetchers) {
+    this.stapling = stapling;
     this.store = store;
     this.host = host;
     this.fetchers = fetchers;
@@ -142,7 +145,10 @@ public final class PeerRevocation {
     try {
       byte[] bytes;
       try {
-        bytes = Responders.ask(question.link().responders(), id.question(), question.timeout());
+        bytes =
+            stapling
+                .peerResponders()
+                .ask(question.link().responders(), id.question(), question.timeout());
       } finally {
         inFlight.remove(question); // first, so that no later peer takes a former answer
       }

@@ -1,16 +1,12 @@
 package io.natrium.tcp.ocsp;
 
+import io.natrium.shared.http.ClientTls;
+import io.natrium.shared.http.Exchange;
+import io.natrium.shared.http.WebClient;
+import io.natrium.shared.http.WebRequest;
 import io.natrium.spi.config.Url;
 import io.natrium.spi.wire.Quoted;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.SocketTimeoutException;
-import java.net.URI;
-import java.net.URL;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
@@ -18,14 +14,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The responders that certificates name, asked over HTTP. Stateless. Blocks. */
+/** The responders that certificates name, asked over HTTP. Thread: any that may block. */
 final class Responders {
 
   private static final Logger LOG = LoggerFactory.getLogger(Responders.class);
@@ -33,14 +27,15 @@ final class Responders {
   private static final String OCSP = "1.3.6.1.5.5.7.48.1";
   private static final int URI_NAME = 0x86;
   private static final int MAX_RESPONDERS = 4;
-  private static final int MAX_REDIRECTS = 10;
-  private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
-  private static final int SOCKS_PORT = 1080;
-  private static final byte[] NO_BODY = {};
+
   private static final Pattern OTHER_PROTOCOL = Pattern.compile("(?i)(?!http)[a-z][a-z0-9+.-]*://");
   static final int MAX_ANSWER = 64 * 1024;
 
-  private Responders() {}
+  private final WebClient client;
+
+  Responders(StaplingOptions options) {
+    client = new WebClient(options.proxy(), ClientTls.trusting(options.authorities()));
+  }
 
   /**
    * The addresses in a certificate; empty where it names none, or only those of other protocols
@@ -85,7 +80,7 @@ final class Responders {
   }
 
   /** Asks one after another; the first answer counts. */
-  static byte[] ask(List<String> responders, byte[] question, Duration timeout) throws IOException {
+  byte[] ask(List<String> responders, byte[] question, Duration timeout) throws IOException {
     IOException last = null;
     for (String responder : responders) {
       try {
@@ -98,7 +93,7 @@ final class Responders {
   }
 
   /** Asks one after another, each by POST and then by GET, within a limit for all together. */
-  static byte[] post(List<String> responders, byte[] question, Duration limit) throws IOException {
+  byte[] post(List<String> responders, byte[] question, Duration limit) throws IOException {
     long deadline = System.nanoTime() + limit.toNanos();
     IOException last = null;
     for (String responder : responders) {
@@ -121,14 +116,19 @@ final class Responders {
     return new IOException("exhausted OCSP responders: " + last, last);
   }
 
-  private static byte[] ask(String responder, byte[] question, boolean post, int millis)
+  private byte[] ask(String responder, byte[] question, boolean post, int millis)
       throws IOException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     try {
       Url url = address(responder);
-      return post
-          ? fetch(url, question, deadline)
-          : fetch(url.below(encoded(question)), NO_BODY, deadline);
+      WebRequest request =
+          post
+              ? new WebRequest("POST", url.toUri().toURL(), millis)
+                  .header("Content-Type", "application/ocsp-request")
+                  .body(question)
+              : new WebRequest("GET", url.below(encoded(question)).toUri().toURL(), millis);
+      return fetch(
+          request.login(url.decodedCredentials()).connectTimeout(millis).deadline(deadline));
     } catch (IllegalArgumentException unusable) {
       throw new IOException(
           "the responder " + Quoted.of(responder) + " cannot be asked: " + unusable.getMessage(),
@@ -137,97 +137,25 @@ final class Responders {
   }
 
   /** Follows redirects. The answer is signed, so it does not matter who gives it. */
-  private static byte[] fetch(Url first, byte[] question, long deadline) throws IOException {
-    Url url = first;
-    byte[] body = question;
-    for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-      HttpURLConnection http = open(url, deadline);
-      try {
-        if (body.length > 0) {
-          http.setDoOutput(true);
-          http.setRequestProperty("Content-Type", "application/ocsp-request");
-          http.setFixedLengthStreamingMode(body.length);
-          http.getOutputStream().write(body);
-        }
-        int status = http.getResponseCode();
-        if (status == HttpURLConnection.HTTP_OK) {
-          try (InputStream in = http.getInputStream()) {
-            return read(in, deadline);
-          }
-        }
-        String location = http.getHeaderField("Location");
-        if (!REDIRECTS.contains(status) || location == null) {
-          throw new IOException("bad OCSP responder http status: [" + status + ']');
-        }
-        URI base = (url.path().isEmpty() ? url.below("") : url).toUri();
-        url = address(base.resolve(location).toString());
-        if (status == HttpURLConnection.HTTP_SEE_OTHER) {
-          body = NO_BODY;
-        }
-      } finally {
-        http.disconnect();
+  private byte[] fetch(WebRequest request) throws IOException {
+    Exchange exchange =
+        client.exchange(
+            request
+                .header("Accept", "application/ocsp-response")
+                .following(WebRequest.Redirects.ANY));
+    try (exchange) {
+      int status = exchange.send();
+      if (status != Exchange.OK) {
+        throw new IOException("bad OCSP responder http status: [" + status + ']');
       }
-    }
-    throw new IOException("stopped after " + MAX_REDIRECTS + " redirects");
-  }
-
-  private static HttpURLConnection open(Url url, long deadline) throws IOException {
-    int millis = (int) TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-    if (millis <= 0) {
-      throw new SocketTimeoutException("the answer takes too long");
-    }
-    Optional<Url> proxy = new HttpProxies(System.getenv()).of(url);
-    URL target = url.toUri().toURL();
-    HttpURLConnection http =
-        (HttpURLConnection)
-            (proxy.isEmpty() ? target.openConnection() : target.openConnection(via(proxy.get())));
-    http.setConnectTimeout(millis);
-    http.setReadTimeout(millis);
-    http.setInstanceFollowRedirects(false);
-    http.setUseCaches(false);
-    http.setRequestProperty("Connection", "close");
-    http.setRequestProperty("Accept", "application/ocsp-response");
-    logIn(http, "Authorization", url);
-    if (url.scheme().equals("http")) { // in a tunnel, the header would reach the responder
-      proxy.filter(Url::isHttp).ifPresent(one -> logIn(http, "Proxy-Authorization", one));
-    }
-    return http;
-  }
-
-  private static Proxy via(Url proxy) throws IOException {
-    Proxy.Type type =
-        switch (proxy.scheme()) {
-          case "http" -> Proxy.Type.HTTP;
-          case "socks5", "socks5h" -> Proxy.Type.SOCKS;
-          default -> throw new IOException("the proxy " + proxy + " is neither http nor socks5");
-        };
-    return new Proxy(type, new InetSocketAddress(proxy.host(), proxy.portOr(SOCKS_PORT)));
-  }
-
-  private static void logIn(HttpURLConnection http, String header, Url url) {
-    if (!url.credentials().isEmpty()) {
-      byte[] login = url.decodedCredentials().getBytes(StandardCharsets.UTF_8);
-      http.setRequestProperty(header, "Basic " + Base64.getEncoder().encodeToString(login));
+      return exchange.body(MAX_ANSWER);
+    } catch (IOException e) {
+      throw exchange.proxyNote().isEmpty() ? e : new IOException(e + exchange.proxyNote(), e);
     }
   }
 
   private static String encoded(byte[] question) {
     return URLEncoder.encode(
         Base64.getEncoder().encodeToString(question), StandardCharsets.US_ASCII);
-  }
-
-  private static byte[] read(InputStream in, long deadline) throws IOException {
-    ByteArrayOutputStream answer = new ByteArrayOutputStream();
-    byte[] part = new byte[4096];
-    for (int count = in.read(part); count >= 0; count = in.read(part)) {
-      answer.write(part, 0, count);
-      if (answer.size() > MAX_ANSWER) {
-        throw new IOException("an answer of more than " + MAX_ANSWER + " bytes");
-      }
-      if (System.nanoTime() - deadline > 0) {
-        throw new SocketTimeoutException("the answer takes too long");
-      }
-    }
-    return answer.toByteArray();
   }
 }

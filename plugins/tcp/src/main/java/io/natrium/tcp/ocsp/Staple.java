@@ -1,5 +1,6 @@
 package io.natrium.tcp.ocsp;
 
+import io.natrium.spi.config.GoDuration;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -26,14 +27,25 @@ public final class Staple {
    * @param file where the certificate stands, for messages
    * @param responders whom to ask
    * @param endsServer whether the server ends when the certificate is not good
+   * @param client how to reach the responders
+   * @param clockSkew how far their clocks may be ahead
    */
-  record Terms(String file, List<String> responders, boolean endsServer) {}
+  record Terms(
+      String file,
+      List<String> responders,
+      boolean endsServer,
+      Responders client,
+      Duration clockSkew) {}
 
   private record Held(byte[] bytes, StatusAnswer answer) {
 
-    boolean holdsAt(Instant now) {
-      return !answer.thisUpdate().isAfter(now)
-          && (answer.nextUpdate() == null || !answer.nextUpdate().isBefore(now));
+    /** As in nats-server, the skew does not extend the end of the validity. */
+    boolean holdsAt(Instant now, Duration skew) {
+      return !answer.thisUpdate().isAfter(now.plus(skew)) && !isExpired(now);
+    }
+
+    boolean isExpired(Instant now) {
+      return answer.nextUpdate() != null && answer.nextUpdate().isBefore(now);
     }
   }
 
@@ -64,7 +76,7 @@ public final class Staple {
    */
   public byte[] shown() {
     Held now = held;
-    if (now != null && now.holdsAt(Instant.now())) {
+    if (now != null && !now.isExpired(Instant.now())) {
       return now.bytes();
     }
     hurry.run();
@@ -72,20 +84,20 @@ public final class Staple {
   }
 
   /** Sees to it that there is an answer: the one at hand, the one in the store, or a new one. */
-  synchronized StatusAnswer obtain(List<String> responders, Duration limit) throws IOException {
+  synchronized StatusAnswer obtain(Terms terms, Duration limit) throws IOException {
     Held known = held;
-    if (known == null || !known.holdsAt(Instant.now())) {
-      known = kept().orElse(null);
+    if (known == null || !known.holdsAt(Instant.now(), terms.clockSkew())) {
+      known = kept(terms).orElse(null);
     }
     if (known == null) {
-      return ask(responders, limit);
+      return ask(terms, limit);
     }
     if (known.answer().status() == StatusAnswer.Status.GOOD) {
       held = known;
       return known.answer();
     }
     try {
-      return ask(responders, limit); // it may have been lifted
+      return ask(terms, limit); // it may have been lifted
     } catch (IOException unreachable) {
       LOG.debug("The status that is known stands: {}", unreachable.getMessage());
       held = known;
@@ -93,12 +105,14 @@ public final class Staple {
     }
   }
 
-  private Optional<Held> kept() {
+  private Optional<Held> kept(Terms terms) {
     try {
       Optional<byte[]> bytes = store.read(certificate);
       if (bytes.isPresent()) {
         Held read = new Held(bytes.get(), StatusAnswer.read(bytes.get(), id));
-        return read.holdsAt(Instant.now()) ? Optional.of(read) : Optional.empty();
+        return read.holdsAt(Instant.now(), terms.clockSkew())
+            ? Optional.of(read)
+            : Optional.empty();
       }
     } catch (IOException | StatusAnswer.Unusable e) {
       LOG.warn("A kept OCSP status is left aside: {}", e.getMessage());
@@ -107,18 +121,21 @@ public final class Staple {
   }
 
   /** Asks anew and keeps the answer. */
-  synchronized StatusAnswer ask(List<String> responders, Duration limit) throws IOException {
-    if (responders.isEmpty()) {
+  synchronized StatusAnswer ask(Terms terms, Duration limit) throws IOException {
+    if (terms.responders().isEmpty()) {
       throw new IOException(
           "no available ocsp servers: the certificate names none, and \"ocsp\" has no \"urls\"");
     }
     try {
-      byte[] bytes = Responders.post(responders, id.question(), limit);
+      byte[] bytes = terms.client().post(terms.responders(), id.question(), limit);
       Held fresh = new Held(bytes, StatusAnswer.read(bytes, id));
-      if (!fresh.holdsAt(Instant.now())) {
+      if (!fresh.holdsAt(Instant.now(), terms.clockSkew())) {
         throw new IOException(
-            "the answer is of %s and holds until %s, not now"
-                .formatted(fresh.answer().thisUpdate(), fresh.answer().nextUpdate()));
+            "the answer is of %s and holds until %s, not now (allowed clock skew %s)"
+                .formatted(
+                    fresh.answer().thisUpdate(),
+                    fresh.answer().nextUpdate(),
+                    GoDuration.format(terms.clockSkew())));
       }
       held = fresh;
       store.write(certificate, bytes);

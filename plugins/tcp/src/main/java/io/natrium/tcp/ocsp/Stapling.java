@@ -57,6 +57,9 @@ public final class Stapling {
   private StaplingOptions planned;
   private boolean stopped;
 
+  /** Null until a peer is checked under the options in force. */
+  private Responders peerResponders;
+
   /** Watches nothing yet. */
   public Stapling(ScheduledExecutorService pool, OcspHost host, StaplingOptions options) {
     this.pool = pool;
@@ -96,6 +99,7 @@ public final class Stapling {
       LOG.info("Reloaded: OCSP");
     }
     inForce = planned;
+    peerResponders = null;
     planned = null;
     Iterator<Watched> all = watched.values().iterator();
     while (all.hasNext()) {
@@ -111,6 +115,14 @@ public final class Stapling {
 
   private synchronized StaplingOptions options() {
     return planned != null ? planned : inForce;
+  }
+
+  /** Asks about the certificates of peers, with the proxy and trust in force. */
+  synchronized Responders peerResponders() {
+    if (peerResponders == null) {
+      peerResponders = new Responders(inForce);
+    }
+    return peerResponders;
   }
 
   // ---- certificates
@@ -138,11 +150,17 @@ public final class Stapling {
         options.responders().isEmpty()
             ? Responders.of(chain[0])
             : options.responders().stream().map(URI::toString).toList();
-    Staple.Terms terms = new Staple.Terms(file, responders, options.endsServer());
+    Staple.Terms terms =
+        new Staple.Terms(
+            file,
+            responders,
+            options.endsServer(),
+            new Responders(options),
+            options.allowedClockSkew());
     Watched one = watched(chain, authorities);
     StatusAnswer answer;
     try {
-      answer = one.staple.obtain(responders, WAITED_FOR);
+      answer = one.staple.obtain(terms, WAITED_FOR);
     } catch (IOException e) {
       throw new IOException(
           "bad OCSP status update for certificate at '" + file + "': " + e.getMessage(), e);
@@ -215,7 +233,7 @@ public final class Stapling {
     StatusAnswer answer = null;
     String failure = "";
     try {
-      answer = one.staple.ask(terms.responders(), RENEWAL);
+      answer = one.staple.ask(terms, RENEWAL);
     } catch (IOException | RuntimeException e) {
       failure = String.valueOf(e.getMessage());
     }

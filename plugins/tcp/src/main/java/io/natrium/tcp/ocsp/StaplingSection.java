@@ -1,21 +1,28 @@
 package io.natrium.tcp.ocsp;
 
+import io.natrium.shared.http.Authorities;
+import io.natrium.shared.http.ProxyOption;
 import io.natrium.spi.config.ConfigBoolean;
 import io.natrium.spi.config.ConfigFields;
+import io.natrium.spi.config.ConfigInteger;
 import io.natrium.spi.config.ConfigList;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.config.ConfigText;
 import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.config.ConfigView;
+import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.config.TlsOptions;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /** Reads {@code ocsp}. Thread: whoever reads the configuration. */
@@ -29,6 +36,7 @@ public final class StaplingSection implements ConfigSection<StaplingOptions> {
   private static final String KEY = "ocsp";
   private static final String PREFIX = "error parsing ocsp config: ";
   private static final int MAX_RESPONDERS = 16;
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
   private final BiFunction<StaplingOptions, StaplingOptions, ReloadPlan> planning;
   private final Runnable abandoning;
@@ -99,16 +107,50 @@ public final class StaplingSection implements ConfigSection<StaplingOptions> {
   private static StaplingOptions block(ConfigMap block, Problems problems) {
     StaplingOptions.Mode mode = StaplingOptions.Mode.AUTO;
     List<URI> responders = List.of();
+    Duration skew = StaplingOptions.DEFAULT_CLOCK_SKEW;
+    Optional<ProxyOption> proxy = Optional.empty();
+    Optional<Authorities> authorities = Optional.empty();
+    ConfigFields fields = ConfigFields.of(block, problems);
     for (ConfigMap.Entry field : block.entries()) {
       switch (ConfigMap.fold(field.key())) {
         case "mode" -> mode = mode(field, problems);
         case "url", "urls" -> responders = responders(field, problems);
+        case "allowed_clockskew" -> skew = clockSkew(field, problems);
+        case "proxy" -> proxy = ProxyOption.read(fields, "proxy");
+        case "ca_file" -> authorities = Authorities.read(fields, "ca_file");
         default ->
             problems.error(
                 field.keyPosition(), PREFIX + "unsupported field \"" + field.key() + '"');
       }
     }
-    return new StaplingOptions(mode, responders);
+    return new StaplingOptions(
+        mode, responders, skew, proxy.orElseGet(ProxyOption::environmentThenJvm), authorities);
+  }
+
+  private static Duration clockSkew(ConfigMap.Entry field, Problems problems) {
+    try {
+      Duration skew = secondsOrDuration(field.value());
+      if (skew.isNegative() || skew.compareTo(MAX_CLOCK_SKEW) > 0) {
+        throw new IllegalArgumentException(
+            GoDuration.format(skew) + " is not between 0 and " + GoDuration.format(MAX_CLOCK_SKEW));
+      }
+      return skew;
+    } catch (IllegalArgumentException wrong) {
+      problems.error(
+          field.keyPosition(), "error parsing ocsp allowed_clockskew: " + wrong.getMessage());
+      return StaplingOptions.DEFAULT_CLOCK_SKEW;
+    }
+  }
+
+  private static Duration secondsOrDuration(ConfigValue value) {
+    if (value instanceof ConfigInteger seconds) {
+      return Duration.ofNanos(TimeUnit.SECONDS.toNanos(seconds.value())); // saturates
+    }
+    if (value instanceof ConfigText text) {
+      return GoDuration.parse(text.value());
+    }
+    throw new IllegalArgumentException(
+        "unsupported type: expected seconds or a duration, but got " + value.kind());
   }
 
   private static StaplingOptions.Mode mode(ConfigMap.Entry field, Problems problems) {

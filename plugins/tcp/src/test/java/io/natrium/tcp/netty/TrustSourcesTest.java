@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.shared.http.Authorities;
 import io.natrium.spi.config.CertificatePair;
 import io.natrium.spi.config.OcspPeerOptions;
 import io.natrium.spi.config.TextFile;
@@ -61,11 +62,11 @@ class TrustSourcesTest {
             Map.of("SSL_CERT_FILE", file.toString()),
             Map.of("SSL_CERT_DIR", missing + File.pathSeparator + folder))) {
       List<X509Certificate> trusted =
-          List.of(EnvironmentTrust.authorities(environment).orElseThrow());
+          Authorities.ofEnvironment(environment).orElseThrow().certificates();
       assertTrue(trusted.contains(authority));
       assertTrue(trusted.containsAll(List.of(PemFiles.authoritiesOfPlatform())));
     }
-    assertTrue(EnvironmentTrust.authorities(Map.of("SSL_CERT_FILE", missing)).isEmpty());
+    assertTrue(Authorities.ofEnvironment(Map.of("SSL_CERT_FILE", missing)).isEmpty());
   }
 
   @Test

@@ -50,7 +50,9 @@ record Codebase(String root) {
 
   /** Everything that runs inside an embedding application: spi, kernel and plugins. */
   DescribedPredicate<JavaClass> embedded() {
-    return in("spi", "kernel", "shared.config").or(plugins()).as("in spi, kernel or a plugin");
+    return in("spi", "kernel", "shared.config", "shared.http")
+        .or(plugins())
+        .as("in spi, kernel or a plugin");
   }
 
   /** The package of the plugin that a class belongs to, relative to the root; empty if to none. */

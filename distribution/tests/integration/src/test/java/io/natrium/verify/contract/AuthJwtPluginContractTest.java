@@ -10,6 +10,7 @@ import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.inproc.InProcessConnection;
+import io.natrium.shared.http.WebClient;
 import io.natrium.shared.jwt.AccountClaims;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -27,6 +28,7 @@ class AuthJwtPluginContractTest extends PluginContractTest {
   @Override
   protected Path jar() throws IOException {
     return PluginJar.of("auth-jwt", JwtAuthPlugin.class)
+        .libraryOf(WebClient.class)
         .libraries("bcprov-", "caffeine-")
         .libraryOf(AccountClaims.class)
         .write(folder(), "auth-jwt.jar");

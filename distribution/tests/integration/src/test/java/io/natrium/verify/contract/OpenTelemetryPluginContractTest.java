@@ -9,6 +9,7 @@ import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.inproc.InProcessConnection;
 import io.natrium.opentelemetry.OpenTelemetryPlugin;
+import io.natrium.shared.http.WebClient;
 import io.natrium.testkit.TestCollector;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ class OpenTelemetryPluginContractTest extends PluginContractTest {
   @Override
   protected Path jar() throws IOException {
     return PluginJar.of("opentelemetry", OpenTelemetryPlugin.class)
+        .libraryOf(WebClient.class)
         .write(folder(), "opentelemetry.jar");
   }
 

@@ -4,6 +4,7 @@ import io.natrium.junit.contract.ConfigCase;
 import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.s3.S3Plugin;
+import io.natrium.shared.http.WebClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +17,7 @@ class S3PluginContractTest extends PluginContractTest {
   @Override
   protected Path jar() throws IOException {
     return PluginJar.of("store-s3", S3Plugin.class)
+        .libraryOf(WebClient.class)
         .libraries("aws-lightweight-client-java")
         .write(folder(), "store-s3.jar");
   }

@@ -8,6 +8,7 @@ import io.natrium.junit.ReservedPorts;
 import io.natrium.junit.contract.PluginContractTest;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
+import io.natrium.shared.http.WebClient;
 import io.natrium.tcp.TcpPlugin;
 import io.netty.channel.epoll.Epoll;
 import java.io.BufferedReader;
@@ -41,7 +42,10 @@ class TcpPluginContractTest extends PluginContractTest {
 
   @Override
   protected Path jar() throws IOException {
-    return PluginJar.of("tcp", TcpPlugin.class).libraries("netty-").write(folder(), "tcp.jar");
+    return PluginJar.of("tcp", TcpPlugin.class)
+        .libraryOf(WebClient.class)
+        .libraries("netty-")
+        .write(folder(), "tcp.jar");
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.natrium.junit.ReservedPorts;
 import io.natrium.junit.contract.PluginJar;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginResult;
+import io.natrium.shared.http.WebClient;
 import io.natrium.tcp.TcpPlugin;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
@@ -55,7 +56,10 @@ class LeavingTransportTest {
 
   @BeforeEach
   void writeJar() throws IOException {
-    PluginJar.of("tcp", TcpPlugin.class).libraries("netty-").write(directory, "tcp.jar");
+    PluginJar.of("tcp", TcpPlugin.class)
+        .libraryOf(WebClient.class)
+        .libraries("netty-")
+        .write(directory, "tcp.jar");
   }
 
   private NatsServer start(String more) {

@@ -363,4 +363,15 @@ class OcspStaplingTest {
       assertEquals(CertificateStatus.GOOD, read(peer.status()));
     }
   }
+
+  @Test
+  void shouldAllowForAResponderWhoseClockIsAhead() throws Exception {
+    responder.answersOf(Duration.ofSeconds(-25), Duration.ofHours(1));
+    assertTrue(refusal("ocsp { mode: always, allowed_clockskew: 0 }", own).contains("skew 0s"));
+    responder.answersOf(Duration.ofSeconds(20), Duration.ofSeconds(10));
+    assertTrue(refusal("ocsp { mode: always }", own).contains("not now"));
+    responder.answersOf(Duration.ofSeconds(-25), Duration.ofHours(1));
+    start("ocsp { mode: always }", own);
+    assertEquals(CertificateStatus.GOOD, read(shown()));
+  }
 }

@@ -1,4 +1,4 @@
-package io.natrium.tcp.ocsp;
+package io.natrium.shared.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class HttpProxiesTest {
+class ProxyVariablesTest {
   private static String proxy(Map<String, String> environment, String url) {
-    return new HttpProxies(environment).of(Url.parse(url)).map(Url::toString).orElse("direct");
+    return new ProxyVariables(environment).of(Url.parse(url)).map(Url::toString).orElse("direct");
   }
 
   @Test
