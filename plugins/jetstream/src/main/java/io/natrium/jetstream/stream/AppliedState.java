@@ -144,7 +144,7 @@ public final class AppliedState {
     if (config.allowMsgSchedules()
         && (message.headerLength() == 0
             || (ScheduleEnds.isEnd(headers) && !headers.has(PublishHeader.ROLLUP)))) {
-      schedules.end(subject);
+      schedules.end(last);
     }
     messages.add(stored, position, subject);
     if (republisher != null && outbox != null && !isReplaying) {

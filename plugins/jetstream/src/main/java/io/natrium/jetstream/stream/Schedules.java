@@ -166,13 +166,9 @@ final class Schedules {
     return time != null && time != Stream.NEVER;
   }
 
-  /** Ends the schedule on a subject that gets another message, even if that is removed again. */
-  void end(int subject) {
-    if (due.isEmpty()) {
-      return;
-    }
-    long sequence = scheduleOn(subject);
-    if (isRunning(sequence)) {
+  /** Ends a schedule whose subject gets another message, even if that is removed again. */
+  void end(long sequence) {
+    if (!due.isEmpty() && isRunning(sequence)) {
       due.put(sequence, Stream.NEVER);
       repeated.put(sequence, Stream.NEVER);
     }
@@ -234,8 +230,8 @@ final class Schedules {
   }
 
   /**
-   * Looks for a later message that has ended the schedule in {@link #entry}. A restore or a
-   * snapshot brings messages without {@link #end}.
+   * Looks for a later message that has ended the schedule in {@link #entry}. {@link #end} misses
+   * those of a restore or a snapshot, and those behind a copy that ended nothing.
    */
   private Standing standing(long sequence) {
     long last = messages.subjects().last(entry.subject);

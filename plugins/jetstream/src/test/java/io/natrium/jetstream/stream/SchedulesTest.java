@@ -233,4 +233,16 @@ class SchedulesTest {
       assertEquals(retention == Retention.WORKQUEUE ? 2 : 0, of.stream.messages().count());
     }
   }
+
+  @Test
+  void shouldNotEndTheScheduleOfAnotherSubject() {
+    it.store("s.plain", "Nats-TTL", "1s");
+    it.store("s.1", "Nats-Schedule", "@every 10s", "Nats-Schedule-Target", "s.out");
+    it.store("s.plain");
+    it.store("s.plain");
+    it.pass(5 * SECOND);
+    it.store("s.plain");
+    it.pass(5 * SECOND);
+    assertEquals("2 3 4 5 6", it.messages());
+  }
 }
