@@ -24,7 +24,7 @@ with ExitStack() as stack:
     north.pub("news", "north")
     south.pub("news", "south", None, {"With": "header"})
     both = [b"north", b"south"]
-    for name, receiver, wanted in (("the hub", top, both), ("a leaf node without isolation", shared, both), ("north", north, both[:1]), ("south", south, both[1:])):
+    for name, receiver, wanted in (("the hub", top, both), ("the open leaf node", shared, both), ("north", north, both[:1]), ("south", south, both[1:])):
         heard = sorted(each["data"] for each in receiver.within(1) if each.get("sid") == "1")
         check(f"{name} hears {wanted}", heard == wanted, heard)
 done()

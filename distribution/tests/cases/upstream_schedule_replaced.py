@@ -12,7 +12,8 @@ with single() as server:
     def stored(subject: str) -> bool:
         return "message" in js.api("STREAM.MSG.GET.PLAN", {"last_by_subj": subject})
 
-    for subject, delay, target in (("plan.late", 6, "plan.out"), ("plan.early", 2, "plan.late"), ("plan.plain", 6, "plan.other"), ("plan.kept", 7, "plan.done")):
+    plans = (("plan.late", 6, "plan.out"), ("plan.early", 2, "plan.late"), ("plan.plain", 6, "plan.other"), ("plan.kept", 7, "plan.done"))
+    for subject, delay, target in plans:
         due = time.strftime("@at %Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + delay))
         assert "error" not in js.ask(subject, "x", {"Nats-Schedule": due, "Nats-Schedule-Target": target})
     js.ask("plan.plain", "x")

@@ -43,7 +43,7 @@ BLOCKS = [
     (
         "@",
         "port listen http https http_port monitor_port prof_port prof_block_rate logfile_size_limit logfile_max_num "
-        "max_control_line max_payload max_pending max_connections max_traced_msg_len max_subscriptions "
+        "max_control_line max_connect_line max_payload max_pending max_connections max_traced_msg_len max_subscriptions "
         "max_sub_tokens ping_interval ping_max write_deadline lame_duck_duration lame_duck_grace_period "
         "connect_error_reports reconnect_error_reports max_closed_clients jetstream ocsp_cache",
     ),
