@@ -69,7 +69,7 @@ public interface ServerView {
       String configDigest,
       Instant configLoaded) {
 
-    /** The same with the defaults of {@code maxConnectLine} and {@code allowedAlgorithms}. */
+    /** The same with the default limit of CONNECT, and all algorithms allowed. */
     public Settings(
         int port,
         List<String> connectUrls,
