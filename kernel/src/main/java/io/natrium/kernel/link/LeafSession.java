@@ -136,6 +136,11 @@ final class LeafSession implements LeafPort {
   }
 
   @Override
+  public int maxConnectLine() {
+    return link.limits().maxConnectLine();
+  }
+
+  @Override
   public void measured(long roundTrip) {
     session.keepalive().measured(roundTrip);
   }

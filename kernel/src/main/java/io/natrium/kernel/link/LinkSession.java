@@ -400,11 +400,6 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   }
 
   @Override
-  public int maxConnectLine() {
-    return limits().maxConnectLine();
-  }
-
-  @Override
   public Duration writeDeadline() {
     return spec.writes().deadline().orElseGet(() -> limits().writeDeadline());
   }

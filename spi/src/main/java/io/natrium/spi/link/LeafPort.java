@@ -54,6 +54,11 @@ public interface LeafPort {
   /** Bytes of headers and payload that one message of the other server may have. */
   int maxPayload();
 
+  /** The option {@code max_connect_line}, 0 if it is not set. */
+  default int maxConnectLine() {
+    return 0;
+  }
+
   /** Notes a round trip, in nanoseconds, for monitoring and the latency of services. */
   void measured(long roundTrip);
 

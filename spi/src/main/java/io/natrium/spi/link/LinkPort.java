@@ -17,11 +17,6 @@ public interface LinkPort {
   /** The number of the connection, unique in the server. Thread: any. */
   long id();
 
-  /** The option {@code max_connect_line}, 0 if it is not set. Thread: any. */
-  default int maxConnectLine() {
-    return 0;
-  }
-
   /**
    * Says who the other server is, as traces show it.
    *

@@ -2,7 +2,6 @@ package io.natrium.spi.nkey;
 
 import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Preview;
-import io.natrium.spi.config.ConfigView;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -20,11 +19,6 @@ public interface AllowedAlgorithms {
 
   /** The default. */
   AllowedAlgorithms ALL = List::of;
-
-  /** The list of a configuration that is being checked. */
-  static AllowedAlgorithms in(ConfigView all) {
-    return all.section(SECTION, AllowedAlgorithms.class).orElse(ALL);
-  }
 
   /** The configured algorithms and those that they imply; empty if all are allowed. */
   List<String> names();

@@ -53,7 +53,7 @@ record OperatorRules(OperatorOptions own, ConfigView all, Problems problems) {
         !own.keys().isEmpty(),
         "conflicting options for 'TrustedKeys' and 'TrustedOperators'");
     checkSystemAccount();
-    SigningRules rules = own.rules(AllowedAlgorithms.in(all));
+    SigningRules rules = own.rules(algorithms(all));
     for (OperatorClaims operator : own.operators()) {
       try {
         rules.checkOperator(operator);
@@ -143,5 +143,11 @@ record OperatorRules(OperatorOptions own, ConfigView all, Problems problems) {
             && own.resolver() instanceof ResolverOptions.Directory,
         "using nats based account resolver - the system account needs to be specified in"
             + " configuration or the operator jwt");
+  }
+
+  /** The algorithms of a configuration that is being checked. */
+  static AllowedAlgorithms algorithms(ConfigView all) {
+    return all.section(AllowedAlgorithms.SECTION, AllowedAlgorithms.class)
+        .orElse(AllowedAlgorithms.ALL);
   }
 }

@@ -17,7 +17,6 @@ import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.config.TextFile;
 import io.natrium.spi.config.TlsOptions;
-import io.natrium.spi.nkey.AllowedAlgorithms;
 import io.natrium.spi.nkey.PublicNkey;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -194,7 +193,7 @@ final class OperatorSection implements ConfigSection<OperatorOptions> {
     }
     new ClaimAudit(
             own,
-            own.rules(AllowedAlgorithms.in(all)),
+            own.rules(OperatorRules.algorithms(all)),
             finding -> problems.advice(position, finding))
         .run(now);
   }

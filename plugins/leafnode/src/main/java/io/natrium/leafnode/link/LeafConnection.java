@@ -128,6 +128,7 @@ public abstract class LeafConnection extends LinkConnection {
     LinkSpec spec = new LinkSpec(LinkRole.LEAF, new Heads(), server.options().timing().writes());
     port = server.context().links().openLeaf(spec, channel);
     attach(channel, port.link(), timeout);
+    allowGreeting(port.maxConnectLine());
     server.table().opened(this);
   }
 

@@ -224,4 +224,10 @@ class HubRulesTest {
     servers.reload(hub, ACCOUNTS.replace("secret", "other"), LISTEN);
     leaf.untilEnd();
   }
+
+  @Test
+  void shouldTakeAConnectUpToMaxConnectLine() throws IOException {
+    EmbeddedServer hub = servers.start("max_connect_line: 100000\n", LISTEN);
+    assertEquals(List.of(), lines(servers.rawLeaf(hub, "'pass':'" + "x".repeat(80_000) + "'")));
+  }
 }

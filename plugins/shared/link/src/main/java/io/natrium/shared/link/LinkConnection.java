@@ -168,10 +168,14 @@ public abstract class LinkConnection implements StreamHandler, FrameParser.Frame
   protected final void attach(StreamChannel opened, LinkPort port, Duration timeout) {
     channel = opened;
     link = port;
-    parser.allowGreeting(port.maxConnectLine());
     outbound = new LinkOutbound(port.outbound());
     expireAfter(timeout, () -> fail("Authentication Timeout"));
     boundMemory();
+  }
+
+  /** Raises the limit of the lines of the handshake. */
+  protected final void allowGreeting(int bytes) {
+    parser.allowGreeting(bytes);
   }
 
   /** Sets what happens unless {@link #establish} comes in time, in place of the former limit. */
