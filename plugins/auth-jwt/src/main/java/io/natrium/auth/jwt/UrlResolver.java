@@ -3,6 +3,7 @@ package io.natrium.auth.jwt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.shared.http.Exchange;
+import io.natrium.shared.http.HttpException;
 import io.natrium.shared.http.WebClient;
 import io.natrium.shared.http.WebRequest;
 import io.natrium.shared.jwt.BadTokenException;
@@ -10,6 +11,7 @@ import io.natrium.shared.jwt.SignedToken;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 /** Gets tokens from a web server (AUTH-09). Thread: any; requests block threads of its executor. */
 final class UrlResolver implements AccountResolver {
   private static final int TIMEOUT_MILLIS = (int) ResolverOptions.FETCH_TIMEOUT.toMillis();
+
+  private static final Set<Integer> NO_SUCH_ACCOUNT = Set.of(204, 400, 403, 404, 410);
 
   private record Server(URI base, String login, WebClient client) {}
 
@@ -45,7 +49,11 @@ final class UrlResolver implements AccountResolver {
 
   /** Finds out whether the server answers at all. May block for some seconds. */
   void probe() throws IOException {
-    get("", deadline() + TimeUnit.SECONDS.toNanos(10)); // a JVM's first handshake is slow
+    try {
+      get("", deadline() + TimeUnit.SECONDS.toNanos(10)); // a JVM's first handshake is slow
+    } catch (BadTokenException refused) {
+      throw new IOException(refused.getMessage(), refused);
+    }
   }
 
   private static long deadline() {
@@ -59,8 +67,8 @@ final class UrlResolver implements AccountResolver {
         () -> {
           try {
             return Optional.of(get(account, deadline));
-          } catch (IOException failed) {
-            throw new CompletionException(new BadTokenException(failed.getMessage()));
+          } catch (BadTokenException | IOException failed) {
+            throw new CompletionException(failed);
           }
         },
         executor);
@@ -71,7 +79,13 @@ final class UrlResolver implements AccountResolver {
     return AccountResolver.none();
   }
 
-  private String get(String account, long deadline) throws IOException {
+  /**
+   * Fetches a token.
+   *
+   * @throws BadTokenException if the web server says that it has none, or sends something else
+   * @throws IOException if it says nothing about the account
+   */
+  private String get(String account, long deadline) throws BadTokenException, IOException {
     Server asked = server;
     String address = asked.base() + account;
     WebRequest request =
@@ -80,15 +94,20 @@ final class UrlResolver implements AccountResolver {
             .deadline(deadline)
             .following(WebRequest.Redirects.SAME_SCHEME);
     Exchange exchange = asked.client().exchange(request);
+    String failure = "could not fetch <\"" + address + "\">: ";
     try (exchange) {
-      if (exchange.send() != Exchange.OK) {
+      int status = exchange.send();
+      if (NO_SUCH_ACCOUNT.contains(status)) {
+        throw new BadTokenException(failure + exchange.statusText() + exchange.proxyNote());
+      }
+      if (status != Exchange.OK) {
         throw new IOException(exchange.statusText());
       }
       return new String(exchange.body(SignedToken.LONGEST), UTF_8).strip();
+    } catch (HttpException.TooLong noToken) {
+      throw new BadTokenException(failure + noToken.getMessage());
     } catch (IOException failed) {
-      throw new IOException(
-          "could not fetch <\"" + address + "\">: " + failed.getMessage() + exchange.proxyNote(),
-          failed);
+      throw new IOException(failure + failed.getMessage() + exchange.proxyNote(), failed);
     }
   }
 }

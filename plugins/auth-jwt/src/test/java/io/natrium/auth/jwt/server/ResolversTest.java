@@ -278,4 +278,26 @@ class ResolversTest {
       assertEquals(REFUSED, login(server, ACCOUNT));
     }
   }
+
+  @Test
+  void shouldNotCallALoginWrongWhileTheWebServerFails() throws IOException {
+    AtomicInteger status = new AtomicInteger(200);
+    HttpServer web = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    web.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(status.get(), -1);
+          }
+        });
+    web.start();
+    try (NatsServer server = start("'URL(http://127.0.0.1:" + web.getAddress().getPort() + ")'")) {
+      status.set(503);
+      assertEquals("EOF", login(server, ACCOUNT));
+      status.set(404);
+      assertEquals(REFUSED, login(server, ACCOUNT));
+    } finally {
+      web.stop(0);
+    }
+  }
 }

@@ -132,7 +132,7 @@ public final class Exchange implements AutoCloseable {
         }
       }
       if (Math.max(announced, content.length) > max) {
-        throw new HttpException("the response is too long: it has more than " + max + " bytes");
+        throw new HttpException.TooLong(max);
       }
       return content;
     }

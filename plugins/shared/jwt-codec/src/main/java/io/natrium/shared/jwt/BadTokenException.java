@@ -1,5 +1,6 @@
 package io.natrium.shared.jwt;
 
+import java.io.IOException;
 import java.io.Serial;
 import java.util.concurrent.CompletionException;
 
@@ -23,6 +24,9 @@ public final class BadTokenException extends Exception {
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    return cause instanceof BadTokenException ? cause.getMessage() : cause.toString();
+    // The subclasses of IOException need their names, since their message may be just a path.
+    return cause instanceof BadTokenException || cause.getClass() == IOException.class
+        ? cause.getMessage()
+        : cause.toString();
   }
 }
