@@ -22,6 +22,7 @@ type deployment struct {
 	ports       *rig.Ports
 	servers     []*server
 	idleClients []*nats.Conn
+	authority   authority // only with -logins
 }
 
 const (
@@ -61,14 +62,18 @@ func newDeployment(executable string) (*deployment, error) {
 
 func (d *deployment) path(name string) string { return filepath.Join(d.directory, name) }
 
-// install copies the installation, and adds the plugin for archives.
+// install copies the installation, and adds the plugin for archives or that for OIDC.
 func (d *deployment) install(home string) error {
 	if output, err := exec.Command("cp", "-RL", home+"/.", d.path("natrium")).CombinedOutput(); err != nil {
 		return fmt.Errorf("copying %s: %w: %s", home, err, output)
 	}
-	jars, err := filepath.Glob(d.path("natrium/optional-plugins/*store-s3*.jar"))
+	plugin := "store-s3"
+	if *loginsFlag == "oidc" {
+		plugin = "auth-oidc"
+	}
+	jars, err := filepath.Glob(d.path("natrium/optional-plugins/*" + plugin + "*.jar"))
 	if err != nil || len(jars) != 1 {
-		return errors.Join(fmt.Errorf("%s lacks the optional plugin store-s3", home), err)
+		return errors.Join(fmt.Errorf("%s lacks the optional plugin %s", home, plugin), err)
 	}
 	return os.Rename(jars[0], d.path("natrium/plugins/"+filepath.Base(jars[0])))
 }

@@ -1,4 +1,4 @@
-// Churn runs administrative operations against streams that are under load, and checks their contents. See README.md.
+// Churn runs administrative operations against streams that are under load, and checks their contents; or against logins. See README.md.
 package main
 
 import (
@@ -24,6 +24,7 @@ var (
 	opsFlag     = flag.String("ops", "", "operations, separated by commas; default all; -name leaves one out")
 	streamsFlag = flag.String("streams", "", "streams to operate on, written like -ops")
 	sampleSize  = flag.Int("sample", 0, "operate on only so many of the streams, which the seed selects; default all")
+	loginsFlag  = flag.String("logins", "", "oidc or operator: change who may log in, in place of streams")
 	patience    = flag.Duration("patience", time.Minute, "how long a check waits")
 	keep        = flag.Bool("keep", false, "keep the logs and stores of rounds that pass")
 )
@@ -86,6 +87,11 @@ func playOnNewServers(plans []plan) (played int, passed bool) {
 		fmt.Fprintln(os.Stderr, "churn:", err)
 		os.Exit(2)
 	}
+	if *loginsFlag != "" {
+		passed = playLogins(d, plans[0].seed)
+		d.close(!passed || *keep)
+		return 1, passed
+	}
 	for passed = true; passed && played < len(plans); played++ {
 		passed = newRound(d, plans[played], played+1).play(played == len(plans)-1)
 	}
@@ -112,6 +118,8 @@ func makePlans() ([]plan, error) {
 		return nil, errors.New("-sample must not be negative")
 	case *seedCount == 0 || *turnCount <= 0 || *patience <= 0:
 		return nil, errors.New("-seeds, -turns and -patience must be positive")
+	case *loginsFlag != "":
+		return makeLoginPlans()
 	}
 	chosen, err := choose(*opsFlag, availableOperations(), func(o operation) string { return o.name })
 	if err != nil {
@@ -136,6 +144,21 @@ func makePlans() ([]plan, error) {
 		}
 	}
 	return plans, nil
+}
+
+func makeLoginPlans() (plans []plan, err error) {
+	if authorities[*loginsFlag] == nil {
+		return nil, errors.New("-logins must be oidc or operator")
+	}
+	flag.Visit(func(given *flag.Flag) {
+		if slices.Contains([]string{"alone", "replicas", "sample", "shards", "streams"}, given.Name) {
+			err = fmt.Errorf("-%s has no effect with -logins", given.Name)
+		}
+	})
+	for offset := range *seedCount {
+		plans = append(plans, plan{seed: *firstSeed + offset})
+	}
+	return plans, err
 }
 
 // choose applies a list such as "a,b" (only these) or "-a,-b" (all but these).

@@ -17,6 +17,8 @@ case $campaign in
     runs=(
       "-servers 1 -seeds 8 -sample 8 -shards 3"
       "-servers 3 -seed 4 -seeds 5 -sample 6 -turns 10" # 8 is the first seed with the archive
+      "-logins oidc -servers 1 -turns 7"
+      "-logins operator -servers 3 -turns 6"
     )
     ;;
   all)
@@ -28,6 +30,10 @@ case $campaign in
       "-servers 3 -seed 11 -seeds 6 -sample 6 -turns 10 -shards 3"
       "-servers 3 -seed 17 -seeds 4 -sample 6 -turns 10 -replicas 1"
       "-servers 3 -alone -sample 4 -turns 4"
+      "-logins oidc -servers 1 -seeds 2 -turns 50"
+      "-logins oidc -servers 3 -seeds 2 -turns 50"
+      "-logins operator -servers 1 -seeds 2 -turns 50"
+      "-logins operator -servers 3 -seeds 2 -turns 50"
     )
     ;;
   new)
@@ -36,6 +42,8 @@ case $campaign in
       "-servers 1 -seed $seed -seeds 20 -sample 8 -shards $((1 + seed % 3))"
       "-servers 3 -seed $seed -seeds 10 -sample 6 -shards $((1 + seed % 3))"
       "-servers 3 -seed $seed -seeds 4 -sample 6 -replicas 1"
+      "-logins oidc -servers 3 -seed $seed -turns 50"
+      "-logins operator -servers 3 -seed $seed -turns 50"
     )
     ;;
   *) usage ;;

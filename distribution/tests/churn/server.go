@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"natrium.io/rig"
 )
 
@@ -21,6 +22,7 @@ type server struct {
 
 	process           *rig.Process
 	firstPluginReload instant
+	bystander         *nats.Conn // only with -logins
 }
 
 const serverConfig = `server_name: %s, server_tags: [%s], listen: %s, http: %s
@@ -43,6 +45,9 @@ func (s *server) config() []byte {
 	archive := fmt.Sprintf(archiveConfig, d.path("archive"))
 	text := fmt.Appendf(nil, serverConfig, s.name, s.tag, s.client, s.monitor,
 		d.path(s.name+".store"), *fileShards, s.mqtt, *serverCount, archiveName, archive, archiveAlias, archive)
+	if d.authority != nil {
+		text = fmt.Appendf(nil, "server_name: %s, listen: %s, authorization { timeout: 50 }\n%s", s.name, s.client, d.authority.config(s))
+	}
 	if isCluster() {
 		routes := []string{d.servers[0].route, d.servers[1].route, d.servers[2].route}
 		text = append(text, rig.ClusterBlock("churn", s.route, routes)...)

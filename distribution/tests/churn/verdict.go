@@ -25,7 +25,7 @@ type verdict struct {
 // An outage is a period in which the tester has taken a service away, so that requests may be lost.
 type outage struct {
 	period
-	account string
+	account string // with -logins, the tag of a server
 }
 
 const (
