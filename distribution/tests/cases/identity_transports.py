@@ -7,7 +7,7 @@ from urllib.request import urlopen
 from edge_lib import Mqtt, client
 from identity_lib import Provider, answer, answers, with_oidc
 from parity_lib import until
-from peer import check, done, free_port
+from peer import Server, check, done, free_port
 
 HTTP, LEAF = free_port(), free_port()
 CONFIG = f"""listen: "127.0.0.1:@PORT@", http: "127.0.0.1:{HTTP}", server_name: broker
@@ -75,4 +75,12 @@ with with_oidc(CONFIG + provider.block("{ account: APP, allowed_connection_types
     provider.keys.clear()
     server.reload()
     check("MQTT 5 gets a DISCONNECT when its key is withdrawn", (seen := device.until(14)) and seen[0] == NOT_AUTHORIZED, seen)
+
+with Server(CONFIG[:CONFIG.index("accounts")].replace("authorization {", "authorization { token: sh4red,", 1)) as server:
+    for port in (server.port, LEAF):
+        check("the server's own token is no user name", answers(port, [{"user": "sh4red"}]) == [VIOLATION])
+        answers(port, [{"user": "sh4red", "auth_token": "sh4red", "name": "both"}])
+    check("nor in MQTT", mqtt_codes("x", "sh4red") + mqtt_codes("sh4red", "sh4red") == [5, NOT_AUTHORIZED, 0, 0])
+    for place, text in {"connz": page("connz?state=all&auth=1"), "the log": server.log()}.items():
+        check(f"and is masked in {place}", "[REDACTED]" in text and "sh4red" not in text, [line for line in text.splitlines() if "sh4red" in line])
 done()

@@ -234,6 +234,13 @@ public final class AuthCoordinator implements AuthenticatorSlots {
     return max;
   }
 
+  /** True if a user name has no meaning for a client, and may be the token in the wrong field. */
+  public boolean hasSharedToken(PeerInfo peer) {
+    return overrides(peer)
+        .map(own -> !own.token().isEmpty())
+        .orElseGet(() -> anySlot(AuthenticatorSlot::hasSharedToken));
+  }
+
   /** True if INFO needs a nonce. */
   public boolean challenges() {
     return anySlot(AuthenticatorSlot::challenges);

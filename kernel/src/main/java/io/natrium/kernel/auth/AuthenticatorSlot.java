@@ -184,6 +184,12 @@ final class AuthenticatorSlot implements Authenticator {
   }
 
   @Override
+  public boolean hasSharedToken() {
+    Authenticator asked = occupant;
+    return asked != null && asked.hasSharedToken();
+  }
+
+  @Override
   public boolean challenges() {
     Authenticator asked = occupant;
     return asked == null ? lastChallenges : asked.challenges();

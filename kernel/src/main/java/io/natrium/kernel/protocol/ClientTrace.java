@@ -23,6 +23,8 @@ final class ClientTrace {
               + "(?:\"(?:[^\"\\\\]|\\\\.)*+\"?|[^\",}\\s]++)");
 
   private static final Pattern TOKEN = Pattern.compile("(?i)\"auth_token\"\\s*:\\s*(\"[^\"]++\")");
+  private static final Pattern USER =
+      Pattern.compile("(?i)(\"user\"\\s*:\\s*)\"(?:[^\"\\\\]|\\\\.)++\"?");
   private static final Pattern WORD = Pattern.compile("[\\w.=-]++");
 
   /** What may hide the name of a field. */
@@ -60,6 +62,9 @@ final class ClientTrace {
   void connect(byte[] buffer, int offset, int length) {
     if (on) {
       String options = new String(buffer, offset, length, UTF_8);
+      if (session.binding().hasSharedToken()) {
+        options = USER.matcher(options).replaceAll("$1\"[REDACTED]\"");
+      }
       LOG.trace("{} - <<- [CONNECT {}]", session.label(), redacted(options));
     }
   }

@@ -179,7 +179,12 @@ public final class AccountBinding {
   }
 
   /** Logs a failed authentication, and publishes its event if the credentials were checked. */
-  void report(AuthError error) {
+  void report(AuthError failure) {
+    AuthError error = failure;
+    if (!error.user().isEmpty() && !session.authorization().hasUser() && hasSharedToken()) {
+      session.authorization().maskUser();
+      error = error.masked();
+    }
     if (error.isChecked()) {
       LOG.error("{} - {}", session.label(), error.text());
       environment.events().refused(session, error);
@@ -211,6 +216,11 @@ public final class AccountBinding {
           }
           return null;
         });
+  }
+
+  /** True if the client has to log in with a shared token, which it may send as its name. */
+  public boolean hasSharedToken() {
+    return environment.auth().hasSharedToken(session.channel().peer());
   }
 
   /** Whether the client has authenticated yet. */

@@ -4,6 +4,7 @@ import io.natrium.spi.auth.AuthDecision;
 import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.Refusal;
 import io.natrium.spi.session.CloseReason;
+import io.natrium.spi.wire.Quoted;
 
 /** A failed authentication, with the user name that the client showed. Immutable. */
 public record AuthError(ClientDescription client, String user, AuthDecision.Deny verdict) {
@@ -23,6 +24,15 @@ public record AuthError(ClientDescription client, String user, AuthDecision.Deny
   /** False if nothing is known of the credentials, so that the client should try again. */
   boolean isChecked() {
     return verdict.cause() != Refusal.UNAVAILABLE;
+  }
+
+  /** The same without the user name. */
+  AuthError masked() {
+    String reason = verdict.reason().replace(Quoted.of(user), Quoted.of(Authorization.MASKED));
+    return new AuthError(
+        client,
+        Authorization.MASKED,
+        new AuthDecision.Deny(reason, verdict.cause(), verdict.account(), verdict.explanation()));
   }
 
   String text() {

@@ -26,7 +26,7 @@ import java.util.UUID;
 public final class Authorization {
 
   private static final Grant NOBODY = new Grant(Grant.GLOBAL_ACCOUNT, "");
-  private static final String MASKED = "[REDACTED]";
+  static final String MASKED = "[REDACTED]";
 
   private volatile Grant grant = NOBODY;
   private volatile String grantedUser = "";
@@ -35,6 +35,7 @@ public final class Authorization {
   private volatile Rights rights = Rights.ALL;
   private volatile Optional<TlsInfo> tls = Optional.empty();
   private volatile boolean tlsFirst;
+  private volatile boolean isUserMasked;
   private PublishGuard guard;
   private AccountLimits accountLimits = AccountLimits.NONE;
 
@@ -83,6 +84,11 @@ public final class Authorization {
     request = shown;
   }
 
+  /** Hides the name of a client that is refused. */
+  void maskUser() {
+    isUserMasked = true;
+  }
+
   /** The nkey, or the user of the grant, or the token that the client authenticated with. */
   private Credentials login() {
     Credentials shown = request == null ? Credentials.NONE : request.credentials();
@@ -101,7 +107,7 @@ public final class Authorization {
 
   /** The name of the client for monitoring and events, empty if it has none. Thread: any. */
   public String user() {
-    return login().shownAs();
+    return isUserMasked ? MASKED : login().shownAs();
   }
 
   /** Whether the grant names a user, which that of the server's token does not. Thread: any. */

@@ -40,6 +40,14 @@ public interface Authenticator {
     return false;
   }
 
+  /**
+   * Whether peers log in with one shared token and have no names. The user name of a refused peer
+   * may then be that token, so logs, monitoring and events hide it.
+   */
+  default boolean hasSharedToken() {
+    return false;
+  }
+
   /** Whether peers sign a challenge, so that each has to be given one. */
   default boolean challenges() {
     return false;

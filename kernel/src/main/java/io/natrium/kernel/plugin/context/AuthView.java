@@ -86,6 +86,11 @@ record AuthView(AuthRegistry registry, StartScope scope) implements AuthRegistry
     }
 
     @Override
+    public boolean hasSharedToken() {
+      return ask(Authenticator::hasSharedToken, true);
+    }
+
+    @Override
     public boolean challenges() {
       return ask(Authenticator::challenges, false);
     }

@@ -94,6 +94,11 @@ final class BasicAuthenticator implements Authenticator {
   }
 
   @Override
+  public boolean hasSharedToken() {
+    return !options.get().token().isEmpty() && table().all().isEmpty();
+  }
+
+  @Override
   public boolean challenges() {
     return table().hasKeys() || proxies.areExpected();
   }
