@@ -13,6 +13,7 @@ import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.auth.ClientDescription;
 import io.natrium.spi.auth.Credentials;
+import io.natrium.spi.auth.Refusal;
 import io.natrium.spi.intercept.Interception;
 import io.natrium.spi.intercept.InterceptorSpec;
 import io.natrium.spi.intercept.MessageInterceptor;
@@ -191,7 +192,8 @@ class ContextViewsTest {
     kit.host.stopAll();
     assertTrue(kit.kernel.authenticators.isEmpty());
     assertTrue(kept.required(), "unknown counts as required");
-    assertTrue(kept.decide(REQUEST).toCompletableFuture().isCompletedExceptionally());
+    AuthDecision verdict = kept.decide(REQUEST).toCompletableFuture().join();
+    assertEquals(Refusal.UNAVAILABLE, ((AuthDecision.Deny) verdict).cause());
   }
 
   @Test

@@ -167,6 +167,6 @@ class EmbeddedAuthenticatorTest {
   @Test
   void shouldLetNobodyInOnceItHasFailedAsAWhole() throws Exception {
     server.pluginHost().fail("tenants", "the test says so").join();
-    assertEquals(VIOLATION, enter("ann", "secret"));
+    assertEquals("EOF", enter("ann", "secret"), "no error, so that the client tries again");
   }
 }
