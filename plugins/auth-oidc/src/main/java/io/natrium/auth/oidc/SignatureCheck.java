@@ -47,8 +47,7 @@ record SignatureCheck(SignedJWT token, KeyCache cache, Executor workers, Duratio
       boolean isWithdrawn = cache.isWithdrawn(token);
       RefusedException refusal =
           isWithdrawn ? new RefusedException(key() + " is withdrawn") : refusal(keys, hasAsked);
-      // Some providers keep the id when they replace a key, so a wrong signature causes a fetch
-      // too.
+      // A wrong signature causes a fetch too, since some providers keep the id of a replaced key.
       // The clients of a key that was just withdrawn leave that fetch to its successor.
       boolean wantsFetch =
           fetchesLeft == MAX_FETCHES

@@ -20,9 +20,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Deque;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedDeque;
 
 /** A server with the plugin, whose clock the test moves and whose verdicts it sees. */
 final class OidcServer implements AutoCloseable {
@@ -30,7 +33,11 @@ final class OidcServer implements AutoCloseable {
   final FakeClock clock = new FakeClock(Instant.now());
   final NatsServer server;
   private final Path file;
-  private volatile AuthDecision verdict;
+
+  /** Those on the latest login, the last first. A change of keys has clients judged again. */
+  private final Deque<AuthDecision> verdicts = new ConcurrentLinkedDeque<>();
+
+  private volatile String latestLogin = "";
 
   OidcServer(Path folder, String more, String... issuers) throws IOException {
     file = folder.resolve("server.conf");
@@ -49,7 +56,9 @@ final class OidcServer implements AutoCloseable {
 
           @Override
           public CompletionStage<AuthDecision> review(AuthRequest request, AuthDecision found) {
-            verdict = found;
+            if (request.client().name().equals(latestLogin)) {
+              verdicts.addFirst(found);
+            }
             return CompletableFuture.completedStage(found);
           }
         };
@@ -110,13 +119,15 @@ final class OidcServer implements AutoCloseable {
 
   /** The verdict on a token. */
   AuthDecision login(String token) throws IOException {
-    verdict = null;
-    try (Client client = withToken(token)) {
+    latestLogin = UUID.randomUUID().toString();
+    verdicts.clear();
+    try (Client client =
+        connect(",\"name\":\"%s\",\"auth_token\":\"%s\"".formatted(latestLogin, token))) {
       String answer = client.next();
-      if (!Objects.equals(answer, answerTo(verdict))) {
-        throw new AssertionError(answer + " after " + verdict);
-      }
-      return verdict;
+      return verdicts.stream()
+          .filter(verdict -> Objects.equals(answer, answerTo(verdict)))
+          .findFirst()
+          .orElseThrow(() -> new AssertionError(answer + " after " + verdicts));
     }
   }
 
@@ -155,7 +166,7 @@ final class OidcServer implements AutoCloseable {
       }
       return deny.reason().replace("OIDC token refused: ", "");
     }
-    throw new AssertionError(verdict);
+    throw new AssertionError(verdicts);
   }
 
   @Override
