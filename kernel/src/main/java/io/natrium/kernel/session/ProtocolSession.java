@@ -240,11 +240,6 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
   }
 
   @Override
-  public void onLoginEnded(Consumer<CloseReason> listener) {
-    session.binding().onLoginEnded(listener);
-  }
-
-  @Override
   public Subscription subscribe(byte[] subject, byte[] queue, MessageSink sink) {
     if (!Subjects.isValid(subject, 0, subject.length)) {
       throw new IllegalArgumentException("not a valid subject");
@@ -327,6 +322,11 @@ final class ProtocolSession implements ClientSession, PeerInput, PublishPipeline
     @Override
     public String tokenName() {
       return session.authorization().grant().token().name();
+    }
+
+    @Override
+    public void onLoginEnded(Consumer<CloseReason> listener) {
+      session.binding().onLoginEnded(listener);
     }
 
     @Override

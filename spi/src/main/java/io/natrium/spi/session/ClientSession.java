@@ -53,12 +53,6 @@ public interface ClientSession {
   void onJudged(Consumer<PublishResult> listener);
 
   /**
-   * Sets the callback for when the kernel is about to close an admitted peer because its login has
-   * expired or no longer holds. What the callback writes to {@link #wire} is still sent.
-   */
-  default void onLoginEnded(Consumer<CloseReason> listener) {}
-
-  /**
    * Subscribes. The sink is called on the publisher's loop and must not block; it writes through
    * {@link #wire}.
    *

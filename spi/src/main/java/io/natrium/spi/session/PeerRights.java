@@ -2,6 +2,7 @@ package io.natrium.spi.session;
 
 import io.natrium.spi.DoNotImplement;
 import io.natrium.spi.Stable;
+import java.util.function.Consumer;
 
 /**
  * What a peer that was let in may do, for protocols that deliver messages to it by other ways than
@@ -51,4 +52,10 @@ public interface PeerRights {
 
   /** The subject to which the mappings of the peer's account send a publish. Allocates. */
   String mapped(String subject);
+
+  /**
+   * Sets the callback for when the kernel is about to close the peer because its login has expired
+   * or no longer holds. What the callback writes to the wire is still sent. Thread: its loop.
+   */
+  default void onLoginEnded(Consumer<CloseReason> listener) {}
 }

@@ -133,7 +133,7 @@ final class Login implements Occupant {
 
   private void onOutcome(AuthOutcome outcome) {
     if (outcome == AuthOutcome.ADMITTED) {
-      connection.session().onLoginEnded(this::onLoginEnded);
+      connection.session().rights().onLoginEnded(this::onLoginEnded);
       connection.later(this::awaitTurn);
     } else if (outcome == AuthOutcome.REFUSED) {
       connection.tell(ReasonCode.NOT_AUTHORIZED, "not authorized"); // the kernel closes
