@@ -17,8 +17,8 @@ case $campaign in
     runs=(
       "-servers 1 -seeds 8 -sample 8 -shards 3"
       "-servers 3 -seed 4 -seeds 5 -sample 6 -turns 10" # 8 is the first seed with the archive
-      "-logins oidc -servers 1 -turns 7"
-      "-logins operator -servers 3 -turns 6"
+      "-logins oidc -servers 1 -ops -crash,-reload -turns 5"
+      "-logins operator -servers 3 -ops -crash -turns 5" # "missed" restarts a server too
     )
     ;;
   all)
