@@ -8,11 +8,18 @@ from operator_lib import Realm, scoped, user
 realm, seller, plain, limited = Realm(strict=True), Key("A"), Key("A"), Key("A")
 tokens = [realm.account(seller, signing_keys=[plain.public, scoped(limited)], exports=[{"subject": "prices", "type": "stream", "token_req": True}])]
 buyers = {}
-for what, signer in (("an unscoped key", plain), ("a scoped key", limited), ("the account's key under a strict operator", seller), ("an unknown key", Key("A"))):
+for what, signer in (
+    ("an unscoped key", plain),
+    ("a scoped key", limited),
+    ("the account's key under a strict operator", seller),
+    ("an unknown key", Key("A")),
+):
     buyer, key = Key("A"), Key("A")
     named = {} if signer is seller else {"issuer_account": seller.public}
     activation = signer.token({"sub": buyer.public, "nats": {"type": "activation", "version": 2, "subject": "prices", "kind": "stream", **named}})
-    tokens.append(realm.account(buyer, signing_keys=[key.public], imports=[{"account": seller.public, "subject": "prices", "type": "stream", "token": activation}]))
+    tokens.append(
+        realm.account(buyer, signing_keys=[key.public], imports=[{"account": seller.public, "subject": "prices", "type": "stream", "token": activation}])
+    )
     buyers[what] = user(key, buyer)
 with peer.Server(realm.config("MEMORY", tokens)) as server:
     sender = client(server, jwt=user(plain, seller))

@@ -19,9 +19,16 @@ with peer.Server(realm.config("MEMORY", [account])) as server:
         asked = claims(request["data"].decode())["nats"]
         subject, named = {"sub": asked["user_nkey"]}, {"version": 2, "issuer_account": auth.public}
         guest = plain.token({**subject, "nats": {"type": "user", "subs": -1, "data": -1, "payload": -1, **named}})
-        service.pub(request["reply"], signer.token({**subject, "aud": asked["server_id"]["id"], "nats": {"type": "authorization_response", "jwt": guest, **named}}))
+        service.pub(
+            request["reply"], signer.token({**subject, "aud": asked["server_id"]["id"], "nats": {"type": "authorization_response", "jwt": guest, **named}})
+        )
 
-    for what, signer in (("an unscoped key", plain), ("an unknown key", Key("A")), ("a scoped key", limited), ("the account's key under a strict operator", auth)):
+    for what, signer in (
+        ("an unscoped key", plain),
+        ("an unknown key", Key("A")),
+        ("a scoped key", limited),
+        ("the account's key under a strict operator", auth),
+    ):
         responder = threading.Thread(target=answer, args=(signer,))
         responder.start()
         seen = admits(server, user(plain, auth))

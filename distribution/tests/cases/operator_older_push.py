@@ -10,6 +10,7 @@ for kind, resolver in (("full", FULL), ("cache", '{ type: cache, dir: "@DIR@/jwt
     new = realm.account(shop, revocations={leaver.public: ago(60)["iat"]}, top=ago(60))
     users = [user(shop, key=leaver), user(lost, shop), user(shop)]
     with peer.Server(realm.config(resolver, [old])) as server:
+
         def logins(users=users):
             return [admits(server, each) for each in users]
 

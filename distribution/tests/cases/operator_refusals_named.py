@@ -10,7 +10,9 @@ from operator_lib import FULL, Realm, admits, ago, scoped, stored, user
 from peer import Key
 
 realm, seller, buyer, limited, rooted, keyless, sound, signer = Realm(strict=True), *(Key("A") for _ in range(7))
-activation = limited.token({"sub": buyer.public, "nats": {"type": "activation", "version": 2, "subject": "prices", "kind": "stream", "issuer_account": seller.public}})
+activation = limited.token(
+    {"sub": buyer.public, "nats": {"type": "activation", "version": 2, "subject": "prices", "kind": "stream", "issuer_account": seller.public}}
+)
 folder = stored(
     tempfile.mkdtemp(),
     realm.account(seller, signing_keys=[seller.public, scoped(limited)], exports=[{"subject": "prices", "type": "stream", "token_req": True}]),

@@ -16,6 +16,7 @@ def start(number):
 
 
 with start(0) as a, start(1) as b:
+
     def kept():
         return {open(f"{each.dir}/jwt/{shop.public}.jwt").read() for each in (a, b)}
 

@@ -1,7 +1,6 @@
 """With two operators, the system account may be named by the second, whose keys may push and delete accounts."""
 
 import peer
-from edge_lib import complaints
 from peer import Key
 from operator_lib import FULL, Realm, admits, ago, user
 
