@@ -101,10 +101,10 @@ func (o *operator) push(s *server, jwt string) error {
 	return o.administer(s, o.admin, "$SYS.REQ.CLAIMS.UPDATE", jwt)
 }
 
-// addUser pushes a deleted account anew.
+// addUser pushes a deleted account again.
 func (o *operator) addUser(a *signedAccount) *credential {
 	if a.isDeleted {
-		o.require("push a deleted account anew", o.push(o.someServer(), o.issueAccount(a)))
+		o.require("push a deleted account again", o.push(o.someServer(), o.issueAccount(a)))
 		a.isDeleted = false
 	}
 	return o.introduce(o.issueUser(a))
@@ -121,7 +121,7 @@ func (o *operator) revoke(deliver delivery) {
 func (o *operator) deleteTenant(deliver delivery) {
 	a := o.tenant
 	user := o.addUser(a)
-	a.revocations[user.name] = o.clock // for when the account is pushed anew
+	a.revocations[user.name] = o.clock // for when the account is pushed again
 	request := o.issue(o.key, o.key, object{"accounts": []string{publicKey(a.key)}})
 	o.withdraw(user, func() {
 		deliver(func(s *server) {

@@ -20,7 +20,7 @@ public interface AuthRegistry {
 
   /**
    * Authenticates connected clients and leaf nodes again, because what an authenticator knows of
-   * them has changed. It does not wait for the verdicts. Logins in flight are decided anew.
+   * them has changed. It does not wait for the verdicts. Logins in flight are decided again.
    *
    * @param which selects connections by their login; runs on the caller's thread, and is not kept
    */

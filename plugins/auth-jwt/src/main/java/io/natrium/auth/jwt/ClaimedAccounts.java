@@ -374,7 +374,7 @@ final class ClaimedAccounts {
           } else if (token(name).isEmpty()) {
             return CompletableFuture.<Void>completedStage(null);
           }
-          // The account may have been created anew by then.
+          // The account may have been created again by then.
           return kernel
               .review(name)
               .thenComposeAsync(

@@ -47,7 +47,7 @@ record DirectoryResolver(
       boolean trusted = rules.get().trusts(claim.data());
       if (!(claim instanceof Claim.Issued)) {
         if (!full) {
-          // It may have missed the push that created the account anew. The next login gains by it.
+          // It may have missed the push that created the account again. The next login gains by it.
           ClaimedAccounts.report(account, ask(account));
         }
         return CompletableFuture.completedStage(Optional.empty());

@@ -79,7 +79,7 @@ final class KeyCache {
     nextOnDemand = nanoTime.getAsLong();
   }
 
-  /** Fetches the keys anew, perhaps with other settings. The present ones stay if that fails. */
+  /** Fetches the keys again, perhaps with other settings. The present ones stay if that fails. */
   synchronized void reload(KeySource changed) {
     source = changed;
     fetchOfReload = fetches + 1; // one that runs may have read them already
