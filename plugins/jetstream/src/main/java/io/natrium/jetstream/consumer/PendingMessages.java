@@ -26,13 +26,46 @@ final class PendingMessages {
   private static final int WITHHELD = 1 << 30;
   private static final int COUNT = WITHHELD - 1;
 
-  private long[] sequences = {};
-  private long[] numbers = {};
-  private long[] times = {};
-  private int[] deliveries = {};
+  private static final int PAGE_BITS = 12;
+  private static final int PAGE = 1 << PAGE_BITS;
+  private static final int IN_PAGE = PAGE - 1;
 
-  /** The nodes of {@link KeyQueues}; empty unless the consumer has set one. */
-  private int[] nodes = {};
+  /**
+   * A part of the ring. A large ring grows page by page, since copying it would stall the shard.
+   */
+  private static final class Page {
+    final long[] sequences;
+    final long[] numbers;
+    final long[] times;
+    final int[] deliveries;
+
+    /** The nodes of {@link KeyQueues}; empty unless the consumer has set one. */
+    int[] nodes;
+
+    Page(int slots, boolean hasNodes) {
+      sequences = new long[slots];
+      numbers = new long[slots];
+      times = new long[slots];
+      deliveries = new int[slots];
+      nodes = new int[hasNodes ? slots : 0];
+    }
+
+    void copy(int from, Page target, int to) {
+      target.sequences[to] = sequences[from];
+      target.numbers[to] = numbers[from];
+      target.times[to] = times[from];
+      target.deliveries[to] = deliveries[from];
+      if (nodes.length > 0) {
+        target.nodes[to] = nodes[from];
+      }
+    }
+  }
+
+  /** A page is null until its first slot is used. */
+  private Page[] pages = new Page[1];
+
+  private int room;
+  private boolean hasNodes;
 
   /** The slot that the last search has found. One step looks a message up several times. */
   private int recent;
@@ -61,12 +94,12 @@ final class PendingMessages {
 
   /** Bytes of heap that the ring takes. */
   long memory() {
-    return (long) SLOT * sequences.length + (long) Integer.BYTES * nodes.length;
+    return (long) room * (hasNodes ? SLOT + Integer.BYTES : SLOT);
   }
 
   /** Bytes by which the next message makes the ring grow. */
   long growth() {
-    return slots == sequences.length && size > slots / 2 ? memory() : 0;
+    return slots == room && size > slots / 2 ? memory() : 0;
   }
 
   /** How many of them were delivered more than once. */
@@ -81,25 +114,30 @@ final class PendingMessages {
 
   /** Whether no message is in a slot. */
   boolean isHole(int slot) {
-    return numbers[index(slot)] == 0;
+    int at = index(slot);
+    return page(at).numbers[at & IN_PAGE] == 0;
   }
 
   long sequence(int slot) {
-    return sequences[index(slot)];
+    int at = index(slot);
+    return page(at).sequences[at & IN_PAGE];
   }
 
   /** Number of the first delivery. */
   long number(int slot) {
-    return numbers[index(slot)];
+    int at = index(slot);
+    return page(at).numbers[at & IN_PAGE];
   }
 
   /** From when on the time for the acknowledgement counts, in ns since 1970. */
   long time(int slot) {
-    return times[index(slot)];
+    int at = index(slot);
+    return page(at).times[at & IN_PAGE];
   }
 
   void time(int slot, long time) {
-    times[index(slot)] = time;
+    int at = index(slot);
+    page(at).times[at & IN_PAGE] = time;
   }
 
   boolean isHeld(int slot) {
@@ -116,26 +154,35 @@ final class PendingMessages {
   void hold(int slot) {
     held += isHeld(slot) ? 0 : 1;
     time(slot, HELD);
-    withheld -= withheldAt(index(slot));
-    deliveries[index(slot)] &= COUNT;
+    int at = index(slot);
+    withheld -= withheldAt(at);
+    page(at).deliveries[at & IN_PAGE] &= COUNT;
   }
 
   /** A message that was held is delivered. */
   void release(int slot, long number, long time) {
     held--;
     time(slot, time);
-    numbers[index(slot)] = number;
+    int at = index(slot);
+    page(at).numbers[at & IN_PAGE] = number;
   }
 
   int node(int slot) {
-    return nodes[index(slot)];
+    int at = index(slot);
+    return page(at).nodes[at & IN_PAGE];
   }
 
   void node(int slot, int node) {
-    if (nodes.length == 0) {
-      nodes = new int[sequences.length];
+    if (!hasNodes) {
+      hasNodes = true;
+      for (Page page : pages) {
+        if (page != null) {
+          page.nodes = new int[page.sequences.length];
+        }
+      }
     }
-    nodes[index(slot)] = node;
+    int at = index(slot);
+    page(at).nodes[at & IN_PAGE] = node;
   }
 
   /** The lowest number of a delivered message, {@link Long#MAX_VALUE} if there is none. */
@@ -182,7 +229,8 @@ final class PendingMessages {
   }
 
   int deliveries(int slot) {
-    return deliveries[index(slot)] & COUNT;
+    int at = index(slot);
+    return page(at).deliveries[at & IN_PAGE] & COUNT;
   }
 
   /** How many were last offered only to pulls that may not read them. It is not stored. */
@@ -194,31 +242,35 @@ final class PendingMessages {
   void withhold(int slot) {
     int at = index(slot);
     withheld += 1 - withheldAt(at);
-    deliveries[at] |= WITHHELD;
+    page(at).deliveries[at & IN_PAGE] |= WITHHELD;
   }
 
   private int withheldAt(int at) {
-    return (deliveries[at] & WITHHELD) == 0 ? 0 : 1;
+    return (page(at).deliveries[at & IN_PAGE] & WITHHELD) == 0 ? 0 : 1;
   }
 
   /** Whether it waits for another delivery. */
   boolean isQueued(int slot) {
-    return deliveries[index(slot)] < 0;
+    int at = index(slot);
+    return page(at).deliveries[at & IN_PAGE] < 0;
   }
 
   void queued(int slot, boolean queued) {
     int at = index(slot);
-    deliveries[at] = queued ? deliveries[at] | QUEUED : deliveries[at] & ~QUEUED;
+    page(at).deliveries[at & IN_PAGE] =
+        queued
+            ? page(at).deliveries[at & IN_PAGE] | QUEUED
+            : page(at).deliveries[at & IN_PAGE] & ~QUEUED;
   }
 
   /** Counts another delivery, and takes the message out of the queue for it. */
   void redelivered(int slot, long time) {
     int at = index(slot);
-    int count = deliveries[at] & COUNT;
+    int count = page(at).deliveries[at & IN_PAGE] & COUNT;
     withheld -= withheldAt(at);
     redelivered += count == 1 ? 1 : 0;
-    deliveries[at] = Math.min(COUNT, count + 1);
-    times[at] = time;
+    page(at).deliveries[at & IN_PAGE] = Math.min(COUNT, count + 1);
+    page(at).times[at & IN_PAGE] = time;
   }
 
   /** The slot of a message, -1 if it is not there. */
@@ -226,18 +278,18 @@ final class PendingMessages {
     if (size == 0) {
       return -1;
     }
-    long guess = sequence - sequences[head];
-    if (guess >= 0 && guess < slots && sequences[index((int) guess)] == sequence) {
+    long guess = sequence - sequence(0);
+    if (guess >= 0 && guess < slots && sequence((int) guess) == sequence) {
       return present((int) guess);
     }
-    if (recent < slots && sequences[index(recent)] == sequence) {
+    if (recent < slots && sequence(recent) == sequence) {
       return present(recent);
     }
     int low = 0;
     int high = (int) Math.min(slots - 1L, guess);
     while (low <= high) {
       int middle = (low + high) >>> 1;
-      long found = sequences[index(middle)];
+      long found = sequence(middle);
       if (found == sequence) {
         recent = middle;
         return present(middle);
@@ -262,14 +314,17 @@ final class PendingMessages {
    * @param number number of the delivery, from 1 on
    */
   void add(long sequence, long number, long time, int count) {
-    if (slots == sequences.length) {
+    if (slots == room) {
       makeRoom();
     }
     int at = index(slots++);
-    sequences[at] = sequence;
-    numbers[at] = number;
-    times[at] = time;
-    deliveries[at] = Math.min(COUNT, count);
+    if (page(at) == null) {
+      pages[at >>> PAGE_BITS] = new Page(PAGE, hasNodes);
+    }
+    page(at).sequences[at & IN_PAGE] = sequence;
+    page(at).numbers[at & IN_PAGE] = number;
+    page(at).times[at & IN_PAGE] = time;
+    page(at).deliveries[at & IN_PAGE] = Math.min(COUNT, count);
     size++;
     held += time == HELD ? 1 : 0;
     redelivered += count > 1 ? 1 : 0;
@@ -278,10 +333,10 @@ final class PendingMessages {
   /** Takes a message out. */
   void remove(int slot) {
     int at = index(slot);
-    numbers[at] = 0;
-    redelivered -= (deliveries[at] & COUNT) > 1 ? 1 : 0;
+    page(at).numbers[at & IN_PAGE] = 0;
+    redelivered -= (page(at).deliveries[at & IN_PAGE] & COUNT) > 1 ? 1 : 0;
     withheld -= withheldAt(at);
-    held -= times[at] == HELD ? 1 : 0;
+    held -= page(at).times[at & IN_PAGE] == HELD ? 1 : 0;
     size--;
     if (size == 0) {
       clear();
@@ -304,46 +359,67 @@ final class PendingMessages {
     held = 0;
     redelivered = 0;
     withheld = 0;
-    if (sequences.length > KEPT) {
-      allocate(0);
+    if (room > KEPT) {
+      pages = new Page[1];
+      room = 0;
+      hasNodes = false;
     }
   }
 
   private void makeRoom() {
-    int room = sequences.length;
-    long[] oldSequences = sequences;
-    long[] oldNumbers = numbers;
-    long[] oldTimes = times;
-    int[] oldDeliveries = deliveries;
-    int[] oldNodes = nodes;
-    allocate(size > room / 2 ? room * 2 : Math.max(SMALLEST, room));
-    int to = 0;
-    for (int slot = 0; slot < slots; slot++) {
-      int from = (head + slot) & (room - 1);
-      if (oldNumbers[from] != 0) {
-        sequences[to] = oldSequences[from];
-        numbers[to] = oldNumbers[from];
-        times[to] = oldTimes[from];
-        if (oldNodes.length > 0) {
-          nodes[to] = oldNodes[from];
-        }
-        deliveries[to++] = oldDeliveries[from];
-      }
+    if (room > 0 && size <= room / 2) {
+      closeHoles();
+    } else if (room < PAGE) {
+      growOnlyPage();
+    } else {
+      addPages();
     }
-    head = 0;
-    slots = to;
   }
 
-  private void allocate(int room) {
-    sequences = new long[room];
-    numbers = new long[room];
-    times = new long[room];
-    deliveries = new int[room];
-    nodes = nodes.length == 0 ? nodes : new int[room];
+  private void closeHoles() {
+    int kept = 0;
+    for (int slot = 0; slot < slots; slot++) {
+      if (!isHole(slot)) {
+        int from = index(slot);
+        int to = index(kept++);
+        page(from).copy(from & IN_PAGE, page(to), to & IN_PAGE);
+      }
+    }
+    slots = kept;
+  }
+
+  private void growOnlyPage() {
+    Page larger = new Page(Math.max(SMALLEST, 2 * room), hasNodes);
+    for (int slot = 0; slot < slots; slot++) {
+      pages[0].copy(index(slot), larger, slot);
+    }
+    pages[0] = larger;
+    room = larger.sequences.length;
+    head = 0;
+  }
+
+  private void addPages() {
+    Page[] more = new Page[2 * pages.length];
+    for (int i = 0; i < pages.length; i++) {
+      more[i] = page(index(i * PAGE));
+    }
+    head &= IN_PAGE;
+    // The newest slots share a page with the oldest.
+    Page last = new Page(PAGE, hasNodes);
+    for (int at = 0; at < head; at++) {
+      more[0].copy(at, last, at);
+    }
+    more[pages.length] = last;
+    pages = more;
+    room *= 2;
+  }
+
+  private Page page(int index) {
+    return pages[index >>> PAGE_BITS];
   }
 
   private int index(int slot) {
-    return (head + slot) & (sequences.length - 1);
+    return (head + slot) & (room - 1);
   }
 
   /** The sequences, for messages of tests. */
