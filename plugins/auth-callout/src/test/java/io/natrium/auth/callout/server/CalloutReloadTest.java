@@ -33,6 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 class CalloutReloadTest {
 
   private static final String VIOLATION = "-ERR 'Authorization Violation'";
+
+  /** A login that a failed plugin cannot check gets no error, so that the client tries again. */
+  private static final String UNCHECKED = "EOF";
+
   private static final String ACCOUNTS =
       """
       accounts {
@@ -221,9 +225,9 @@ class CalloutReloadTest {
     start(WITHOUT);
     assertEquals("", enter("pwd"));
     reload(with);
-    assertEquals(VIOLATION + "|EOF", enter("pwd"));
+    assertEquals(UNCHECKED, enter("pwd"));
     reload(with.replace("timeout: 30", "timeout: 31"));
-    assertEquals(VIOLATION + "|EOF", enter("pwd"));
+    assertEquals(UNCHECKED, enter("pwd"));
     reload(WITHOUT);
     assertEquals("", enter("pwd"));
   }
@@ -236,8 +240,8 @@ class CalloutReloadTest {
     try (RawClient before = RawClient.login(server, "ann", "please")) {
       assertEquals("", before.settle());
       server.pluginHost().fail("auth-callout", "the test says so").join();
-      assertEquals(VIOLATION + "|EOF", enter("please"));
-      assertEquals(VIOLATION + "|EOF", enter("pwd"));
+      assertEquals(UNCHECKED, enter("please"));
+      assertEquals(UNCHECKED, enter("pwd"));
       assertEquals("", before.settle());
     }
     server.reloadPlugin("auth-callout", Duration.ofSeconds(1)).join();
@@ -253,7 +257,7 @@ class CalloutReloadTest {
     assertEquals("", enter("please"));
     callout.broken(true);
     server.reloadPlugin("auth-callout", Duration.ofSeconds(1)).join();
-    assertEquals(VIOLATION + "|EOF", enter("please"));
+    assertEquals(UNCHECKED, enter("please"));
     callout.broken(false);
     server.reloadPlugin("auth-callout", Duration.ofSeconds(1)).join();
     assertEquals("", enter("please"));
@@ -265,7 +269,7 @@ class CalloutReloadTest {
     start(with);
     serve();
     server.pluginHost().fail("auth-callout", "the test says so").join();
-    assertEquals(VIOLATION + "|EOF", enter("pwd"));
+    assertEquals(UNCHECKED, enter("pwd"));
     reload(WITHOUT);
     assertEquals("", enter("pwd"));
     assertEquals(VIOLATION + "|EOF", enter("please"));
