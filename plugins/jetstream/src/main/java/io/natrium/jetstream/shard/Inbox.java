@@ -102,6 +102,7 @@ final class Inbox {
   private final ParcelPool pool;
   private final ArrayDeque<StreamQueue> arrivals = new ArrayDeque<>();
   private volatile boolean hasArrivals;
+  private volatile boolean wasHalfFull;
   private volatile long waiting;
   private int filledMailboxes;
   private long metered;
@@ -147,6 +148,9 @@ final class Inbox {
       entrance.bytes += length;
       reserve(box, length).add(entrance.receiver, message);
       countHeap(box, length + OVERHEAD);
+      if (!wasHalfFull && isHalfFull(entrance)) {
+        wasHalfFull = true;
+      }
     } else if (message.replyLength() > 0
         && HeapMeter.isFair(box.refused, limits.refusals() - refused)) {
       box.refused += message.replyLength() + OVERHEAD;
@@ -160,7 +164,6 @@ final class Inbox {
     }
   }
 
-  /** What the shard has taken may be as much again as what waits here. */
   private boolean hasRoom(Entrance entrance, int length) {
     if (entrance.messages >= entrance.maxMessages || entrance.bytes + length > entrance.maxBytes) {
       return false;
@@ -168,9 +171,28 @@ final class Inbox {
     if (heap == 0 && takenHeap <= limits.inbox()) {
       return length <= limits.message();
     }
+    return HeapMeter.isFair(entrance.bytes, free() - length);
+  }
+
+  /** What the shard has taken may be as much again as what waits here. */
+  private long free() {
     long free = limits.inbox() - heap - Math.max(0, takenHeap - limits.inbox());
-    free = Math.min(free, Math.max(meter.free(), MIN_ROOM - heap));
-    return HeapMeter.isFair(entrance.bytes, free - length);
+    return Math.min(free, Math.max(meter.free(), MIN_ROOM - heap));
+  }
+
+  private boolean isHalfFull(Entrance entrance) {
+    return entrance.messages > entrance.maxMessages / 2
+        || entrance.bytes > entrance.maxBytes / 2
+        || heap > free();
+  }
+
+  /** Whether it has come halfway to refusing messages since the last call. Thread: the shard. */
+  boolean takeHalfFull() {
+    if (!wasHalfFull) {
+      return false;
+    }
+    wasHalfFull = false;
+    return true;
   }
 
   private synchronized Parcel reserve(Mailbox box, int length) {

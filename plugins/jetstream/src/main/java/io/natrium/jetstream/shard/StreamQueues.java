@@ -105,6 +105,9 @@ public final class StreamQueues {
 
   /** Passes the messages of one round. */
   RoundRobin.Stop receive(WriteWindow window, long now) {
+    if (inbox.takeHalfFull()) {
+      window.open();
+    }
     parking.run(now, window);
     long before = roundRobin.received();
     lastStop =

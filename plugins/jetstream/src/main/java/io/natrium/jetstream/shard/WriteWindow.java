@@ -41,6 +41,8 @@ final class WriteWindow {
   /** For so long they are expected to do that again. */
   private static final long COMPETITION_NANOS = 10_000_000_000L;
 
+  private static final long OPEN_NANOS = 1_000_000_000;
+
   private final RecordLog log;
   private final RecordLog journal;
   private final long maxBytes;
@@ -50,6 +52,7 @@ final class WriteWindow {
   private @Nullable Writer lastWriter;
   private long lastWrite;
   private long competitionEnd;
+  private long openEnd;
   private boolean isThrottled;
 
   /** Counts the times that the log was throttled. */
@@ -70,7 +73,18 @@ final class WriteWindow {
     throughput = new Throughput(maxBytes);
   }
 
+  /**
+   * Takes the max size for a while. Publishers pause only briefly, so small commits can fall behind
+   * them, and a delay for others is better than a refused message.
+   */
+  void open() {
+    openEnd = now + OPEN_NANOS;
+  }
+
   long size() {
+    if (now < openEnd) {
+      return maxBytes;
+    }
     return now < competitionEnd
         ? throughput.window()
         : Math.min(maxBytes, WINDOWS_ALONE * throughput.window());

@@ -154,9 +154,26 @@ class StreamQueuesTest {
   }
 
   @Test
+  void shouldOpenTheWindowBeforeAnUploadBesideAnotherStreamIsRefused() {
+    Writer upload = new Writer();
+    Writer other = new Writer();
+    for (int commit = 0; commit < 200; commit++) {
+      upload.send(4, LARGE).inFlight = 0;
+      other.send(1, 10).inFlight = 0;
+      runUntilHeld();
+    }
+    drain();
+    assertEquals(800, upload.taken.size());
+
+    now += 1_000_000_000;
+    round();
+    assertTrue(window.size() < LIMITS.inFlight());
+  }
+
+  @Test
   void shouldShareByBytesAndNotByMessages() {
-    Writer large = new Writer().send(200, 32 << 10);
-    Writer small = new Writer().send(3200, 2 << 10);
+    Writer large = new Writer().send(100, 32 << 10);
+    Writer small = new Writer().send(1600, 2 << 10);
     for (int i = 0; i < 30; i++) {
       round();
       large.inFlight = 0;
