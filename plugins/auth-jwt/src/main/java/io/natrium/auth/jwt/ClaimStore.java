@@ -35,6 +35,11 @@ final class ClaimStore {
    */
   static final Duration PUSH_IN_FLIGHT = Duration.ofSeconds(2);
 
+  /** A tool that issues a JWT and pushes it at once takes at most so many seconds. */
+  private static final long PROMPT_PUSH_SECONDS = 5;
+
+  private static final long CLOCK_SKEW_SECONDS = 60;
+
   /**
    * What became of an offer.
    *
@@ -95,9 +100,7 @@ final class ClaimStore {
   private synchronized Outcome enter(Claim claim, Source source) throws IOException {
     String account = claim.account();
     Instant now = clock.instant();
-    boolean justChanged =
-        changedAt.getOrDefault(account, Instant.MIN).plus(PUSH_IN_FLIGHT).isAfter(now);
-    Source counted = source == Source.PEER && justChanged ? Source.REPEAT : source;
+    Source counted = counted(claim, source, now);
     Optional<Claim> held = held(account);
     Verdict verdict =
         held.map(one -> ClaimOrder.judge(one, claim, counted, rules.get())).orElse(Verdict.WINS);
@@ -110,7 +113,26 @@ final class ClaimStore {
       changedAt.put(account, now);
     }
     held.ifPresent(former -> warnOfLostRevocations(former, claim));
+    long ahead = claim.data().issuedAt() - now.getEpochSecond();
+    if (ahead > CLOCK_SKEW_SECONDS) {
+      LOG.warn(
+          "The latest change of account {} is dated {} s in the future, and wins over all changes"
+              + " until then. Check the clocks of this server and of the issuer",
+          account,
+          ahead);
+    }
     return new Outcome(verdict, applied);
+  }
+
+  private Source counted(Claim claim, Source source, Instant now) {
+    if (source == Source.CHANGE
+        && claim.data().issuedAt() < now.getEpochSecond() - PROMPT_PUSH_SECONDS) {
+      return Source.LATE_CHANGE;
+    }
+    Instant changed = changedAt.getOrDefault(claim.account(), Instant.MIN);
+    return source == Source.PEER && changed.plus(PUSH_IN_FLIGHT).isAfter(now)
+        ? Source.REPEAT
+        : source;
   }
 
   private CompletionStage<Boolean> keep(Claim claim) throws IOException {
@@ -123,15 +145,8 @@ final class ClaimStore {
   }
 
   private static void warnOfLostRevocations(Claim former, Claim next) {
-    if (former instanceof Claim.Issued loser
-        && next instanceof Claim.Issued winner
-        && loser.data().issuedAt() == winner.data().issuedAt()
-        && !winner
-            .claims()
-            .revocations()
-            .until()
-            .entrySet()
-            .containsAll(loser.claims().revocations().until().entrySet())) {
+    if (former.data().issuedAt() == next.data().issuedAt()
+        && ClaimOrder.dropsRevocation(former, next)) {
       LOG.warn(
           "Account {} has two JWTs of the same second, and the one now in force lacks a"
               + " revocation of the other. Issue the right one again and push it",

@@ -139,6 +139,13 @@ public final class JwtAuthPlugin implements ServerPlugin {
   }
 
   private void audit() {
+    for (OperatorClaims operator : options.get().operators()) {
+      if (operator.claims().hasEnded(Instant.now())) {
+        LOG.warn(
+            "The JWT of operator {} has expired. Renew it before the next start",
+            operator.claims().subject());
+      }
+    }
     new ClaimAudit(options.get(), rules(), finding -> LOG.warn("{}", finding)).run(Instant.now());
   }
 

@@ -102,6 +102,24 @@ class ClaimStoreTest {
   }
 
   @Test
+  void letsOnlyAPromptPushOfTheSameSecondUndoARevocation() throws Exception {
+    Resolver server = start();
+    Claim plain = jwt(SHOP, 1000, "");
+    Claim revoking =
+        Claim.Issued.read(
+            SHOP,
+            Resolver.OPERATOR.token(
+                SHOP, 1000, "{\"revocations\":{\"*\":1000},\"type\":\"account\",\"version\":2}"));
+    server.push(revoking);
+    assertEquals(Verdict.WINS, server.push(plain));
+
+    now = now.plusSeconds(6);
+    assertEquals(Verdict.WINS, server.push(revoking));
+    assertEquals(Verdict.OLDER, server.push(plain));
+    assertEquals(revoking.token(), server.login(SHOP));
+  }
+
+  @Test
   void tellsDeletionsOnlyToThoseWhoUnderstandThem() throws Exception {
     Resolver server = start();
     server.push(deletion(SHOP, 5, ""));

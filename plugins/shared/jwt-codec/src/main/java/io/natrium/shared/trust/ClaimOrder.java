@@ -10,6 +10,11 @@ public final class ClaimOrder {
   public enum Source {
     /** A push or an edit. It wins a tie, since a tool issues several JWTs in a second. */
     CHANGE,
+    /**
+     * The same, long after its issue. It may be stale, so it loses a tie that would undo a
+     * revocation.
+     */
+    LATE_CHANGE,
     /** Another server. The greater text wins a tie. */
     PEER,
     /** An unchanged preload or a web server, which may have missed a push. It loses a tie. */
@@ -73,6 +78,17 @@ public final class ClaimOrder {
     return deletion instanceof Claim.Deleted && jwt.data().issuedAt() <= deletion.data().issuedAt();
   }
 
+  /** Whether both are JWTs, and the next one lacks a revocation of the former. */
+  public static boolean dropsRevocation(Claim former, Claim next) {
+    return former instanceof Claim.Issued from
+        && next instanceof Claim.Issued to
+        && from.claims().revocations().until().entrySet().stream()
+            .anyMatch(
+                revoked ->
+                    to.claims().revocations().until().getOrDefault(revoked.getKey(), 0L)
+                        < revoked.getValue());
+  }
+
   private static Verdict judgeJwt(Claim held, Claim offered, boolean sameSecond, Source source) {
     if (!(held instanceof Claim.Issued)) {
       return Verdict.DELETED;
@@ -83,6 +99,7 @@ public final class ClaimOrder {
     boolean winsTie =
         switch (source) {
           case CHANGE -> true;
+          case LATE_CHANGE -> !dropsRevocation(held, offered);
           case PEER -> hasGreaterText(offered, held);
           case REPEAT -> false;
         };

@@ -54,7 +54,7 @@ class ClaimOrderTest {
     for (ClaimOrder.Source source : ClaimOrder.Source.values()) {
       verdicts.add(ClaimOrder.judge(claim(held), claim(offered), source, RULES));
     }
-    assertEquals(List.of(pushed, peer, repeated), verdicts);
+    assertEquals(List.of(pushed, pushed, peer, repeated), verdicts);
   }
 
   /** A withdrawn JWT and a rotated deletion are signed by a key that is no longer trusted. */
