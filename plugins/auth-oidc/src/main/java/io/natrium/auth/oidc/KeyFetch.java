@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.text.ParseException;
 import java.util.Map;
 import java.util.Optional;
@@ -125,8 +126,11 @@ final class KeyFetch {
       }
       return new String(exchange.body(MAX_BYTES), UTF_8);
     } catch (IOException | RuntimeException e) { // an abort can make the JDK fail in any way
+      String hint =
+          e.getCause() instanceof CertificateException ? " (a private CA needs ca_file)" : "";
       throw new IOException(
-          url + ": " + (isAborted ? "no complete answer in time" : e) + exchange.proxyNote(), e);
+          url + ": " + (isAborted ? "no complete answer in time" : e + hint) + exchange.proxyNote(),
+          e);
     }
   }
 
