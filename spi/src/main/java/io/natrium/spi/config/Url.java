@@ -60,7 +60,8 @@ public record Url(
   public static Url parse(String text) {
     Matcher parts = FORM.matcher(text.strip());
     if (!parts.matches()) {
-      throw new IllegalArgumentException("write it as scheme://user:password@host:port");
+      throw new IllegalArgumentException(
+          "write it as scheme://user:password@host:port, with %2F for a / in the password");
     }
     int port = parts.group("port") == null ? NO_PORT : Integer.parseInt(parts.group("port"));
     if (port > MAX_PORT) {
