@@ -69,7 +69,10 @@ record HostedAccounts(
     long used = host.used(kind);
     long limit = host.limit(kind);
     long free = kind == Storage.FILE ? disk.room() : limit;
-    return new Peer.Room(limit < 0 || free == 0 ? used + free : limit, used);
+    return new Peer.Room(
+        limit < 0 || free == 0 ? used + free : limit,
+        used,
+        kind == Storage.FILE ? free : Long.MAX_VALUE);
   }
 
   @Override

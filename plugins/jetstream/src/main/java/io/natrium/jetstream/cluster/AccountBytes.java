@@ -2,18 +2,21 @@ package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.Storage;
+import io.natrium.jetstream.meta.Assignment;
 import io.natrium.spi.json.JsonObject;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToLongBiFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /** The bytes of an account by storage and tier, on one server or on several. Immutable. */
 final class AccountBytes {
   static final AccountBytes NONE = of((kind, replicas) -> 0);
 
-  private static final int TIERS = 5;
+  static final int TIERS = 5;
 
   private final long[] bytes;
 
@@ -27,6 +30,16 @@ final class AccountBytes {
       for (int replicas = 1; replicas <= TIERS; replicas++) {
         bytes[slot(kind, replicas)] = source.applyAsLong(kind, replicas);
       }
+    }
+    return new AccountBytes(bytes);
+  }
+
+  /** Counts each stream once for each configured replica, however many copies it has just now. */
+  static AccountBytes billed(Collection<Assignment> streams, ToLongFunction<Assignment> size) {
+    long[] bytes = new long[2 * TIERS];
+    for (Assignment stream : streams) {
+      int replicas = Math.max(1, Math.min(TIERS, stream.config().numReplicas()));
+      bytes[slot(stream.config().storage(), replicas)] += size.applyAsLong(stream) * replicas;
     }
     return new AccountBytes(bytes);
   }
@@ -62,6 +75,10 @@ final class AccountBytes {
     return bytes[slot(kind, replicas)];
   }
 
+  long total(Storage kind) {
+    return IntStream.rangeClosed(1, TIERS).mapToLong(tier -> get(kind, tier)).sum();
+  }
+
   AccountBytes plus(AccountBytes other) {
     return of((kind, replicas) -> get(kind, replicas) + other.get(kind, replicas));
   }
@@ -82,10 +99,7 @@ final class AccountBytes {
 
   /** What these bytes leave of a limit. A tier counts a message once, an account each copy. */
   long leftOf(long max, Storage kind, int replicas, boolean hasTiers) {
-    long used =
-        hasTiers
-            ? get(kind, replicas) / replicas
-            : IntStream.rangeClosed(1, TIERS).mapToLong(tier -> get(kind, tier)).sum();
+    long used = hasTiers ? get(kind, replicas) / replicas : total(kind);
     return Math.max(0, max - used);
   }
 

@@ -1,72 +1,68 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.config.AccountLimits;
-import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.host.StreamHost;
+import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.peer.Deadline;
-import io.natrium.jetstream.peer.Peer;
-import io.natrium.spi.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * Works out how much of each account's limits is left to this server. It asks every other server
- * twice a second for the usage that has changed, whether or not anybody publishes here. Owner: the
- * control thread; the shards ask for the result.
+ * Keeps the sizes of replicas current, and works out how much of each account's limits is left to
+ * this server. Owner: the control thread; the shards ask for the result.
  */
+@NullMarked
 final class AccountQuotas implements StreamHost.Allowance {
-  private static final String CHANGES = "usage_changes";
   private static final Duration INTERVAL = Duration.ofMillis(500);
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
-  private static final int MAX_ACCOUNTS_PER_REPORT = 2_000;
+  private static final Duration INTERVAL_WITHOUT_LIMITS = Duration.ofSeconds(1);
 
-  /** The bytes of an account here, and the version at which they last changed. */
-  private record Versioned(AccountBytes bytes, long version) {}
-
-  /** What a run of another server has reported. */
-  private static final class Remote {
-    final String run;
-    final Map<String, AccountBytes> accounts = new HashMap<>();
-    long version;
-
-    Remote(String run) {
-      this.run = run;
-    }
-  }
+  /**
+   * The bytes of an account that the shards of this server do not count.
+   *
+   * @param inTransit streams whose replica here is being filled or deleted. What it lacks changes
+   *     too fast to be summed ahead
+   */
+  private record Elsewhere(AccountBytes bytes, List<Assignment> inTransit) {}
 
   private final Node node;
-  private final StreamHost host;
-  private final Map<String, Versioned> own = new HashMap<>();
-  private final Map<String, Remote> remotes = new HashMap<>();
-  private volatile Map<String, AccountBytes> elsewhere = Map.of();
-  private long version;
-  private boolean isPolling;
+  private final AccountTotals totals;
+  private final Map<String, Elsewhere> elsewhere = new ConcurrentHashMap<>();
+  private final Set<String> reassigned = new HashSet<>();
+  private CompletableFuture<?> poll = CompletableFuture.completedFuture(null);
   private Deadline nextPoll = Deadline.in(Duration.ZERO);
 
   AccountQuotas(Node node, StreamHost host) {
     this.node = node;
-    this.host = host;
-    node.calls().serve(CHANGES, arguments -> CompletableFuture.completedStage(report(arguments)));
+    totals = new AccountTotals(node, host);
   }
 
   @Override
   public long bytes(String account, Storage kind, int replicas) {
     AccountLimits limits = limits(account);
     long max = limits.tier(replicas).orElse(AccountLimits.NONE).max(kind);
-    return max < 0 || max > Long.MAX_VALUE / 2
-        ? -1
-        : elsewhere
-            .getOrDefault(account, AccountBytes.NONE)
+    if (max < 0 || max > Long.MAX_VALUE / 2) {
+      return -1;
+    }
+    Elsewhere others = elsewhere.get(account);
+    return others == null
+        ? max
+        : others
+            .bytes()
+            .plus(AccountBytes.billed(others.inTransit(), this::missingHere))
             .leftOf(max, kind, replicas, !limits.tiers().isEmpty());
+  }
+
+  private long missingHere(Assignment stream) {
+    return Math.max(0, node.sizes().latest(stream) - node.sizes().here(stream.id()));
   }
 
   @Override
@@ -83,112 +79,51 @@ final class AccountQuotas implements StreamHost.Allowance {
     return !limits.tiers().isEmpty() || limits.maxMemory() >= 0 || limits.maxStorage() >= 0;
   }
 
-  private AccountBytes here(String account) {
-    return AccountBytes.of((kind, replicas) -> host.used(account, kind, replicas));
-  }
-
-  /** The oldest changes behind the version that the caller has. */
-  private Map<String, Object> report(JsonObject arguments) {
-    for (String account : host.accounts()) {
-      AccountBytes bytes = here(account);
-      Versioned known = own.get(account);
-      if (!bytes.equals(known == null ? AccountBytes.NONE : known.bytes())) {
-        own.put(account, new Versioned(bytes, ++version));
-      }
-    }
-    // A caller that has not heard of this run yet would take the versions for those of the last.
-    ErrorCode.CLUSTER_NOT_AVAILABLE.when(!arguments.text("run").equals(node.peers().own().run()));
-    long since = arguments.number("since");
-    Map<String, Object> accounts = new HashMap<>();
-    long reported = since;
-    for (Map.Entry<String, Versioned> each :
-        own.entrySet().stream()
-            .filter(each -> each.getValue().version() > since)
-            .sorted(Comparator.comparingLong(each -> each.getValue().version()))
-            .limit(MAX_ACCOUNTS_PER_REPORT)
-            .toList()) {
-      accounts.put(each.getKey(), each.getValue().bytes().fields());
-      reported = each.getValue().version();
-    }
-    return Map.of("accounts", accounts, "version", reported);
-  }
-
   void tick() {
-    if (isPolling || !nextPoll.isOver()) {
+    if (!poll.isDone() || !nextPoll.isOver()) {
       return;
     }
-    nextPoll = Deadline.in(INTERVAL);
     // Also accounts without a stream here, so that a new stream is limited from its first message.
-    Map<String, AccountBytes> before =
-        node.state().accounts().stream()
-            .filter(this::isLimited)
-            .collect(Collectors.toMap(account -> account, this::here));
-    remotes.keySet().removeIf(peer -> !node.peers().isOnline(peer));
-    if (before.isEmpty()) {
-      elsewhere = Map.of();
-      return;
+    List<String> limited = node.state().accounts().stream().filter(this::isLimited).toList();
+    nextPoll = Deadline.in(limited.isEmpty() ? INTERVAL_WITHOUT_LIMITS : INTERVAL);
+    elsewhere.keySet().retainAll(Set.copyOf(limited));
+    node.sizes().retain(node::isMember);
+    CompletionStage<Void> sizes = node.sizes().refresh(any -> true);
+    CompletionStage<Void> summed =
+        limited.isEmpty() || node.sizes().isComplete()
+            ? sizes.thenRun(() -> node.control().execute(() -> limited.forEach(this::sum)))
+            : totals
+                .elsewhere(limited)
+                .thenAccept(
+                    sums ->
+                        sums.forEach(
+                            (account, bytes) ->
+                                elsewhere.put(account, new Elsewhere(bytes, List.of()))));
+    poll = summed.toCompletableFuture();
+  }
+
+  /** Follows a change of assignments before a replica arrives, which would else count twice. */
+  void reassigned(String account) {
+    if (elsewhere.containsKey(account) && node.sizes().isComplete() && reassigned.add(account)) {
+      node.control().execute(() -> sum(account)); // once for all streams of an evacuation
     }
-    isPolling = true;
-    List<CompletionStage<Void>> calls = new ArrayList<>();
-    for (Peer peer : node.peers().online()) {
-      if (!peer.id().equals(node.self())) {
-        calls.addAll(poll(peer, before.keySet()));
+  }
+
+  private void sum(String account) {
+    reassigned.remove(account);
+    List<Assignment> remote = new ArrayList<>();
+    List<Assignment> inTransit = new ArrayList<>();
+    for (Assignment stream : node.state().streams(account)) {
+      boolean isAssigned = stream.peers().contains(node.self());
+      boolean isHere = node.replica(stream.id()).isPresent();
+      if (!isAssigned && !isHere) {
+        remote.add(stream);
+      } else if (isAssigned != isHere
+          || stream.change().isPresent()
+          || node.group(stream.id()).filter(group -> group.status().isCatchingUp()).isPresent()) {
+        inTransit.add(stream);
       }
     }
-    Stages.successes(calls)
-        .whenCompleteAsync(
-            (done, failure) -> {
-              isPolling = false;
-              sum(before);
-            },
-            node.control());
-  }
-
-  /** A server that does not answer in time keeps its last figures. */
-  private List<CompletionStage<Void>> poll(Peer peer, Set<String> accounts) {
-    Remote remote =
-        remotes.compute(
-            peer.id(),
-            (id, known) ->
-                known == null || !known.run.equals(peer.run()) ? new Remote(peer.run()) : known);
-    Deadline deadline = Deadline.in(PATIENCE);
-    if (peer.protocol() < Peer.PROTOCOL) {
-      return accounts.stream()
-          .map(
-              account ->
-                  node.calls()
-                      .call(peer.id(), ClusterUsage.USAGE, Map.of("account", account), deadline)
-                      .thenAccept(tiers -> remote.accounts.put(account, AccountBytes.read(tiers))))
-          .toList();
-    }
-    return List.of(
-        node.calls()
-            .call(peer.id(), CHANGES, Map.of("run", remote.run, "since", remote.version), deadline)
-            .thenAccept(
-                report -> {
-                  JsonObject changed = report.object("accounts");
-                  changed
-                      .members()
-                      .keySet()
-                      .forEach(
-                          account ->
-                              remote.accounts.put(
-                                  account, AccountBytes.read(changed.object(account))));
-                  remote.version = report.number("version");
-                }));
-  }
-
-  private void sum(Map<String, AccountBytes> before) {
-    Map<String, AccountBytes> sums = new HashMap<>();
-    before.forEach(
-        (account, earlier) -> {
-          AccountBytes others = AccountBytes.NONE;
-          for (Remote remote : remotes.values()) {
-            others = others.plus(remote.accounts.getOrDefault(account, AccountBytes.NONE));
-          }
-          // The others have measured their copies at some moment between the two local readings.
-          sums.put(account, others.withoutCopiesOf(earlier.max(here(account))));
-        });
-    elsewhere = sums;
+    elsewhere.put(account, new Elsewhere(AccountBytes.billed(remote, node.sizes()::of), inTransit));
   }
 }

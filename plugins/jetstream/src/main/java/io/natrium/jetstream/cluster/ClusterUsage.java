@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * What the streams of an account take on all servers (JSC-20). A server asks the others when a
@@ -90,25 +92,56 @@ public final class ClusterUsage {
         });
   }
 
-  /** The usage by the name of the tier, on the servers that answer in time. */
+  /** The usage by the name of the tier. Consumers count on the servers that answer in time. */
   public CompletionStage<Map<String, AccountStreams.Usage>> of(String account) {
     return node.control()
         .begin(
-            () ->
-                Stages.successes(
-                    node.state().streams(account).stream()
-                        .flatMap(stream -> stream.peers().stream())
-                        .distinct()
-                        .map(
-                            peer ->
-                                node.calls()
-                                    .call(
-                                        peer,
-                                        USAGE,
-                                        Map.of("account", account),
-                                        Deadline.in(PATIENCE)))
-                        .toList()))
-        .thenApply(ClusterUsage::sum);
+            () -> {
+              Set<String> holders =
+                  node.state().streams(account).stream()
+                      .flatMap(stream -> stream.peers().stream())
+                      .collect(Collectors.toSet());
+              // These calls wait for earlier publishes, so the sizes that follow include them.
+              return Stages.successes(
+                      holders.stream()
+                          .map(
+                              peer ->
+                                  node.calls()
+                                      .call(
+                                          peer,
+                                          USAGE,
+                                          Map.of("account", account),
+                                          Deadline.in(PATIENCE)))
+                          .toList())
+                  .thenApply(ClusterUsage::sum)
+                  .thenComposeAsync(
+                      tiers ->
+                          node.sizes().isComplete()
+                              ? node.sizes()
+                                  .refresh(holders::contains)
+                                  .thenApply(current -> withBytes(billed(account), tiers))
+                              : CompletableFuture.completedStage(tiers),
+                      node.control());
+            });
+  }
+
+  private AccountBytes billed(String account) {
+    return AccountBytes.billed(node.state().streams(account), node.sizes()::latest);
+  }
+
+  private static Map<String, AccountStreams.Usage> withBytes(
+      AccountBytes bytes, Map<String, AccountStreams.Usage> counted) {
+    Map<String, AccountStreams.Usage> tiers = new HashMap<>();
+    for (int replicas = 1; replicas <= AccountBytes.TIERS; replicas++) {
+      String tier = AccountLimits.tierName(replicas);
+      tiers.put(
+          tier,
+          new AccountStreams.Usage(
+              bytes.get(Storage.MEMORY, replicas),
+              bytes.get(Storage.FILE, replicas),
+              counted.getOrDefault(tier, AccountStreams.Usage.NONE).consumers()));
+    }
+    return tiers;
   }
 
   private static Map<String, AccountStreams.Usage> sum(List<JsonObject> servers) {

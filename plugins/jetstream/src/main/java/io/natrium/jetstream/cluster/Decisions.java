@@ -10,6 +10,7 @@ import io.natrium.spi.json.JsonObject;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
@@ -62,9 +63,21 @@ final class Decisions {
                 || (node.local().resolve(arguments.text("account")) && !membership.isGrowing());
     return node.control()
         .await(isPrepared, Deadline.in(PATIENCE))
+        .thenComposeAsync(prepared -> measure(decision, arguments), node.control())
         .thenCompose(
-            prepared -> node.meta().change(change -> !plan(decision, arguments, change).isEmpty()))
+            measured -> node.meta().change(change -> !plan(decision, arguments, change).isEmpty()))
         .thenApply(changed -> Map.of("changed", changed, REVISION, node.state().revision()));
+  }
+
+  /** A decision that copies messages must count those that were stored a moment ago. */
+  private CompletionStage<Void> measure(Decision decision, JsonObject arguments) {
+    boolean mayCopy =
+        switch (decision) {
+          case REPLACE_PEER, MOVE, EVACUATE_SERVER, REMOVE_SERVER -> true;
+          case UPDATE -> streams.mayCopy(StreamId.read(arguments), arguments);
+          default -> false;
+        };
+    return mayCopy ? node.sizes().refresh(any -> true) : CompletableFuture.completedStage(null);
   }
 
   private MetaChange plan(Decision decision, JsonObject arguments, MetaChange change) {

@@ -118,6 +118,7 @@ public final class JetStreamCluster {
             calls,
             new MetaGroup(replicas, peers, calls, control),
             replicas,
+            new ReplicaSizes(peers, calls, replicas, host),
             local);
     membership =
         new MetaMembership(
@@ -145,7 +146,7 @@ public final class JetStreamCluster {
             peers.self(),
             (id, created) ->
                 node.replica(id).filter(replica -> replica.created() == created).isPresent());
-    node.state().onChange(id -> control.execute(() -> review(id)));
+    node.state().onChange(id -> control.execute(() -> reassigned(id)));
   }
 
   /** Begins to talk to the other servers, once the store is open. Blocks briefly. */
@@ -195,6 +196,11 @@ public final class JetStreamCluster {
         node.local().room(Storage.FILE),
         part,
         isLeaving || membership.isRetired());
+  }
+
+  private void reassigned(StreamId id) {
+    quotas.reassigned(id.account());
+    review(id);
   }
 
   private void review(StreamId id) {

@@ -34,6 +34,7 @@ record Node(
     PeerCalls calls,
     MetaGroup meta,
     Replicas replicas,
+    ReplicaSizes sizes,
     LocalAccounts local) {
 
   MetaState state() {
@@ -124,6 +125,10 @@ record Node(
                     + " needs the support of all replicas, and server "
                     + nameOf(peer)
                     + (peers.get(peer).isPresent() ? " runs an older release" : " is offline"));
+  }
+
+  boolean isMember(String peer) {
+    return state().server(peer).filter(KnownServer::isMember).isPresent();
   }
 
   /** Whether a server is online and not about to stop. */

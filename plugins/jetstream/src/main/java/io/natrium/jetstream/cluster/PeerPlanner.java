@@ -11,6 +11,7 @@ import io.natrium.jetstream.meta.Reconfiguration;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.placement.PeerSelection;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,10 +67,32 @@ final class PeerPlanner {
     return next;
   }
 
+  /**
+   * Empty if there is no other server; a rejection if there is one, but the messages do not fit.
+   */
+  private static Optional<Assignment> replacementThatFits(
+      Assignment stream, String peer, Placer placer) {
+    Optional<Assignment> next = replacement(stream, peer, placer);
+    long bytes = placer.bytes(stream.id());
+    if (next.isEmpty()
+        && bytes > 0
+        && placer
+            .without(peer, stream, stream.config())
+            .succeedsWithRoom(stream.target().cluster(), without(peer, stream))) {
+      throw ErrorCode.CLUSTER_NO_PEERS.exception(
+          "no suitable peers for placement, insufficient storage for the "
+              + bytes
+              + " bytes of stream "
+              + stream.id());
+    }
+    return next;
+  }
+
   Assignment replace(Assignment stream, String server) {
     String peer = idOf(server);
     ErrorCode.CLUSTER_PEER_NOT_MEMBER.when(!stream.peers().contains(peer));
-    return replacement(stream, peer, new Placer(node)).orElseThrow(ErrorCode.PEER_REMAP::exception);
+    return replacementThatFits(stream, peer, new Placer(node))
+        .orElseThrow(ErrorCode.PEER_REMAP::exception);
   }
 
   /**
@@ -110,7 +133,8 @@ final class PeerPlanner {
   MetaChange evacuate(String server, MetaChange change) {
     String peer = member(server).id();
     Placer placer = new Placer(node);
-    streamsOf(peer).forEach(stream -> replacement(stream, peer, placer).ifPresent(change::put));
+    streamsOf(peer, placer)
+        .forEach(stream -> replacementThatFits(stream, peer, placer).ifPresent(change::put));
     return change;
   }
 
@@ -122,19 +146,24 @@ final class PeerPlanner {
     KnownServer removed = member(server);
     ErrorCode.RAFT_FAILED.when(
         node.state().members().size() == 1, "raft: cannot remove the last peer");
-    Placer placer = new Placer(node);
-    for (Assignment stream : streamsOf(removed.id())) {
+    // The messages that only an unreachable server has are given up with it.
+    List<String> lost = node.peers().isOnline(removed.id()) ? List.of() : List.of(removed.id());
+    Placer placer =
+        new Placer(node, stream -> stream.peers().equals(lost) ? 0 : node.sizes().of(stream));
+    for (Assignment stream : streamsOf(removed.id(), placer)) {
       PeerSet rest = new PeerSet(stream.target().cluster(), without(removed.id(), stream));
-      replacement(stream, removed.id(), placer)
+      replacementThatFits(stream, removed.id(), placer)
           .or(() -> rest.peers().isEmpty() ? Optional.empty() : Optional.of(retarget(stream, rest)))
           .ifPresent(change::put);
     }
     return change.put(removed.removedAt(System.currentTimeMillis()));
   }
 
-  private List<Assignment> streamsOf(String peer) {
+  /** The largest first, while the most servers still have room for them. */
+  private List<Assignment> streamsOf(String peer, Placer placer) {
     return node.state().streams().stream()
         .filter(stream -> stream.isSupported() && stream.target().peers().contains(peer))
+        .sorted(Comparator.comparingLong(stream -> -placer.bytes(stream.id())))
         .toList();
   }
 

@@ -13,28 +13,76 @@ import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.options.ClusterSettings;
 import io.natrium.jetstream.peer.Peer;
 import io.natrium.jetstream.placement.Candidate;
+import io.natrium.jetstream.placement.Load;
 import io.natrium.jetstream.placement.PeerSelection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /**
- * Describes the servers to a {@link PeerSelection}, from heartbeats and assignments. Lives for one
- * decision on the control thread.
+ * Describes the servers to a {@link PeerSelection}, from heartbeats, assignments and the sizes of
+ * replicas. Lives for one decision on the control thread.
  */
 final class Placer {
 
+  private record Store(String peer, Storage kind) {}
+
   private final Node node;
+  private final ToLongFunction<Assignment> sizes;
   private final Map<StreamId, Assignment> streams = new HashMap<>();
+  private final Map<Store, Load> loads = new HashMap<>();
 
   Placer(Node node) {
+    this(node, node.sizes()::of);
+  }
+
+  /** Takes from {@code sizes} how many bytes a new replica of a stream gets. */
+  Placer(Node node, ToLongFunction<Assignment> sizes) {
     this.node = node;
+    this.sizes = sizes;
     node.state().streams().forEach(this::count);
+    for (KnownServer server : node.state().members()) {
+      for (Storage kind : Storage.values()) {
+        loads.merge(
+            new Store(server.id(), kind),
+            Load.unassigned(unassigned(server.id(), kind)),
+            Load::plus);
+      }
+    }
+  }
+
+  /** Of a server that reports no replicas, whatever its heartbeat has beyond the known streams. */
+  private long unassigned(String peer, Storage kind) {
+    Load known = load(peer, kind);
+    return node.sizes().knows(peer)
+        ? node.sizes().orphans(peer, kind)
+        : Math.max(0, room(peer, kind).used() - known.bytes() + known.incoming());
   }
 
   /** Lets later choices of the same decision count an assignment. */
   void count(Assignment stream) {
-    streams.put(stream.id(), stream);
+    // Servers are only added here: a replica takes its room until the change has settled.
+    Assignment former = streams.put(stream.id(), stream);
+    long bytes = bytes(stream.id());
+    for (String peer : stream.peers()) {
+      if (former == null || !former.peers().contains(peer)) {
+        loads.merge(
+            new Store(peer, stream.config().storage()), share(peer, stream, bytes), Load::plus);
+      }
+    }
+  }
+
+  /** The bytes that a new replica of a stream gets. */
+  long bytes(StreamId id) {
+    return node.state().stream(id).map(sizes::applyAsLong).orElse(0L);
+  }
+
+  private Load share(String peer, Assignment stream, long bytes) {
+    boolean isJoining =
+        stream.change().filter(change -> !change.origin().peers().contains(peer)).isPresent();
+    return Load.of(stream.config(), bytes, isJoining ? node.sizes().on(peer, stream) : bytes);
   }
 
   /** Servers for a stream, if possible in the nearest cluster. */
@@ -74,7 +122,7 @@ final class Placer {
   private List<Candidate> candidates(StreamId placed, StreamConfig config) {
     List<Feature> features = Feature.usedBy(config);
     return node.state().members().stream()
-        .map(server -> candidate(server, placed, config.storage(), features))
+        .map(server -> candidate(server, placed, config, features))
         .toList();
   }
 
@@ -84,14 +132,18 @@ final class Placer {
         .allMatch(
             peer ->
                 room(peer, config.storage()).most()
-                        - reserved(others(peer, stream.id()), config.storage())
+                        - others(peer, stream.id(), config.storage()).reserved()
                     >= ArchivePolicy.reservedBytes(config));
   }
 
   private Candidate candidate(
-      KnownServer server, StreamId placed, Storage kind, List<Feature> features) {
+      KnownServer server, StreamId placed, StreamConfig config, List<Feature> features) {
     String id = server.id();
-    List<StreamConfig> others = others(id, placed);
+    Storage kind = config.storage();
+    Load others = others(id, placed, kind);
+    Load all = others(id, placed, Storage.FILE).plus(others(id, placed, Storage.MEMORY));
+    long max = config.maxBytes() > 0 ? config.maxBytes() : Long.MAX_VALUE;
+    long copied = heldBy(id, placed).isPresent() ? 0 : Math.min(max, bytes(placed));
     Peer.Room room = room(id, kind);
     return new Candidate(
         id,
@@ -99,9 +151,10 @@ final class Placer {
         node.peers().get(id).map(Peer::tags).orElse(server.tags()),
         node.isStaying(id),
         node.peers().get(id).map(Peer::level).orElse(Versions.LEVEL),
-        Math.max(0, room.most() - Math.max(room.used(), reserved(others, kind))),
-        others.size(),
-        (int) others.stream().filter(other -> other.numReplicas() > 1).count(),
+        others.free(room),
+        others.admits(Load.of(config, copied, 0), room),
+        all.streams(),
+        all.replicated(),
         features.stream().allMatch(feature -> node.supports(id, feature)));
   }
 
@@ -110,17 +163,21 @@ final class Placer {
     return node.peers().get(peer).orElseGet(node.peers()::own).room(kind);
   }
 
-  private List<StreamConfig> others(String peer, StreamId placed) {
-    return streams.values().stream()
-        .filter(each -> each.peers().contains(peer) && !each.id().equals(placed))
-        .map(Assignment::config)
-        .toList();
+  private Load load(String peer, Storage kind) {
+    return loads.getOrDefault(new Store(peer, kind), Load.NONE);
   }
 
-  private static long reserved(List<StreamConfig> configs, Storage kind) {
-    return configs.stream()
-        .filter(each -> each.storage() == kind)
-        .mapToLong(each -> Math.max(0, ArchivePolicy.reservedBytes(each)))
-        .sum();
+  private Optional<Assignment> heldBy(String peer, StreamId id) {
+    return Optional.ofNullable(streams.get(id)).filter(stream -> stream.peers().contains(peer));
+  }
+
+  /** The load of a server without the stream that is being placed. */
+  private Load others(String peer, StreamId placed, Storage kind) {
+    return load(peer, kind)
+        .minus(
+            heldBy(peer, placed)
+                .filter(stream -> stream.config().storage() == kind)
+                .map(stream -> share(peer, stream, bytes(placed)))
+                .orElse(Load.NONE));
   }
 }

@@ -153,6 +153,17 @@ final class StreamPlanner {
     return relocate(stream, config, arguments.text("leader")).with(config);
   }
 
+  /** Whether an update may give a stream new replicas. */
+  boolean mayCopy(StreamId id, JsonObject arguments) {
+    StreamConfig wanted = config(arguments);
+    return node.state().stream(id)
+        .filter(
+            stream ->
+                wanted.numReplicas() > stream.target().peers().size()
+                    || !wanted.placement().equals(stream.config().placement()))
+        .isPresent();
+  }
+
   private Assignment relocate(Assignment stream, StreamConfig config, String leader) {
     StreamConfig old = stream.config();
     boolean moves = config.placement().isPresent() && !config.placement().equals(old.placement());

@@ -16,6 +16,9 @@ public enum Feature {
   /** Consumers that keep the order of each key. */
   ORDER_BY("natrium.order_by", false),
 
+  /** Reports of the bytes of each replica and of API requests. No metadata switches them on. */
+  USAGE_REPORTS("natrium.usage_reports", false),
+
   /** A schedule ends when another one delivers to its subject. No metadata switches it on. */
   SCHEDULE_ENDS("natrium.schedule_ends", false),
   /** Object buckets that keep former versions. */

@@ -13,6 +13,7 @@ import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.shard.ShardSources;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.ShardConsumers;
+import io.natrium.jetstream.stream.Stream;
 import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.journal.ChunkJournals;
 import io.natrium.shared.log.journal.FileJournals;
@@ -366,6 +367,11 @@ public final class StreamHost implements HealthCheck {
   /** The heap that all streams and consumers take. */
   public HeapBudget heap() {
     return usage.heap();
+  }
+
+  /** Bytes that a stream takes on this server, 0 if it is not here. */
+  public long usedBy(String account, String stream) {
+    return local(account).find(stream).map(Stream::localBytes).orElse(0L);
   }
 
   /** Bytes that all streams of a kind take. */

@@ -55,7 +55,7 @@ public final class StorageUsage {
    *
    * @param server the usage of all accounts
    * @param limits most bytes of a kind for a stream with a number of replicas, -1 for any number;
-   *     asked four times a second
+   *     asked four times a second, and before a rejection
    */
   public StorageUsage(StorageUsage server, ToLongBiFunction<Storage, Integer> limits) {
     this(server, limits, () -> Billing.TOTAL);
@@ -122,7 +122,17 @@ public final class StorageUsage {
     if (server != null && server.isOver(stream, 0, now)) {
       return ErrorCode.INSUFFICIENT_RESOURCES.with();
     }
-    return isOver(stream, bytes, now) ? ErrorCode.ACCOUNT_RESOURCES_EXCEEDED.with() : null;
+    return isOver(stream, bytes, now) && isOverCurrentLimit(stream, bytes)
+        ? ErrorCode.ACCOUNT_RESOURCES_EXCEEDED.with()
+        : null;
+  }
+
+  /** A replica that arrives here raises the usage and this server's share of the limit alike. */
+  private boolean isOverCurrentLimit(StreamConfig stream, long bytes) {
+    long used = used(stream, bytes);
+    long limit = limits.applyAsLong(stream.storage(), Math.max(1, stream.numReplicas()));
+    most.set(slot(stream.storage(), stream.numReplicas()), limit);
+    return limit >= 0 && used > limit;
   }
 
   /** Whether three quarters are in use of what a stream's account or its server may store. */

@@ -47,8 +47,9 @@ public record Peer(
    *
    * @param most bytes that all streams may take
    * @param used bytes that they take
+   * @param available bytes left on the disk, whatever the limit is
    */
-  public record Room(long most, long used) {}
+  public record Room(long most, long used, long available) {}
 
   /**
    * The part of a server in the meta group.
@@ -103,7 +104,7 @@ public record Peer(
     out.optional("group", meta.group()).optional("may_found", meta.mayFound());
     out.optional("used", meta.isUsed()).optional("discarded", meta.discarded());
     out.name("protocol").value(protocol).optional("durables_since", meta.durablesSince());
-    out.optional("features", features);
+    out.optional("features", features).name("disk_free").value(storage.available());
     return out.optional("leaving", isLeaving).endObject().bytes();
   }
 
@@ -117,8 +118,11 @@ public record Peer(
         (int) beat.number("level"),
         (int) beat.number("protocol"),
         beat.texts("features"),
-        new Room(beat.number("max_memory"), beat.number("memory")),
-        new Room(beat.number("max_storage"), beat.number("storage")),
+        new Room(beat.number("max_memory"), beat.number("memory"), Long.MAX_VALUE),
+        new Room(
+            beat.number("max_storage"),
+            beat.number("storage"),
+            beat.has("disk_free") ? beat.number("disk_free") : Long.MAX_VALUE),
         new Meta(
             beat.text("group"),
             beat.flag("may_found"),

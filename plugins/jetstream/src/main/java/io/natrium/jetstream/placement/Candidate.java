@@ -11,6 +11,7 @@ import java.util.Locale;
  * @param isOnline false also for a server that is about to stop
  * @param level its level of the API
  * @param free bytes that are neither used nor reserved, in the storage of the stream
+ * @param hasRoom whether both the reservation and the messages of the stream fit
  * @param streams how many streams it has
  * @param replicated how many of them have several replicas
  * @param hasFeatures whether it is known to support the features that the stream uses
@@ -22,12 +23,18 @@ public record Candidate(
     boolean isOnline,
     int level,
     long free,
+    boolean hasRoom,
     int streams,
     int replicated,
     boolean hasFeatures) {
 
   public Candidate {
     tags = List.copyOf(tags);
+  }
+
+  Candidate withRoom() {
+    return new Candidate(
+        id, cluster, tags, isOnline, level, free, true, streams, replicated, hasFeatures);
   }
 
   boolean has(String tag) {

@@ -1,7 +1,6 @@
 package io.natrium.jetstream.placement;
 
 import io.natrium.jetstream.config.ApiException;
-import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Placement;
 import io.natrium.jetstream.config.StreamConfig;
@@ -109,6 +108,17 @@ public final class PeerSelection {
         : Optional.empty();
   }
 
+  /** Whether {@link #in} would succeed if all servers had room. */
+  public boolean succeedsWithRoom(String cluster, List<String> kept) {
+    return new PeerSelection(
+            candidates.stream().map(Candidate::withRoom).toList(),
+            config,
+            zonePrefix,
+            mostReplicated)
+        .in(cluster, kept)
+        .isPresent();
+  }
+
   /**
    * Best first. Servers with at least half of the most free space count as equally free: exact
    * bytes would send every stream to one server.
@@ -135,7 +145,7 @@ public final class PeerSelection {
     return passes(!server.has(OPT_OUT), Obstacle.OPTED_OUT)
         && hasTags(server)
         && passes(server.hasFeatures(), Obstacle.FEATURE)
-        && passes(server.free() >= ArchivePolicy.reservedBytes(config), Obstacle.STORAGE)
+        && passes(server.hasRoom(), Obstacle.STORAGE)
         && passes(mayReplicate(server), Obstacle.LIMIT)
         && passes(server.level() >= Versions.requiredLevel(config.metadata()), Obstacle.LIMIT);
   }

@@ -326,6 +326,11 @@ public final class Stream implements PublishTarget {
     count();
   }
 
+  /** The bytes that it takes on this server, without those in an archive. Thread: any. */
+  public long localBytes() {
+    return usage.bytes();
+  }
+
   /** Brings the usage of its account up to date. */
   public void count() {
     usage.count(config, messages.catalog().localOf(messages.bytes()));
@@ -381,7 +386,7 @@ public final class Stream implements PublishTarget {
     StreamConfig changed = state.config();
     lifecycle.configured(changed, state.stored().reason());
     acknowledgement = Answer.start(changed.name(), domain);
-    usage.count(config, 0);
+    usage.leaveTier(config);
     config = changed;
     publishing.configure(changed);
     ingest.configure(changed);

@@ -3,11 +3,13 @@ package io.natrium.jetstream.stream;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.ingest.StorageUsage;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The bytes that one stream counts in the usage of its account. Owner: the shard. */
 final class StreamUsage {
 
   private final StorageUsage account;
+  private final AtomicLong published = new AtomicLong();
   private long counted;
   private int tier;
 
@@ -24,5 +26,17 @@ final class StreamUsage {
     tier = counted == 0 ? StorageUsage.tierOf(config) : tier;
     account.add(config.storage(), tier, bytes - counted);
     counted = bytes;
+    published.lazySet(bytes);
+  }
+
+  /** Takes the bytes out of their tier, so that the next count may choose another. */
+  void leaveTier(StreamConfig config) {
+    account.add(config.storage(), tier, -counted);
+    counted = 0;
+  }
+
+  /** The bytes at the last count. Thread: any. */
+  long bytes() {
+    return published.get();
   }
 }

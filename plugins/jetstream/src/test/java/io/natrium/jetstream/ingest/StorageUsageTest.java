@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.spi.memory.MemoryBudget;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class StorageUsageTest {
@@ -43,5 +44,15 @@ class StorageUsageTest {
     StorageUsage account = account(StorageUsage.Billing.EACH_REPLICA);
     assertRoom(300, account, 1);
     assertRoom(100, account, 3);
+  }
+
+  @Test
+  void shouldReadTheLimitAgainBeforeItRejects() {
+    AtomicLong share = new AtomicLong(100);
+    StorageUsage account = new StorageUsage(server, (kind, replicas) -> share.get());
+    assertRoom(100, account, 1);
+    account.add(FILE, 1, 500);
+    share.addAndGet(500);
+    assertRoom(100, account, 1);
   }
 }

@@ -19,6 +19,7 @@ class PeerSelectionTest {
         !id.endsWith("-off"),
         Versions.LEVEL,
         free,
+        free >= 10,
         streams,
         streams,
         !id.endsWith("-old"));
