@@ -1,10 +1,12 @@
 package io.natrium.jetstream.index;
 
 import io.natrium.shared.log.SealedChunk;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,7 +17,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class BulkRelease {
 
+  /** Messages that one step releases singly: a few milliseconds before the code is compiled. */
+  private static final int STEP = 8192;
+
   private final BlockList blocks;
+  private final ArrayDeque<Block> unreleased = new ArrayDeque<>();
 
   /** The resident chunks of which the index has every message, by their first sequences. */
   private final NavigableMap<Long, SealedChunk> whole = new TreeMap<>();
@@ -57,19 +63,30 @@ final class BulkRelease {
     return true;
   }
 
-  /** Passes the positions of the messages that it cannot release with a chunk. */
-  void run(LongConsumer release) {
+  /**
+   * Returns the steps that pass the positions of the messages that are not released with a chunk.
+   */
+  BooleanSupplier run(LongConsumer release) {
     for (Block block : blocks.clear()) {
       if (block instanceof PagedBlock paged) {
         paged.chunk.releaseAll();
       } else {
-        releaseOthers(block, release);
+        unreleased.add(block);
       }
     }
     whole.values().forEach(SealedChunk::releaseAll);
+    return () -> step(release);
   }
 
-  private void releaseOthers(Block block, LongConsumer release) {
+  private boolean step(LongConsumer release) {
+    for (int left = STEP; left > 0 && !unreleased.isEmpty(); ) {
+      left -= 1 + releaseOthers(unreleased.remove(), release);
+    }
+    return !unreleased.isEmpty();
+  }
+
+  private int releaseOthers(Block block, LongConsumer release) {
+    int released = 0;
     int at = 0;
     while (at < block.count()) {
       long sequence = block.sequence(at);
@@ -82,8 +99,10 @@ final class BulkRelease {
       for (int end = nextChunk == null ? block.count() : block.at(nextChunk); at < end; at++) {
         if (block.isLive(at)) {
           release.accept(block.value(Block.POSITION, at));
+          released++;
         }
       }
     }
+    return released;
   }
 }

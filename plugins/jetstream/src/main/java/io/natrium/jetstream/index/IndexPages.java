@@ -344,11 +344,13 @@ public final class IndexPages {
    * Forgets all messages, and ends all waits.
    *
    * @param release takes the position of each message that is not released with its whole chunk
+   * @return passes some of these positions with each call, and tells whether more are left
    */
-  public void clear(LongConsumer release) {
-    new BulkRelease(blocks, cache.chunksOf(this)).run(release);
+  public BooleanSupplier clear(LongConsumer release) {
+    BooleanSupplier steps = new BulkRelease(blocks, cache.chunksOf(this)).run(release);
     pageIns.values().forEach(this::resumeLater);
     pageIns.clear();
+    return steps;
   }
 
   /** Readers must not see a record that is half applied. */

@@ -3,6 +3,7 @@ package io.natrium.jetstream.messages;
 import io.natrium.jetstream.cold.Catalog;
 import io.natrium.jetstream.index.MessageIndex;
 import io.natrium.shared.log.RecordLog;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** Tells the log or the archive, whichever has a message, that it is gone. Owner: the shard. */
@@ -34,6 +35,17 @@ record Positions(RecordLog log, long stream, Catalog catalog) {
       log.erase(position);
     } else {
       log.release(position);
+    }
+  }
+
+  /**
+   * Runs the steps of a purge. The next record may rely on the catalog, so only the log may lag.
+   */
+  void releaseAll(BooleanSupplier steps) {
+    if (catalog.chunks().isEmpty()) {
+      log.releaseInSteps(steps);
+    } else {
+      RecordLog.releaseNow(steps);
     }
   }
 }

@@ -368,7 +368,7 @@ public final class StreamMessages {
     long former = totals.count;
     isPurging = true;
     if (before > totals.last) {
-      pages.clear(this::release);
+      positions.releaseAll(pages.clear(this::release));
       search.invalidate();
       removal.forget();
       subjects.clear();

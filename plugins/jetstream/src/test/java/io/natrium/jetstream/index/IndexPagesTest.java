@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.index.MessageIndex.Entry;
+import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.SealedChunk;
 import io.natrium.shared.log.chunk.ChunkDescriptor;
 import io.natrium.shared.log.chunk.ChunkIndex;
@@ -322,7 +323,7 @@ class IndexPagesTest {
     }
     assertTrue(pageIns > 50, pageIns + " chunks were paged in");
     assertEquals(List.copyOf(model.keySet()), allSequences());
-    pages.clear(this::release);
+    RecordLog.releaseNow(pages.clear(this::release));
     assertEquals(0, chunks.stream().mapToInt(TestChunk::live).sum());
   }
 
@@ -425,7 +426,7 @@ class IndexPagesTest {
     assertTrue(index.remove(1500, entry));
     List<Long> singly = new ArrayList<>();
 
-    pages.clear(singly::add);
+    RecordLog.releaseNow(pages.clear(singly::add));
     singly.forEach(this::release);
 
     assertEquals(999, singly.size());

@@ -6,6 +6,7 @@ import io.natrium.spi.session.Message;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
@@ -223,6 +224,24 @@ public interface RecordLog extends AutoCloseable {
    * restored, so that a recovery comes to the same.
    */
   void release(long position);
+
+  /**
+   * Releases many messages, perhaps over several rounds, but before it writes a checkpoint or moves
+   * a message.
+   *
+   * @param step calls {@link #release} for some of them, and returns whether more are left
+   */
+  default void releaseInSteps(BooleanSupplier step) {
+    releaseNow(step);
+  }
+
+  /** Runs all steps of a {@link #releaseInSteps} at once. */
+  static void releaseNow(BooleanSupplier step) {
+    boolean hasMore;
+    do {
+      hasMore = step.getAsBoolean();
+    } while (hasMore);
+  }
 
   /** Releases a message and overwrites its data soon. */
   void erase(long position);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -39,6 +40,7 @@ public final class ModelStreams implements RecordLog.Applier {
   public int losses;
   public int checkpoints;
   public int moves;
+  public int unreleased;
   public IOException rejected;
   boolean isLost;
 
@@ -141,14 +143,24 @@ public final class ModelStreams implements RecordLog.Applier {
           log.eraseCopies(record.stream(), record.sequence());
         }
       }
-      case PURGED -> {
-        while (!stream.positions.isEmpty() && stream.positions.firstKey() <= record.sequence()) {
-          log.release(stream.positions.pollFirstEntry().getValue());
-        }
-      }
+      case PURGED -> releaseInSteps(stream.positions.headMap(record.sequence(), true));
       default -> throw new AssertionError(record.type());
     }
     applied++;
+  }
+
+  private void releaseInSteps(Map<Long, Long> purged) {
+    ArrayDeque<Long> positions = new ArrayDeque<>(purged.values());
+    purged.clear();
+    unreleased += positions.size();
+    log.releaseInSteps(
+        () -> {
+          for (int i = 0; i < 10 && !positions.isEmpty(); i++) {
+            log.release(positions.remove());
+            unreleased--;
+          }
+          return !positions.isEmpty();
+        });
   }
 
   @Override
@@ -171,6 +183,9 @@ public final class ModelStreams implements RecordLog.Applier {
 
   @Override
   public void checkpoint() {
+    if (unreleased > 0) {
+      throw new AssertionError("A checkpoint lists " + unreleased + " purged messages");
+    }
     onCheckpoint.run();
     checkpoints++;
     streams.forEach(

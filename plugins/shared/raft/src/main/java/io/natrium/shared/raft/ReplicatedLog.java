@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -280,6 +281,11 @@ public final class ReplicatedLog implements RecordLog {
   @Override
   public void release(long position) {
     journal.release(position);
+  }
+
+  @Override
+  public void releaseInSteps(BooleanSupplier step) {
+    journal.releaseInSteps(step);
   }
 
   @Override

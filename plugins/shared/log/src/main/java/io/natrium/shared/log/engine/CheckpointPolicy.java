@@ -31,7 +31,7 @@ record CheckpointPolicy(long segmentSize, long maxRecentBatches) {
   /** Work that should end before a checkpoint. */
   enum Obstacle {
     NONE,
-    /** The rest of a sealing's messages would have to move in one round. */
+    /** The rest of a sealing's moves, or of a purge's releases, would take one long round. */
     MOVES,
     /** A start would no longer replay the erasure whose copies are being searched for. */
     SEARCH

@@ -13,6 +13,7 @@ import io.natrium.shared.log.files.Segments;
 import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.seal.Sealer;
 import io.natrium.shared.log.task.Lifecycle;
+import io.natrium.shared.log.task.PendingReleases;
 import io.natrium.shared.log.wal.BatchGroup;
 import io.natrium.shared.log.wal.Checkpoint;
 import io.natrium.shared.log.wal.GroupCommit;
@@ -62,6 +63,7 @@ final class Checkpoints implements GroupCommit.Checkpointer {
   private final Chunks chunks;
   private final JournalWriter writer;
   private final Sealer sealer;
+  private final PendingReleases releases;
   private final BackgroundJobs jobs;
   private final Shredding shredding;
   private final RecordLog.Applier applier;
@@ -93,6 +95,7 @@ final class Checkpoints implements GroupCommit.Checkpointer {
       Chunks chunks,
       JournalWriter writer,
       Sealer sealer,
+      PendingReleases releases,
       BackgroundJobs jobs,
       Shredding shredding,
       RecordLog.Applier applier) {
@@ -101,6 +104,7 @@ final class Checkpoints implements GroupCommit.Checkpointer {
     this.chunks = chunks;
     this.writer = writer;
     this.sealer = sealer;
+    this.releases = releases;
     this.jobs = jobs;
     this.shredding = shredding;
     this.applier = applier;
@@ -209,7 +213,7 @@ final class Checkpoints implements GroupCommit.Checkpointer {
     }
     long moving = sealer.moving();
     boolean mayWait = awaitedSealing == 0 || awaitedSealing == moving;
-    return moving != 0 && mayWait ? Obstacle.MOVES : Obstacle.NONE;
+    return moving != 0 && mayWait || !releases.isEmpty() ? Obstacle.MOVES : Obstacle.NONE;
   }
 
   private Facts count() {

@@ -25,6 +25,7 @@ import io.natrium.shared.log.read.SegmentReads;
 import io.natrium.shared.log.seal.SealPlanner;
 import io.natrium.shared.log.seal.Sealer;
 import io.natrium.shared.log.task.Lifecycle;
+import io.natrium.shared.log.task.PendingReleases;
 import io.natrium.shared.log.task.Timers;
 import io.natrium.shared.log.wal.BatchGroup;
 import io.natrium.shared.log.wal.BatchPool;
@@ -43,6 +44,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -157,6 +159,7 @@ public final class JournalLog implements RecordLog {
   // These need the applier or the store's secret, so recover makes them.
   private RecordReads reads;
   private ChunkIndexes indexes;
+  private PendingReleases releases;
   private Sealer sealer;
   private BackgroundJobs jobs;
   private Shredding shredding;
@@ -241,7 +244,10 @@ public final class JournalLog implements RecordLog {
         new SealPlanner(
             segments, chunks, files.reserve(), segmentSize, settings.keptSegments(), timers::now);
     Consumer<Chunk> onSealed = chunk -> applier.sealed(indexes.handle(chunk));
-    sealer = new Sealer(files, segments, chunks, planner, applier, onSealed, segmentSize, heap);
+    releases = new PendingReleases(timers, () -> scheduler.reviewSoon());
+    sealer =
+        new Sealer(
+            files, segments, chunks, planner, releases, applier, onSealed, segmentSize, heap);
     formerCopies = new FormerCopies(files, segments, chunks, sealer);
     jobs =
         new BackgroundJobs(
@@ -250,7 +256,8 @@ public final class JournalLog implements RecordLog {
 
     CheckpointPolicy policy = new CheckpointPolicy(segmentSize, heap / 1024);
     checkpoints =
-        new Checkpoints(policy, segments, chunks, writer, sealer, jobs, shredding, applier);
+        new Checkpoints(
+            policy, segments, chunks, writer, sealer, releases, jobs, shredding, applier);
     backpressure =
         new Backpressure(
             settings, files, segments, chunks, writer, planner, jobs, shredding, checkpoints);
@@ -377,6 +384,15 @@ public final class JournalLog implements RecordLog {
       chunks.release(position);
     } else if (segments.release(position)) {
       checkpoints.filesChanged();
+    }
+  }
+
+  @Override
+  public void releaseInSteps(BooleanSupplier step) {
+    if (state == State.OPEN) {
+      releases.add(step);
+    } else {
+      RecordLog.releaseNow(step);
     }
   }
 

@@ -15,6 +15,7 @@ import io.natrium.shared.log.seal.ChunkFileWriter.Encoding;
 import io.natrium.shared.log.seal.ChunkFileWriter.NewChunk;
 import io.natrium.shared.log.seal.ChunkFileWriter.NewFile;
 import io.natrium.shared.log.task.Lifecycle;
+import io.natrium.shared.log.task.PendingReleases;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -67,6 +68,7 @@ public final class Sealer {
   private final Segments segments;
   private final Chunks chunks;
   private final SealPlanner planner;
+  private final PendingReleases releases;
   private final RecordLog.Applier applier;
   private final ChunkFileWriter output;
 
@@ -96,6 +98,7 @@ public final class Sealer {
       Segments segments,
       Chunks chunks,
       SealPlanner planner,
+      PendingReleases releases,
       RecordLog.Applier applier,
       Consumer<Chunk> onSealed,
       long segmentSize,
@@ -105,6 +108,7 @@ public final class Sealer {
     this.segments = segments;
     this.chunks = chunks;
     this.planner = planner;
+    this.releases = releases;
     this.applier = applier;
     output = new ChunkFileWriter(files, segmentSize, heap, applier.keptHeaders());
   }
@@ -119,7 +123,7 @@ public final class Sealer {
   }
 
   public boolean hasWork() {
-    return isBusy() || planner.next() != null;
+    return isBusy() || !releases.isEmpty() || planner.next() != null;
   }
 
   /** See {@link SealPlanner#isWorthEmptying}. */
@@ -129,7 +133,7 @@ public final class Sealer {
 
   /** Makes the next sealing for the caller to run; null if there is nothing to do. */
   public @Nullable Sealing begin(long secret) {
-    SealPlan plan = planner.next();
+    SealPlan plan = releases.isEmpty() ? planner.next() : null;
     if (plan == null) {
       return null;
     }
@@ -187,6 +191,9 @@ public final class Sealer {
 
   /** Moves some messages; returns whether more are left. */
   public boolean move() {
+    if (!releases.isEmpty()) {
+      return state == State.MOVING;
+    }
     try {
       for (int left = MOVES_PER_ROUND; left > 0 && !targets.isEmpty(); left--) {
         moveNext(targets.element());
@@ -204,8 +211,9 @@ public final class Sealer {
     return state == State.MOVING;
   }
 
-  /** Moves the rest at once, since a checkpoint must not have a message in two places. */
+  /** Releases and moves the rest at once, since a checkpoint must list each live message once. */
   public void finishMoves() {
+    releases.finish();
     while (state == State.MOVING) {
       move();
     }

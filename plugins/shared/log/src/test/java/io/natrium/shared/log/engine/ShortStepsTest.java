@@ -98,6 +98,26 @@ class ShortStepsTest {
     assertEquals(checkpoints + 1, streams.checkpoints);
   }
 
+  @Test
+  void shouldCommitButNotMoveWhileAPurgeIsReleased() throws IOException {
+    workers.publish(15_000);
+    workers.runUntil(() -> streams.moves > 0);
+    Record purge = new Record().set(RecordType.PURGED, 1, 14_000, 1);
+    purge.with(Message.of("all", null, null, new byte[0])).async(true);
+
+    streams.log.add(purge);
+    streams.log.commit();
+
+    assertEquals(0, streams.log.waiting());
+    assertEquals(13_990, streams.unreleased);
+    workers.pass(0);
+    assertEquals(0, streams.unreleased);
+    assertEquals(4096 + 1000, streams.moves);
+    workers.pass(10_000);
+    store.assertOpensAs(streams.state());
+    streams = store.streams;
+  }
+
   private static Record asyncRecord() {
     Record record = new Record().set(RecordType.STREAM, 2, 1, 1);
     record.with(Message.of("limit", null, null, new byte[200])).async(true);
