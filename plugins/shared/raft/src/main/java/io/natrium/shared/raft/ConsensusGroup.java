@@ -46,6 +46,14 @@ public interface ConsensusGroup {
   CompletionStage<Void> addMember(String peer);
 
   /**
+   * Adds a learner, which stays one while {@link StateMachine#mayPromote} says so. A group has room
+   * for two learners. Idempotent.
+   *
+   * @return completes when the peer is a member
+   */
+  CompletionStage<Void> addLearner(String peer);
+
+  /**
    * Removes a member other than the leader, once a majority of the others is current. The group
    * does not tell that member. Idempotent.
    */

@@ -89,7 +89,12 @@ final class GroupHandle implements ConsensusGroup {
 
   @Override
   public CompletionStage<Void> addMember(String peer) {
-    return asLeader(leadership -> leadership.changes().want(peer, true));
+    return asLeader(leadership -> leadership.changes().want(peer, MemberChanges.Role.VOTER));
+  }
+
+  @Override
+  public CompletionStage<Void> addLearner(String peer) {
+    return asLeader(leadership -> leadership.changes().want(peer, MemberChanges.Role.LEARNER));
   }
 
   @Override
@@ -99,7 +104,7 @@ final class GroupHandle implements ConsensusGroup {
           if (peer.equals(host.self())) {
             throw new IllegalStateException("The leader of " + name() + " cannot remove itself");
           }
-          return leadership.changes().want(peer, false);
+          return leadership.changes().want(peer, MemberChanges.Role.NONE);
         });
   }
 

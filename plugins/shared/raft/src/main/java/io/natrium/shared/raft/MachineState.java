@@ -96,4 +96,9 @@ final class MachineState implements ReplicatedState {
     isInstalled = false;
     return isComplete;
   }
+
+  @Override
+  public boolean mayPromote(String peer) {
+    return machine != null && machine.mayPromote(peer);
+  }
 }

@@ -9,7 +9,14 @@ import java.util.concurrent.CompletionStage;
 /** Changes the members of a group on its leader, one member at a time. Owner: the shard. */
 final class MemberChanges {
 
-  private record Change(boolean isAdded, CompletableFuture<Void> done) {}
+  /** What a peer is to become. */
+  enum Role {
+    NONE,
+    LEARNER,
+    VOTER
+  }
+
+  private record Change(Role role, CompletableFuture<Void> done) {}
 
   private final Group group;
   private final Map<String, Change> wanted = new LinkedHashMap<>();
@@ -18,11 +25,11 @@ final class MemberChanges {
     this.group = group;
   }
 
-  /** Asks for a change, which replaces the opposite one for the same peer. */
-  CompletionStage<Void> want(String peer, boolean isAdded) {
+  /** Asks for a change, which replaces any other for the same peer. */
+  CompletionStage<Void> want(String peer, Role role) {
     Change former = wanted.get(peer);
-    if (former == null || former.isAdded() != isAdded) {
-      wanted.put(peer, new Change(isAdded, new CompletableFuture<>()));
+    if (former == null || former.role() != role) {
+      wanted.put(peer, new Change(role, new CompletableFuture<>()));
       if (former != null) {
         former
             .done()
@@ -42,9 +49,10 @@ final class MemberChanges {
     }
     RaftEngine engine = group.engine();
     for (String peer : List.copyOf(wanted.keySet())) {
-      boolean isAdded = wanted.get(peer).isAdded();
+      Role role = wanted.get(peer).role();
+      boolean isAdded = role != Role.NONE;
       boolean isMember = members.all().contains(peer);
-      if (isAdded ? members.voters().contains(peer) : !isMember) {
+      if (role == Role.VOTER ? members.voters().contains(peer) : isMember == isAdded) {
         group.publishStatus();
         wanted.remove(peer).done().complete(null);
       } else if (isAdded
@@ -54,10 +62,18 @@ final class MemberChanges {
       }
     }
     for (String peer : members.all()) {
-      if (!members.voters().contains(peer) && feeds.get(peer).isCurrent() && engine.promote(peer)) {
+      if (!members.voters().contains(peer)
+          && feeds.get(peer).isCurrent()
+          && mayPromote(peer)
+          && engine.promote(peer)) {
         return;
       }
     }
+  }
+
+  private boolean mayPromote(String peer) {
+    Change change = wanted.get(peer);
+    return (change != null && change.role() == Role.VOTER) || group.state().mayPromote(peer);
   }
 
   /**

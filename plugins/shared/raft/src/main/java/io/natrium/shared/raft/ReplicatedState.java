@@ -130,4 +130,9 @@ public interface ReplicatedState {
 
   /** Ends a piece; returns true if the state now equals that of the member that served it. */
   boolean installed();
+
+  /** Whether a learner that has caught up becomes a voter without a request to this leader. */
+  default boolean mayPromote(String peer) {
+    return true;
+  }
 }

@@ -18,4 +18,9 @@ public interface StateMachine {
 
   /** Replaces the whole state by one that {@link #snapshot} wrote. */
   void restore(byte[] snapshot);
+
+  /** Whether a learner that has caught up becomes a voter without a request to this leader. */
+  default boolean mayPromote(String peer) {
+    return true;
+  }
 }
