@@ -144,6 +144,11 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     }
   }
 
+  @Override
+  public void filterChanged() {
+    accounts.values().forEach(LinkedAccount::rankAgain);
+  }
+
   /** Measures the answer to a request, if the other server tracks its latency. */
   void timeResponder(Account account, Message request) {
     if (ResponderTiming.isAskedFor(request) && leaf == null && environment.accounts().hasSystem()) {

@@ -14,6 +14,7 @@ import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.config.TlsOptions;
 import io.natrium.spi.link.Advertisement;
 import io.natrium.spi.link.ClusterGossip;
+import io.natrium.spi.link.GatewayDomains;
 import io.natrium.spi.plugin.ConfigHandle;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.DrainReason;
@@ -53,6 +54,7 @@ public final class GatewayPlugin implements ServerPlugin {
     declaration.uses(ServerReady.class, false);
     declaration.uses(PasswordCheck.class, false);
     declaration.uses(ClusterGossip.class, false);
+    declaration.provides(GatewayDomains.class);
   }
 
   @Override
@@ -89,6 +91,7 @@ public final class GatewayPlugin implements ServerPlugin {
         new StreamsElsewhere(context.accounts()).use();
       }
     }
+    context.publish(GatewayDomains.class, supercluster.domains());
     supercluster.start(address);
   }
 

@@ -36,6 +36,9 @@ public interface LinkPort {
   /** Says of a gateway how many others are nearer. Queue groups prefer the nearest (GW-05). */
   void rank(int nearer);
 
+  /** Drops the cached answers of {@link LinkHeads#allows}. */
+  void filterChanged();
+
   /** What has passed so far. Thread: any. */
   LinkTraffic traffic();
 

@@ -5,6 +5,7 @@ import io.natrium.shared.link.Dialect;
 import io.natrium.shared.link.LinkConnection;
 import io.natrium.shared.link.ServerFields;
 import io.natrium.shared.link.Verb;
+import io.natrium.spi.Registration;
 import io.natrium.spi.link.LinkHeads;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.link.LinkSpec;
@@ -33,6 +34,7 @@ public abstract sealed class GatewayConnection extends LinkConnection
   private volatile GatewayInfo peer;
 
   private volatile boolean appliesReadLimits;
+  private Registration domainChanges = () -> {};
 
   GatewayConnection(Supercluster supercluster) {
     super("Gateway", supercluster.memory());
@@ -76,10 +78,21 @@ public abstract sealed class GatewayConnection extends LinkConnection
       fail("Duplicate Server Name");
       return false;
     }
+    supercluster.domains().announced(told.cluster(), told.domains());
     peer = told;
+    domainChanges =
+        supercluster.domains().onChange(() -> channel().loop().execute(this::domainsChanged));
     link().introduce(told.serverName(), told.traces());
     appliesReadLimits = ServerFields.appliesReadLimits(told.fields());
     establish(Dialect.ALL_ACCOUNTS, supercluster.pings());
+    return true;
+  }
+
+  /** The domains of some cluster have changed. The connection may be closed by now. */
+  abstract void domainsChanged();
+
+  /** See {@link LinkHeads#allows}. */
+  boolean sends(byte[] buffer, int offset, int length) {
     return true;
   }
 
@@ -102,6 +115,7 @@ public abstract sealed class GatewayConnection extends LinkConnection
 
   @Override
   protected void closed(String why) {
+    domainChanges.close();
     LOG.info("{} - gid:{} - Gateway connection closed: {}", label(), id(), why);
   }
 
@@ -110,6 +124,11 @@ public abstract sealed class GatewayConnection extends LinkConnection
     @Override
     public byte[] head(String account, boolean headers) {
       return Dialect.ALL_ACCOUNTS.head(account, headers);
+    }
+
+    @Override
+    public boolean allows(byte[] buffer, int offset, int length) {
+      return sends(buffer, offset, length);
     }
 
     @Override

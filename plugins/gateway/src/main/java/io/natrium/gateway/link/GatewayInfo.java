@@ -24,6 +24,14 @@ record GatewayInfo(JsonObject fields) {
   /** The list is complete. */
   static final int INTEREST_COMPLETE = 3;
 
+  /**
+   * In the description of the build, says that {@link #DOMAINS} is absent only without JetStream.
+   */
+  static final String NAMES_DOMAINS = "+natrium_domains";
+
+  /** The field with the JetStream domains of the server's cluster. */
+  static final String DOMAINS = "natrium_domains";
+
   private static final int MOST_URLS = 1024;
 
   static GatewayInfo read(byte[] buffer, int start, int end) {
@@ -61,6 +69,14 @@ record GatewayInfo(JsonObject fields) {
 
   String cluster() {
     return fields.text("gateway");
+  }
+
+  List<String> domains() {
+    return fields.texts(DOMAINS);
+  }
+
+  boolean namesDomains() {
+    return fields.members().get("go") instanceof String build && build.contains(NAMES_DOMAINS);
   }
 
   boolean traces() {

@@ -3,6 +3,7 @@ package io.natrium.gateway.link;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.gateway.config.GatewayOptions;
+import io.natrium.gateway.domain.InboundRules;
 import io.natrium.shared.link.InterestLine;
 import io.natrium.shared.link.ProtocolException;
 import io.natrium.shared.link.Verb;
@@ -30,6 +31,9 @@ final class InboundGateway extends GatewayConnection {
 
   private GatewayInfo greeting;
   private Registration interest = () -> {};
+
+  /** Null before the handshake has ended, and once the connection is closed. */
+  private InboundRules rules;
 
   InboundGateway(Supercluster supercluster) {
     super(supercluster);
@@ -115,6 +119,10 @@ final class InboundGateway extends GatewayConnection {
     GatewayInterest listener =
         new GatewayInterest(this, supercluster.options().name(), link().wire());
     interest = supercluster.links().observe(LinkRole.GATEWAY, account -> true, listener);
+    rules =
+        new InboundRules(
+            supercluster.domains(), supercluster.links(), admitted, told.namesDomains(), listener);
+    rules.review();
     listener.endSnapshot();
     supercluster.entered(this, told.urls());
   }
@@ -126,18 +134,32 @@ final class InboundGateway extends GatewayConnection {
 
   @Override
   public void message(String origin, String account, Message message, List<byte[]> queues) {
+    if (rules == null || !rules.admit(account, message)) {
+      return;
+    }
     link().account(account).publish(message, queues);
   }
 
   @Override
   public LinkAccount rowsOf(String account, Message first) {
-    return link().account(account);
+    return rules == null || rules.concerns(first) ? null : link().account(account);
+  }
+
+  @Override
+  void domainsChanged() {
+    if (rules != null) {
+      rules.review();
+    }
   }
 
   @Override
   protected void closed(String why) {
     super.closed(why);
     interest.close();
+    if (rules != null) {
+      rules.close();
+      rules = null;
+    }
     supercluster.left(this);
   }
 }

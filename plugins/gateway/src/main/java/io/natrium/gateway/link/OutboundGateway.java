@@ -2,6 +2,7 @@ package io.natrium.gateway.link;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.gateway.domain.OutboundRules;
 import io.natrium.shared.link.InterestLine;
 import io.natrium.shared.link.ProtocolException;
 import io.natrium.shared.link.Verb;
@@ -27,11 +28,13 @@ final class OutboundGateway extends GatewayConnection {
 
   private final RemoteCluster remote;
   private final LinkUrl url;
+  private final OutboundRules rules;
 
   OutboundGateway(Supercluster supercluster, RemoteCluster remote, LinkUrl url) {
     super(supercluster);
     this.remote = remote;
     this.url = url;
+    this.rules = new OutboundRules(supercluster.domains(), remote.name(), this::domainsChanged);
   }
 
   @Override
@@ -123,12 +126,23 @@ final class OutboundGateway extends GatewayConnection {
       refuseForeignStreams();
       return;
     }
+    rules.interest(told.account(), told.subject(), told.weight());
     link().account(told.account()).interest(told.subject(), told.queue(), told.weight());
   }
 
   @Override
   public void message(String origin, String account, Message message, List<byte[]> queues) {
     throw new ProtocolException("a message came on an outbound connection");
+  }
+
+  @Override
+  boolean sends(byte[] buffer, int offset, int length) {
+    return rules.allows(buffer, offset, length);
+  }
+
+  @Override
+  void domainsChanged() {
+    link().filterChanged();
   }
 
   /** Says how many other clusters are nearer. Thread: any. */

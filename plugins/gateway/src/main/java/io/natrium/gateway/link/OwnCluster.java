@@ -104,6 +104,11 @@ final class OwnCluster implements ClusterGossip.Listener {
     fields.put("gateway_url", address.toString());
     fields.put("gateway_nrp", true);
     fields.put("gateway_iom", true);
+    fields.put("go", fields.get("go") + GatewayInfo.NAMES_DOMAINS);
+    List<String> domains = supercluster.domains().own().stream().sorted().toList();
+    if (!domains.isEmpty()) {
+      fields.put(GatewayInfo.DOMAINS, domains);
+    }
     return new GatewayInfo(new JsonObject(fields));
   }
 }

@@ -1,6 +1,7 @@
 package io.natrium.gateway.link;
 
 import io.natrium.gateway.config.GatewayOptions;
+import io.natrium.gateway.domain.Domains;
 import io.natrium.shared.link.DialThread;
 import io.natrium.shared.link.LinkLogin;
 import io.natrium.shared.link.config.LinkUrl;
@@ -38,6 +39,7 @@ public final class Supercluster {
   private final DialThread thread;
   private final LinkLogin login;
   private final OwnCluster own;
+  private final Domains domains;
   private final Map<String, RemoteCluster> remotes = new ConcurrentHashMap<>();
   private final Set<InboundGateway> inbound = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -57,6 +59,7 @@ public final class Supercluster {
             () -> hashes,
             context.executors().pool("passwords", 1),
             context.auth()::failedLoginRateLimit);
+    this.domains = new Domains(context, thread::run);
     this.own = new OwnCluster(this, context.server());
     context.whenAvailable(ServerProfile.class, found -> profile = found);
     context.whenAvailable(PasswordCheck.class, found -> hashes = found);
@@ -69,6 +72,7 @@ public final class Supercluster {
    */
   public void start(HostPort address) {
     own.address(address);
+    domains.start();
     context.whenAvailable(ClusterGossip.class, own::follow);
     whenReady(() -> thread.run(this::followOptions));
     context.whenAvailable(
@@ -166,6 +170,10 @@ public final class Supercluster {
 
   LinkLogin login() {
     return login;
+  }
+
+  public Domains domains() {
+    return domains;
   }
 
   OwnCluster own() {

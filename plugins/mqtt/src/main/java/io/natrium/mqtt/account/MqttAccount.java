@@ -75,7 +75,11 @@ public final class MqttAccount {
           prefix + '*',
           null,
           thread,
-          advisory -> onStreamEvent(event, advisory.subject().substring(prefix.length())));
+          advisory -> {
+            if (requests.domain().isSenderOf(advisory)) {
+              onStreamEvent(event, advisory.subject().substring(prefix.length()));
+            }
+          });
     }
   }
 

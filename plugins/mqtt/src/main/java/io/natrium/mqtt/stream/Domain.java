@@ -30,16 +30,21 @@ public final class Domain {
   /** Whether an answer says that a stream of another domain has stored a message. */
   boolean isForeign(Message answer) {
     int end = answer.payloadOffset() + answer.payloadLength();
-    byte[] bytes = answer.buffer();
-    if (!has(ACKNOWLEDGEMENT, bytes, answer.payloadOffset(), end)) {
-      return false;
-    }
-    for (int at = answer.payloadOffset(); at < end; at++) {
+
+    return has(ACKNOWLEDGEMENT, answer.buffer(), answer.payloadOffset(), end)
+        && !isSenderOf(answer);
+  }
+
+  /** Whether a PubAck or an advisory comes from this domain. */
+  public boolean isSenderOf(Message json) {
+    int end = json.payloadOffset() + json.payloadLength();
+    byte[] bytes = json.buffer();
+    for (int at = json.payloadOffset(); at < end; at++) {
       if (bytes[at] == '"' && has(FIELD, bytes, at, end)) {
-        return !has(value, bytes, at + FIELD.length, end);
+        return has(value, bytes, at + FIELD.length, end);
       }
     }
-    return !name.isEmpty();
+    return name.isEmpty();
   }
 
   private static boolean has(byte[] part, byte[] bytes, int at, int end) {
