@@ -1,29 +1,39 @@
 package io.natrium.jetstream;
 
 import io.natrium.spi.account.AccountChanges;
+import io.natrium.spi.link.GatewayDomains;
 import io.natrium.spi.plugin.Declaration;
 import io.natrium.spi.plugin.FeatureFlags;
 import io.natrium.spi.plugin.Handover;
 import io.natrium.spi.plugin.PluginContext;
+import io.natrium.spi.plugin.ServerReady;
 import java.util.Optional;
+import java.util.Set;
 
-/** What the kernel offers JetStream beside the context of the plugin. Thread: any. */
+/**
+ * What the kernel and the gateways offer JetStream beside the context of the plugin. Thread: any.
+ */
 final class KernelServices {
 
   private volatile Optional<AccountChanges> accounts = Optional.empty();
   private volatile Optional<FeatureFlags> flags = Optional.empty();
   private volatile Optional<Handover> handover = Optional.empty();
+  private volatile GatewayDomains domains = Set::of;
+  private volatile boolean isReady;
 
   static void declare(Declaration declaration) {
     declaration.uses(AccountChanges.class, true);
     declaration.uses(FeatureFlags.class, true);
     declaration.uses(Handover.class, true);
+    declaration.uses(GatewayDomains.class, false);
   }
 
   void follow(PluginContext context) {
     context.whenAvailable(AccountChanges.class, found -> accounts = found);
     context.whenAvailable(FeatureFlags.class, found -> flags = found);
     context.whenAvailable(Handover.class, found -> handover = found);
+    context.whenAvailable(ServerReady.class, found -> isReady = found.isPresent());
+    context.whenAvailable(GatewayDomains.class, found -> domains = found.orElse(Set::of));
   }
 
   AccountChanges accounts() {
@@ -36,5 +46,14 @@ final class KernelServices {
 
   Handover handover() {
     return handover.orElseThrow();
+  }
+
+  /** The clusters behind gateways that have another domain. */
+  Set<String> foreignClusters() {
+    return domains.foreignClusters();
+  }
+
+  boolean isServerReady() {
+    return isReady;
   }
 }

@@ -80,7 +80,9 @@ final class RunningJetStream {
     EntitledAccounts entitled = new EntitledAccounts(context.accounts());
     ConsumerDirectory consumers = new ConsumerDirectory();
     FeatureFlags flags = kernel.flags();
-    BooleanSupplier longAcks = () -> flags.isSet("js_ack_fc_v2");
+    // A worker in another domain may have a stream and a consumer of the same names there.
+    BooleanSupplier longAcks =
+        () -> flags.isSet("js_ack_fc_v2") || !kernel.foreignClusters().isEmpty();
     streams =
         new StreamHost(
             options,
@@ -99,7 +101,15 @@ final class RunningJetStream {
         new HostedAccounts(context.sessions(), entitled, streams, consumers, disk);
     cluster =
         options.get().cluster().isClustered()
-            ? Optional.of(new JetStreamCluster(context, profile, options, streams, accounts))
+            ? Optional.of(
+                new JetStreamCluster(
+                    context,
+                    profile,
+                    options,
+                    streams,
+                    accounts,
+                    kernel::foreignClusters,
+                    kernel::isServerReady))
             : Optional.empty();
     cluster.ifPresent(joined -> connect(consumers, joined));
     cluster.ifPresent(this::gateFeatures);

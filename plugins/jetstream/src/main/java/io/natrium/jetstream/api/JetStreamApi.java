@@ -19,7 +19,6 @@ import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerIdentity;
-import io.natrium.spi.session.Message;
 import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Sessions;
 import java.util.ArrayList;
@@ -168,20 +167,29 @@ public final class JetStreamApi {
     if (responder instanceof ClusterResponder clustered) {
       ApiAccount system = accounts.system().orElseThrow();
       systemRequests = new SystemRequests(system.client(), clustered.control());
-      system
-          .client()
-          .subscribe(
-              ApiSubjects.PREFIX + '>',
-              "natrium",
-              executor,
-              message -> takeLent(clustered, system, message));
+      serveLent(clustered, system, ApiSubjects.PREFIX);
+      if (!domain.isEmpty()) {
+        serveLent(clustered, system, "$JS." + domain + ".API.");
+      }
     }
     return subjects.offers();
   }
 
-  /** A server without JetStream passes the requests of its clients on in the system account. */
-  private void takeLent(ClusterResponder clustered, ApiAccount system, Message message) {
-    ApiRequest request = ApiRequest.of(message, ApiSubjects.PREFIX.length());
+  /**
+   * A server without JetStream, or of another domain, passes the requests of its clients on in the
+   * system account.
+   */
+  private void serveLent(ClusterResponder clustered, ApiAccount system, String prefix) {
+    system
+        .client()
+        .subscribe(
+            prefix + '>',
+            "natrium",
+            executor,
+            message -> takeLent(clustered, system, ApiRequest.of(message, prefix.length())));
+  }
+
+  private void takeLent(ClusterResponder clustered, ApiAccount system, ApiRequest request) {
     if (request.isForeignTo(system.name())) {
       boolean isChecked = Boolean.TRUE.equals(request.client().members().get(ReadLimit.APPLIED));
       clustered

@@ -1,18 +1,21 @@
 package io.natrium.jetstream.cluster;
 
 import io.natrium.jetstream.host.StreamHost;
+import io.natrium.jetstream.meta.RemovalNotices;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.replica.Replicas;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the streams of a starting server from clients until it knows that they are still its own. A
- * stream with one replica needs no other server, so nothing else would stop a stale one. Owner: the
- * control thread; any thread may ask.
+ * stream with one replica needs no other server, and the replicas of a deleted stream may return
+ * together, so nothing else would stop a stale one. A server that hears of its removal later stops
+ * serving and checks again. Owner: the control thread; any thread may ask.
  */
 final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
@@ -26,12 +29,22 @@ final class Admission {
   private final Reconciler reconciler;
   private final DurableCatchUp durables;
   private final StreamHost host;
+  private final RemovalNotices notices;
+  private final BooleanSupplier isServerReady;
   private Deadline forLeader = Deadline.in(MAX_WITHOUT_LEADER);
   private Deadline atLatest = Deadline.in(MAX_WAIT);
   private volatile boolean isOpen;
 
   /** Pauses the clients of a host that is not open yet. */
-  Admission(Node node, Reconciler reconciler, DurableCatchUp durables, StreamHost host) {
+  Admission(
+      Node node,
+      Reconciler reconciler,
+      DurableCatchUp durables,
+      StreamHost host,
+      RemovalNotices notices,
+      BooleanSupplier isServerReady) {
+    this.isServerReady = isServerReady;
+    this.notices = notices;
     this.node = node;
     this.reconciler = reconciler;
     this.durables = durables;
@@ -53,7 +66,7 @@ final class Admission {
             .map(replica -> new StreamId(replica.account(), replica.stream()))
             .toList();
     durables.start(alone);
-    if (alone.isEmpty()) {
+    if (node.replicas().all().isEmpty()) {
       open();
     }
   }
@@ -65,14 +78,30 @@ final class Admission {
   void tick() {
     durables.tick();
     if (isOpen) {
+      if (notices.hasMissedChanges()) {
+        close();
+      }
       return;
+    }
+    if (!isServerReady.getAsBoolean()) { // it has not dialed the other servers yet
+      forLeader = Deadline.in(MAX_WITHOUT_LEADER);
     }
     if (node.meta().hasSynced() && durables.isDone() && !reconciler.hasStaleReplicas()) {
       open();
-    } else if (atLatest.isOver() || (forLeader.isOver() && node.meta().leader().isEmpty())) {
+    } else if (!notices.isTold()
+        && (atLatest.isOver() || (forLeader.isOver() && node.meta().leader().isEmpty()))) {
       LOG.warn("JetStream serves its streams before the meta leader has confirmed them");
       open();
     }
+  }
+
+  private void close() {
+    isOpen = false;
+    host.pauseClients();
+    node.meta().requireSync();
+    node.replicas()
+        .all()
+        .forEach(replica -> reconciler.review(new StreamId(replica.account(), replica.stream())));
   }
 
   private void open() {

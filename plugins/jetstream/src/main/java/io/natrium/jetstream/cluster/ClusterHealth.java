@@ -40,12 +40,12 @@ record ClusterHealth(
     if (membership.isRemoved()) {
       return problem(
           "meta layer is not running",
-          "this server was removed; it joins again when it starts five minutes later");
+          "this server was removed; once restarted, it joins again five minutes after the removal");
     }
     if (!membership.conflict().isEmpty()) {
       return problem(
           "of server " + membership.conflict() + " has another meta group",
-          "give one side another domain, or an empty store");
+          "give one side empty stores, or another domain if a gateway or leaf node joins them");
     }
     if (!node.peers().isOnline(meta.leader()) || !meta.isEstablished()) {
       return problem(

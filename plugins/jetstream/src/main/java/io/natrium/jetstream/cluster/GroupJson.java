@@ -163,6 +163,7 @@ public final class GroupJson implements MonitorEndpoint {
   void replicas(GroupStatus status, JsonOut out) {
     replicas(
         status.members().stream()
+            .filter(member -> member.isVoter() || !node.state().isRemoved(member.peer()))
             .map(GroupStatus.Member::peer)
             .filter(peer -> !peer.equals(status.leader()))
             .toList(),

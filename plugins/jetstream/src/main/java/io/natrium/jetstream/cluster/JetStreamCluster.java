@@ -27,6 +27,7 @@ import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.LocalPeer;
 import io.natrium.spi.Registration;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.link.GatewayDomains;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
 import io.natrium.spi.plugin.ServerIdentity;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -89,7 +91,9 @@ public final class JetStreamCluster {
       Supplier<ServerProfile> profile,
       Supplier<JetStreamOptions> options,
       StreamHost host,
-      LocalAccounts local) {
+      LocalAccounts local,
+      GatewayDomains domains,
+      BooleanSupplier isServerReady) {
     this.server = context.server();
     this.profile = profile;
     String account = context.accounts().system();
@@ -124,13 +128,15 @@ public final class JetStreamCluster {
         new MetaMembership(
             node.meta(),
             peers,
-            new Census(system, peers, control),
+            new Census(system, peers, domains, control),
             () -> options.get().cluster(),
             control);
     decisions = new Decisions(node, membership);
     durables = new DurableRecorder(node, decisions);
     reconciler = new Reconciler(node, decisions, durables);
-    admission = new Admission(node, reconciler, durables.catchUp(), host);
+    admission =
+        new Admission(
+            node, reconciler, durables.catchUp(), host, membership.notices(), isServerReady);
     leaders = new StreamLeaders(node, admission::isOpen);
     leadership = new Leadership(node);
     usage = new ClusterUsage(node);
@@ -181,7 +187,9 @@ public final class JetStreamCluster {
             !node.options().get().cluster().extendsDomain(),
             node.state().isUsed(),
             reconciler.discarded(),
-            node.state().durablesSince());
+            node.state().durablesSince(),
+            membership.notices().outgoing(),
+            membership.notices().needsCatchUp());
     String cluster = profile.get().cluster();
     return new Peer(
         server.name(),

@@ -23,7 +23,10 @@ record Ownership(Node node) {
       return Optional.of(assigned.isEmpty() ? "was deleted" : "was moved or replaced");
     }
     if (assigned.isEmpty()) {
-      return Optional.empty();
+      // A member offers it to the cluster. A removed server may have missed its deletion.
+      return node.state().isRemoved(node.self())
+          ? Optional.of("the cluster no longer has")
+          : Optional.empty();
     }
     Assignment stream = assigned.get();
     if (stream.created() != replica.created()) {

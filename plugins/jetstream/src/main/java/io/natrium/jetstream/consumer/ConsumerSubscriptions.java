@@ -44,7 +44,8 @@ final class ConsumerSubscriptions {
         subscriptions.add(parking);
         parking = null;
       }
-      for (String from : List.of("", outlet.origin())) {
+      // Gateways keep the short forms of other domains from a stream that has the long one.
+      for (String from : List.of(outlet.origin(), "")) {
         subscribe("$JS.ACK." + from + stream + ".>", traffic::acknowledge);
         subscribe("$JS.FC." + from + stream + ".>", traffic::flowControl);
       }
@@ -105,8 +106,8 @@ final class ConsumerSubscriptions {
   }
 
   void close() {
-    for (Subscription each : subscriptions) {
-      outlet.outbox().client().drain(each);
+    for (int i = subscriptions.size() - 1; i >= 0; i--) { // the long forms outlast the short ones
+      outlet.outbox().client().drain(subscriptions.get(i));
     }
     subscriptions.clear();
   }

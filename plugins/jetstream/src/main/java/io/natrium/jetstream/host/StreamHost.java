@@ -209,9 +209,10 @@ public final class StreamHost implements HealthCheck {
     return HostedReplicas.leaving(this, alone);
   }
 
-  /** Keeps all streams and consumers unsubscribed. Call it before {@link #open}. */
+  /** Keeps all streams and consumers unsubscribed. */
   public void pauseClients() {
     isPaused = true;
+    clients.accounts().forEach(clients::follow);
   }
 
   /** Ends {@link #pauseClients}. */

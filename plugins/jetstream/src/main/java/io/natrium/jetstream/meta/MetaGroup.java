@@ -73,9 +73,14 @@ public final class MetaGroup {
     return state.revision() > 0;
   }
 
-  /** Whether the state has been current at some time since this server started. */
+  /** Whether the state has been current at some time since the start or {@link #requireSync}. */
   public boolean hasSynced() {
     return hasSynced;
+  }
+
+  /** The state has turned out to be outdated, so nothing may act on it before the next sync. */
+  public void requireSync() {
+    hasSynced = false;
   }
 
   boolean hasStreamsHere() {
@@ -191,6 +196,11 @@ public final class MetaGroup {
     @Override
     public Object apply(long index, byte[] command) {
       return state.apply(command);
+    }
+
+    @Override
+    public boolean mayPromote(String peer) {
+      return !state.isRemoved(peer);
     }
 
     @Override

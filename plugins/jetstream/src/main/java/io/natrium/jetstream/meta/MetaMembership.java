@@ -49,6 +49,8 @@ public final class MetaMembership {
   private final Census census;
   private final Supplier<ClusterSettings> settings;
   private final ControlThread control;
+  private final RemovalNotices notices;
+  private final RemovedLearners learners;
   private final long started = System.currentTimeMillis();
   private Deadline patience = Deadline.in(PATIENCE);
   private Deadline nextCensus = patience;
@@ -69,10 +71,17 @@ public final class MetaMembership {
     this.census = census;
     this.settings = settings;
     this.control = control;
+    notices = new RemovalNotices(meta, peers);
+    learners = new RemovedLearners(state);
+  }
+
+  public RemovalNotices notices() {
+    return notices;
   }
 
   /** Takes the next step, unless one is under way. */
   public void tick() {
+    meta.group().map(ConsensusGroup::name).ifPresent(notices::hear);
     if (isBusy) {
       return;
     }
@@ -95,7 +104,7 @@ public final class MetaMembership {
 
   /** Whether an operator has removed this server. Thread: any. */
   public boolean isRemoved() {
-    return removal() > 0;
+    return notices.isRemoved();
   }
 
   /** Whether this server stays out of the group until its next start. */
@@ -124,9 +133,13 @@ public final class MetaMembership {
                     && !peer.name().equals(conflict));
   }
 
+  private int expectedServers() {
+    return settings.get().expectedWithout(census.foreignClusters());
+  }
+
   private int foundingQuorum() {
-    int expected = settings.get().expectedServers() - census.serversWithoutJetStream();
-    return Math.max(2, expected / 2 + 1);
+    int expected = expectedServers() - census.serversWithoutJetStream();
+    return expectedServers() == 1 ? 1 : Math.max(2, expected / 2 + 1);
   }
 
   private Optional<CompletionStage<?>> enter() {
@@ -149,8 +162,7 @@ public final class MetaMembership {
           heard,
           foundingQuorum());
     }
-    boolean isEnough =
-        online.size() >= (patience.isOver() ? foundingQuorum() : settings.get().expectedServers());
+    boolean isEnough = online.size() >= (patience.isOver() ? foundingQuorum() : expectedServers());
     boolean isFounder =
         online.stream()
             .filter(peer -> peer.meta().mayFound())
@@ -190,8 +202,14 @@ public final class MetaMembership {
                 .map(Peer::meta)
                 .filter(other -> other.isUsed() || other.group().compareTo(group.name()) > 0)
                 .isPresent();
-    if (yields
-        || (isRecovered && isRemoved() && !isRetired() && status.applied() >= status.last())) {
+    // A server that its group has told keeps its log, which shows what became of its replicas.
+    boolean hasLeft =
+        isRecovered
+            && isRemoved()
+            && !isRetired()
+            && !notices.isTold()
+            && status.applied() >= status.last();
+    if (yields || hasLeft || notices.followsRemovedLeader()) {
       LOG.info("JetStream joins the meta group anew");
       return Optional.of(meta.abandon());
     }
@@ -202,7 +220,7 @@ public final class MetaMembership {
   private void noteConflict(String server) {
     if (!server.isEmpty() && conflict.isEmpty()) {
       LOG.error(
-          "Server {} has another JetStream meta group with streams: give one side another domain, or an empty store",
+          "Server {} has another JetStream meta group with streams: give one side empty stores, or another domain if a gateway or leaf node joins them",
           server);
     }
     conflict = server;
@@ -234,10 +252,22 @@ public final class MetaMembership {
             .filter(peer -> peer.meta().group().equals(group.name()) && isWelcome(peer))
             .toList();
     // Not awaited: a server that never catches up must not hold up the others.
-    joined.stream().map(Peer::id).filter(id -> !votes.containsKey(id)).forEach(group::addMember);
+    joined.stream()
+        .map(Peer::id)
+        .filter(id -> !votes.getOrDefault(id, false))
+        .forEach(group::addMember);
+    learners.review(
+        group,
+        peers.online().stream()
+            .filter(peer -> peer.meta().group().equals(group.name()) && state.isRemoved(peer.id()))
+            .filter(peer -> !joined.contains(peer) && !votes.getOrDefault(peer.id(), false))
+            .toList());
     for (String id : votes.keySet()) {
       boolean hasGivenUp = !peers.isOnline(id) && (!votes.get(id) || state.server(id).isEmpty());
-      if (hasGivenUp || (mayGo(id) && joined.stream().noneMatch(peer -> peer.id().equals(id)))) {
+      if (hasGivenUp
+          || (votes.get(id)
+              && mayGo(id)
+              && joined.stream().noneMatch(peer -> peer.id().equals(id)))) {
         return Optional.of(group.removeMember(id));
       }
     }
@@ -257,13 +287,11 @@ public final class MetaMembership {
 
   /** A removed server that runs stays a member until it has handed over its streams. */
   private boolean mayGo(String id) {
-    if (state.server(id).filter(server -> !server.isMember()).isEmpty()) {
+    if (!state.isRemoved(id)) {
       return false;
     }
     return !peers.isOnline(id)
-        || (peers.get(id).filter(Peer::isLeaving).isPresent()
-            && state.tombstones(id, Long.MAX_VALUE).isEmpty()
-            && state.streams().stream().noneMatch(stream -> stream.peers().contains(id)));
+        || (peers.get(id).filter(Peer::isLeaving).isPresent() && !state.hasWorkFor(id));
   }
 
   /** Adds what heartbeats say and the state lacks. */

@@ -280,6 +280,17 @@ public final class MetaState {
     return Optional.ofNullable(servers.get(id));
   }
 
+  /** Whether an operator has removed a server, and it has not joined again. */
+  public synchronized boolean isRemoved(String id) {
+    return server(id).filter(server -> !server.isMember()).isPresent();
+  }
+
+  /** Whether a server has a replica to keep or to delete. */
+  synchronized boolean hasWorkFor(String id) {
+    return !tombstones(id, Long.MAX_VALUE).isEmpty()
+        || streams().stream().anyMatch(stream -> stream.peers().contains(id));
+  }
+
   /** The servers that no operator has removed. */
   public synchronized List<KnownServer> members() {
     return servers.values().stream().filter(KnownServer::isMember).toList();

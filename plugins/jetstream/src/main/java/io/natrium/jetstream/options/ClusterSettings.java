@@ -9,14 +9,18 @@ import io.natrium.spi.config.Problems;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * How JetStream works together with other servers. Immutable.
  *
  * @param expectedServers how many servers the configured routes and gateways name, at least 2; 0
  *     for a server that stands alone
+ * @param gatewayUrls how many of them are in each other cluster
+ * @param hasRoutes whether its own cluster may have other servers
  * @param extendsDomain whether the server only joins the meta group behind its leaf node
  *     connection, and never founds one
  * @param uniqueTag prefix of a tag in which the replicas of a stream must differ, in lower case;
@@ -32,6 +36,8 @@ import java.util.Set;
  */
 public record ClusterSettings(
     int expectedServers,
+    Map<String, Integer> gatewayUrls,
+    boolean hasRoutes,
     boolean extendsDomain,
     String uniqueTag,
     int maxHaAssets,
@@ -44,13 +50,26 @@ public record ClusterSettings(
 
   /** A server that stands alone and sets nothing. */
   public static final ClusterSettings NONE =
-      new ClusterSettings(0, false, "", 0, Optional.empty(), 0, 0, 0, 0, true);
+      new ClusterSettings(0, Map.of(), false, false, "", 0, Optional.empty(), 0, 0, 0, 0, true);
 
   private static final String HEARTBEAT = "raft_heartbeat";
   private static final Duration SHORTEST_HEARTBEAT = Duration.ofMillis(10);
 
   public boolean isClustered() {
     return expectedServers > 0;
+  }
+
+  /**
+   * The expected servers without those of some clusters. A server without routes may then be alone
+   * in its domain.
+   */
+  public int expectedWithout(Set<String> clusters) {
+    int rest =
+        expectedServers
+            - clusters.stream().mapToInt(name -> gatewayUrls.getOrDefault(name, 0)).sum();
+    boolean isAlone =
+        !hasRoutes && !clusters.isEmpty() && clusters.containsAll(gatewayUrls.keySet());
+    return isAlone ? 1 : Math.max(2, rest);
   }
 
   /** The limits for the Raft groups of one shard, of so many that share the heap. */
@@ -72,9 +91,14 @@ public record ClusterSettings(
     fields.bool("meta_compact_sync"); // snapshots are always taken between two entries
     ConfigFields cluster = block(root, "cluster");
     ConfigFields gateway = block(root, "gateway");
-    int named = Set.copyOf(cluster.texts("routes").orElse(List.of())).size() + gatewayUrls(gateway);
+    Map<String, Integer> urls = gatewayUrls(gateway);
+    int named =
+        Set.copyOf(cluster.texts("routes").orElse(List.of())).size()
+            + urls.values().stream().mapToInt(Integer::intValue).sum();
     return new ClusterSettings(
         listens(cluster) || listens(gateway) || extendsDomain ? Math.max(2, named) : 0,
+        urls,
+        hasRoutes(cluster),
         extendsDomain,
         fields.text("unique_tag").orElse("").strip().toLowerCase(Locale.ROOT),
         fields
@@ -125,12 +149,30 @@ public record ClusterSettings(
         != 0;
   }
 
-  private static int gatewayUrls(ConfigFields gateway) {
+  /**
+   * A cluster whose only route is its own listener has one server. One without routes is a seed.
+   */
+  private static boolean hasRoutes(ConfigFields cluster) {
+    List<String> routes = cluster.texts("routes").orElse(List.of());
+    boolean namesOnlyItself =
+        routes.size() == 1
+            && cluster
+                .listen("listen")
+                .filter(
+                    own -> routes.get(0).endsWith("//" + own) || routes.get(0).endsWith("@" + own))
+                .isPresent();
+    return listens(cluster) && !namesOnlyItself;
+  }
+
+  private static Map<String, Integer> gatewayUrls(ConfigFields gateway) {
     return gateway.list("gateways").map(ConfigList::values).orElse(List.of()).stream()
         .filter(ConfigMap.class::isInstance)
         .map(remote -> peek((ConfigMap) remote))
         .filter(remote -> !remote.text("name").equals(gateway.text("name")))
-        .mapToInt(remote -> remote.texts("url", "urls").orElse(List.of()).size())
-        .sum();
+        .collect(
+            Collectors.toUnmodifiableMap(
+                remote -> remote.text("name").orElse(""),
+                remote -> remote.texts("url", "urls").orElse(List.of()).size(),
+                Integer::sum));
   }
 }

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.link.GatewayDomains;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -23,9 +25,13 @@ public final class Census {
 
   private final InternalClient system;
   private final String inbox;
-  private final Set<String> without = new HashSet<>();
+  private final GatewayDomains domains;
 
-  public Census(InternalClient system, Peers peers, Executor control) {
+  /** The clusters of those servers, by server name. */
+  private final Map<String, String> without = new HashMap<>();
+
+  public Census(InternalClient system, Peers peers, GatewayDomains domains, Executor control) {
+    this.domains = domains;
     this.system = system;
     this.inbox = peers.subjectOf(peers.self()) + ".CENSUS";
     system.subscribe(inbox, null, control, this::count);
@@ -42,14 +48,21 @@ public final class Census {
       if (server.flag("jetstream")) {
         without.remove(server.text("name"));
       } else if (server.has("name") && without.size() < MOST_SERVERS) {
-        without.add(server.text("name"));
+        without.put(server.text("name"), server.text("cluster"));
       }
     } catch (JsonException invalid) {
       LOG.debug("JetStream ignores an invalid answer to its ping: {}", invalid.getMessage());
     }
   }
 
+  /** The clusters of other domains, for which the meta group must not wait either. */
+  public Set<String> foreignClusters() {
+    return domains.foreignClusters();
+  }
+
+  /** Leaves out those of {@link #foreignClusters}. */
   public int serversWithoutJetStream() {
-    return without.size();
+    Set<String> foreign = foreignClusters();
+    return (int) without.values().stream().filter(cluster -> !foreign.contains(cluster)).count();
   }
 }

@@ -59,9 +59,30 @@ public record Peer(
    * @param isUsed whether the group has ever had a stream
    * @param discarded the revision up to which the server has deleted the replicas that it had to
    * @param durablesSince the revision since which its state has durable consumers, 0 for never
+   * @param removed the removed servers that it hears
+   * @param needsCatchUp whether it is removed itself and needs the current state
    */
   public record Meta(
-      String group, boolean mayFound, boolean isUsed, long discarded, long durablesSince) {}
+      String group,
+      boolean mayFound,
+      boolean isUsed,
+      long discarded,
+      long durablesSince,
+      Removed removed,
+      boolean needsCatchUp) {}
+
+  /**
+   * Tells servers that they are no members any more.
+   *
+   * @param revision of the meta state that says so
+   */
+  public record Removed(List<String> peers, long revision) {
+    public static final Removed NOBODY = new Removed(List.of(), 0);
+
+    public Removed {
+      peers = List.copyOf(peers);
+    }
+  }
 
   public Peer {
     features = List.copyOf(features);
@@ -105,6 +126,9 @@ public record Peer(
     out.optional("used", meta.isUsed()).optional("discarded", meta.discarded());
     out.name("protocol").value(protocol).optional("durables_since", meta.durablesSince());
     out.optional("features", features).name("disk_free").value(storage.available());
+    out.optional("removed", meta.removed().peers())
+        .optional("removed_as_of", meta.removed().revision());
+    out.optional("needs_catch_up", meta.needsCatchUp());
     return out.optional("leaving", isLeaving).endObject().bytes();
   }
 
@@ -128,7 +152,9 @@ public record Peer(
             beat.flag("may_found"),
             beat.flag("used"),
             beat.number("discarded"),
-            beat.number("durables_since")),
+            beat.number("durables_since"),
+            new Removed(beat.texts("removed"), beat.number("removed_as_of")),
+            beat.flag("needs_catch_up")),
         beat.flag("leaving"));
   }
 }
