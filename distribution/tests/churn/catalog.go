@@ -114,6 +114,9 @@ func (k kind) config() object {
 	config := with(object{
 		"name": k.name, "num_replicas": *replicas, "allow_direct": true, "duplicate_window": duplicateWindow,
 	}, k.settings)
+	if isSupercluster() {
+		config["placement"] = object{"cluster": east}
+	}
 	switch k.role {
 	case mirror: // with a filter, it answers no direct gets for its origin
 		config["mirror"] = object{"name": k.originName, "filter_subject": k.originName + ".k.*"}

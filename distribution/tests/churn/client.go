@@ -49,9 +49,10 @@ func isIndefinite(err error) bool {
 // A client is a connection that checks that each request gets exactly one answer.
 type client struct {
 	*nats.Conn
-	verdict *verdict
-	account string
-	inbox   string
+	verdict  *verdict
+	account  string
+	inbox    string
+	isAtLeaf bool
 
 	lock     sync.Mutex
 	requests []sentRequest
@@ -72,7 +73,7 @@ func dial(v *verdict, s *server, account string) (*client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &client{Conn: connection, verdict: v, account: account, inbox: nats.NewInbox() + "."}
+	c := &client{Conn: connection, verdict: v, account: account, inbox: nats.NewInbox() + ".", isAtLeaf: s == s.deployment.leaf}
 	if _, err := c.Subscribe(c.inbox+"*", c.dispatch); err != nil {
 		c.Close()
 		return nil, err
@@ -86,6 +87,14 @@ func (c *client) send(request *nats.Msg, onAnswer func(*nats.Msg)) error {
 	request.Reply = c.inbox + strconv.Itoa(len(c.requests))
 	c.requests = append(c.requests, sentRequest{subject: request.Subject, onAnswer: onAnswer})
 	c.lock.Unlock()
+	return c.publishRequest(request)
+}
+
+// publishRequest names the hub's domain where the API needs that.
+func (c *client) publishRequest(request *nats.Msg) error {
+	if rest, isForAPI := strings.CutPrefix(request.Subject, "$JS.API."); isForAPI && c.isAtLeaf {
+		request.Subject = "$JS." + domain() + ".API." + rest
+	}
 	return c.PublishMsg(request)
 }
 
@@ -166,7 +175,7 @@ func (c *client) fetch(request *nats.Msg, limit int) (messages []*nats.Msg, end 
 		return nil, nil, err
 	}
 	defer subscription.Unsubscribe()
-	if err := c.PublishMsg(request); err != nil {
+	if err := c.publishRequest(request); err != nil {
 		return nil, nil, err
 	}
 	for len(messages) < limit {

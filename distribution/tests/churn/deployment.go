@@ -23,6 +23,8 @@ type deployment struct {
 	servers     []*server
 	idleClients []*nats.Conn
 	authority   authority // only with -logins
+	leaf        *server   // only in a supercluster
+	wan         wan
 }
 
 const (
@@ -51,11 +53,16 @@ func newDeployment(executable string) (*deployment, error) {
 	}
 	for i := range *serverCount {
 		tag := fmt.Sprint("s", i)
-		s := &server{deployment: d, tag: tag, name: tag}
+		s := &server{deployment: d, tag: tag, name: tag, cluster: clusterOf(i)}
 		if err := d.ports.Assign(&s.client, &s.monitor, &s.route, &s.mqtt); err != nil {
 			return nil, err
 		}
 		d.servers = append(d.servers, s)
+	}
+	if isSupercluster() {
+		if err := d.joinClusters(); err != nil {
+			return nil, err
+		}
 	}
 	return d, errors.Join(os.Mkdir(d.path("archive"), 0o755), d.install(home))
 }
@@ -113,8 +120,8 @@ func (d *deployment) close(keepEvidence bool) {
 	for _, connection := range d.idleClients {
 		connection.Close()
 	}
-	var err error
-	for _, s := range d.servers {
+	err := d.wan.close()
+	for _, s := range d.processes() {
 		if s.isRunning() {
 			err = errors.Join(err, s.kill())
 		}

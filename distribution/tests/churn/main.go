@@ -14,19 +14,20 @@ import (
 )
 
 var (
-	serverCount = flag.Int("servers", 1, "1, or 3 for a cluster")
-	replicas    = flag.Int("replicas", 0, "replicas of the streams; default one on each server")
-	fileShards  = flag.Int("shards", 1, "file shards of each server")
-	firstSeed   = flag.Uint64("seed", 1, "seed of the first round")
-	seedCount   = flag.Uint64("seeds", 1, "number of seeds")
-	alone       = flag.Bool("alone", false, "give each operation its own round instead of mixing them")
-	turnCount   = flag.Int("turns", 20, "operations that each of the three operators does in a round")
-	opsFlag     = flag.String("ops", "", "operations, separated by commas; default all; -name leaves one out")
-	streamsFlag = flag.String("streams", "", "streams to operate on, written like -ops")
-	sampleSize  = flag.Int("sample", 0, "operate on only so many of the streams, which the seed selects; default all")
-	loginsFlag  = flag.String("logins", "", "oidc or operator: change who may log in, in place of streams")
-	patience    = flag.Duration("patience", time.Minute, "how long a check waits")
-	keep        = flag.Bool("keep", false, "keep the logs and stores of rounds that pass")
+	serverCount   = flag.Int("servers", 1, "1, 3 for a cluster, or 5 for two clusters and a leaf node")
+	replicas      = flag.Int("replicas", 0, "replicas of the streams; default one on each server of the first cluster")
+	fileShards    = flag.Int("shards", 1, "file shards of each server")
+	firstSeed     = flag.Uint64("seed", 1, "seed of the first round")
+	seedCount     = flag.Uint64("seeds", 1, "number of seeds")
+	alone         = flag.Bool("alone", false, "give each operation its own round instead of mixing them")
+	turnCount     = flag.Int("turns", 20, "operations that each operator does in a round")
+	operatorCount = flag.Int("operators", 3, "operators that work at the same time")
+	opsFlag       = flag.String("ops", "", "operations, separated by commas; default all; -name leaves one out")
+	streamsFlag   = flag.String("streams", "", "streams to operate on, written like -ops")
+	sampleSize    = flag.Int("sample", 0, "operate on only so many of the streams, which the seed selects; default all")
+	loginsFlag    = flag.String("logins", "", "oidc or operator: change who may log in, in place of streams")
+	patience      = flag.Duration("patience", time.Minute, "how long a check waits")
+	keep          = flag.Bool("keep", false, "keep the logs and stores of rounds that pass")
 )
 
 // A plan says what one round does.
@@ -75,6 +76,9 @@ func main() {
 		}
 	}
 	fmt.Printf("%d of %d rounds passed\n", len(plans)-failures, len(plans))
+	if len(operationCounts) > 0 {
+		fmt.Println("operations that succeeded:", strings.TrimPrefix(fmt.Sprint(operationCounts), "map"))
+	}
 	if failures > 0 {
 		os.Exit(1)
 	}
@@ -103,21 +107,23 @@ func isCluster() bool { return *serverCount > 1 }
 
 func makePlans() ([]plan, error) {
 	if *replicas == 0 {
-		*replicas = *serverCount
+		*replicas = homeSize()
 	}
 	switch {
 	case flag.NArg() != 1:
 		return nil, errors.New("name one server executable")
-	case *serverCount != 1 && *serverCount != 3:
-		return nil, errors.New("-servers must be 1 or 3")
-	case *replicas != 1 && *replicas != *serverCount:
-		return nil, errors.New("-replicas must be 1 or the number of servers")
+	case *serverCount != 1 && *serverCount != 3 && !isSupercluster():
+		return nil, errors.New("-servers must be 1, 3 or 5")
+	case *replicas != 1 && *replicas != homeSize():
+		return nil, errors.New("-replicas must be 1 or the size of the first cluster")
+	case isSupercluster() && *loginsFlag != "":
+		return nil, errors.New("-logins needs 1 or 3 servers")
 	case *fileShards < 1 || *fileShards > 8:
 		return nil, errors.New("-shards must be between 1 and 8")
 	case *sampleSize < 0:
 		return nil, errors.New("-sample must not be negative")
-	case *seedCount == 0 || *turnCount <= 0 || *patience <= 0:
-		return nil, errors.New("-seeds, -turns and -patience must be positive")
+	case *seedCount == 0 || *turnCount <= 0 || *operatorCount <= 0 || *patience <= 0:
+		return nil, errors.New("-seeds, -turns, -operators and -patience must be positive")
 	case *loginsFlag != "":
 		return makeLoginPlans()
 	}
@@ -151,7 +157,7 @@ func makeLoginPlans() (plans []plan, err error) {
 		return nil, errors.New("-logins must be oidc or operator")
 	}
 	flag.Visit(func(given *flag.Flag) {
-		if slices.Contains([]string{"alone", "replicas", "sample", "shards", "streams"}, given.Name) {
+		if slices.Contains([]string{"alone", "operators", "replicas", "sample", "shards", "streams"}, given.Name) {
 			err = fmt.Errorf("-%s has no effect with -logins", given.Name)
 		}
 	})

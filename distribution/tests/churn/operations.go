@@ -26,6 +26,9 @@ const (
 // wholeServerTurns is how many turns such an operation counts for, because it takes seconds.
 const wholeServerTurns = 10
 
+// operationCounts sums up all rounds. The historyLock of the current one guards it.
+var operationCounts = map[string]int{}
+
 func availableOperations() []operation {
 	isAway := func(k kind) bool { return k.tenant == away }
 	isNoWorkQueue := func(k kind) bool { return !k.isWorkQueue() }
@@ -71,6 +74,13 @@ func availableOperations() []operation {
 		all = append(all, []operation{
 			{"stepdown", 15, oneStream, nil, turn.stepDown},
 			{"server-remove", 1, wholeServer, nil, turn.replaceServer},
+		}...)
+	}
+	if isSupercluster() {
+		all = append(all, []operation{
+			{"move-cluster", 30, oneStream, nil, turn.moveBetweenClusters},
+			{"gateway-cut", 6, wholeServer, nil, turn.cutGateway},
+			{"server-return", 3, wholeServer, nil, turn.returnRemovedServer},
 		}...)
 	}
 	return all
@@ -131,6 +141,7 @@ func (t turn) take(o operation) {
 	t.note("%s ends: %v", title, err)
 	if err == nil {
 		t.count("operations", 1)
+		t.record(func() { operationCounts[o.name]++ })
 	} else {
 		t.count("operations-refused", 1)
 	}

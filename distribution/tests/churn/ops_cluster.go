@@ -50,6 +50,9 @@ func (t turn) move() error {
 	t.audit()
 	// One update cannot both move and scale.
 	t.expect(t.name+" gives up its placement", func() error { return t.update(object{"num_replicas": 1}) })
+	if isSupercluster() { // that was a move to the first cluster
+		t.awaitReplicas(1)
+	}
 	return nil
 }
 
@@ -82,6 +85,16 @@ func (t turn) freeze() error {
 	return nil
 }
 
+func (r *round) removeServer(system *client, name string) {
+	r.expect(name+" can be removed", func() error {
+		const codeNotAMember = 10044
+		if err := system.api("SERVER.REMOVE", object{"peer": name}, nil); !hasCode(err, codeNotAMember) {
+			return err
+		}
+		return nil
+	})
+}
+
 // replaceServer removes a server for good, and starts one with another name and an empty store.
 func (t turn) replaceServer() error {
 	s := pick(t.choices, t.servers...)
@@ -93,13 +106,7 @@ func (t turn) replaceServer() error {
 	if !t.require("stop "+former, s.stop()) || !t.require("start "+s.name, s.start()) {
 		return nil
 	}
-	t.expect(former+" can be removed", func() error {
-		const codeNotAMember = 10044
-		if err := t.system.api("SERVER.REMOVE", object{"peer": former}, nil); !hasCode(err, codeNotAMember) {
-			return err
-		}
-		return nil
-	})
+	t.removeServer(t.system, former)
 	inParallel(t.streams, func(s *stream) { s.awaitReplicas(*replicas) })
 	t.awaitHealth()
 	return nil

@@ -26,8 +26,6 @@ type round struct {
 	stragglers sync.WaitGroup
 }
 
-const operatorCount = 3
-
 func newRound(d *deployment, p plan, number int) *round {
 	return &round{deployment: d, verdict: newVerdict(d.diary), plan: p, number: number}
 }
@@ -79,7 +77,8 @@ func (r *round) accounts() map[string]bool {
 // configure starts or reloads the servers with these accounts.
 func (r *round) configure(accounts map[string]bool) {
 	r.require("write the accounts", r.writeAccounts(accounts))
-	inParallel(r.servers, func(s *server) {
+	r.require("write the remotes", r.writeRemotes(r.accountName(home)))
+	inParallel(r.processes(), func(s *server) {
 		if s.process == nil {
 			r.require("start "+s.tag, s.start())
 		} else {
@@ -96,6 +95,9 @@ func (r *round) awaitHealth() {
 			}
 			return s.checkHealth()
 		})
+	}
+	if isSupercluster() {
+		r.awaitLinks()
 	}
 	for _, s := range r.streams {
 		r.expect("the clients are connected", func() error { return errors.Join(s.load.Flush(), s.admin.Flush()) })
@@ -130,8 +132,8 @@ func (r *round) connectStreams() {
 			continue
 		}
 		s := &stream{round: r, kind: k, history: newHistory(), turnLock: &sync.Mutex{},
-			random: rand.New(rand.NewPCG(r.plan.seed, uint64(operatorCount+i)))}
-		s.load = r.connect(pick(s.random, r.servers...), r.accountName(k.tenant))
+			random: rand.New(rand.NewPCG(r.plan.seed, uint64(*operatorCount+i)))}
+		s.load = r.connect(pick(s.random, r.entrances(k.tenant)...), r.accountName(k.tenant))
 		s.admin = r.connect(pick(s.random, r.servers...), r.accountName(k.tenant))
 		for _, name := range k.durables {
 			s.consumers = append(s.consumers, newConsumer(s, name))
@@ -179,7 +181,7 @@ func (r *round) churn() {
 	stopPublishers := inBackground(r.ctx, publishers...)
 	sleep(r.ctx, pace)
 	var operators sync.WaitGroup
-	for number := range uint64(operatorCount) {
+	for number := range uint64(*operatorCount) {
 		operators.Go(func() { r.operate(number) })
 	}
 	operators.Wait()
@@ -254,7 +256,7 @@ func (r *round) deleteStreams() {
 }
 
 func (r *round) verifyLogs() {
-	for _, s := range r.servers {
+	for _, s := range r.processes() {
 		if err := s.checkLog(); err != nil {
 			r.fault("the log of %s: %v", s.tag, err)
 		}

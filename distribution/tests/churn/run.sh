@@ -3,7 +3,7 @@
 set -euo pipefail
 
 usage() {
-  echo "usage: $0 INSTALLATION/bin/nats-server ci|all|new [flags of churn]" >&2
+  echo "usage: $0 INSTALLATION/bin/nats-server ci|topology|all|new [flags of churn]" >&2
   exit 2
 }
 
@@ -21,6 +21,9 @@ case $campaign in
       "-logins operator -servers 3 -ops -crash -turns 5" # "missed" restarts a server too
     )
     ;;
+  topology)
+    runs=("-servers 5 -alone -ops move-cluster,gateway-cut,server-return -streams QUEUE -turns 1 -operators 1")
+    ;;
   all)
     runs=(
       "-servers 1 -alone -turns 10"
@@ -29,6 +32,7 @@ case $campaign in
       "-servers 3 -seed 1 -seeds 10 -sample 6 -turns 10"
       "-servers 3 -seed 11 -seeds 6 -sample 6 -turns 10 -shards 3"
       "-servers 3 -seed 17 -seeds 4 -sample 6 -turns 10 -replicas 1"
+      "-servers 5 -seeds 20 -sample 3 -turns 4"
       "-servers 3 -alone -sample 4 -turns 4"
       "-logins oidc -servers 1 -seeds 2 -turns 50"
       "-logins oidc -servers 3 -seeds 2 -turns 50"
@@ -42,6 +46,7 @@ case $campaign in
       "-servers 1 -seed $seed -seeds 20 -sample 8 -shards $((1 + seed % 3))"
       "-servers 3 -seed $seed -seeds 10 -sample 6 -shards $((1 + seed % 3))"
       "-servers 3 -seed $seed -seeds 4 -sample 6 -replicas 1"
+      "-servers 5 -seed $seed -seeds 10 -sample 3 -turns 4"
       "-logins oidc -servers 3 -seed $seed -turns 50"
       "-logins operator -servers 3 -seed $seed -turns 50"
     )

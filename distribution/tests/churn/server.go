@@ -17,8 +17,10 @@ import (
 // A server is one process. A replacement has another name and store, but the same tag, addresses and log.
 type server struct {
 	deployment                   *deployment
-	tag, name                    string
+	tag, name, cluster           string
 	client, monitor, route, mqtt string
+	// Only in a supercluster. The other cluster reaches the gateway through the relay.
+	gateway, relay, leafnodes string
 
 	process           *rig.Process
 	firstPluginReload instant
@@ -26,7 +28,7 @@ type server struct {
 }
 
 const serverConfig = `server_name: %s, server_tags: [%s], listen: %s, http: %s
-jetstream { store_dir: %q, max_file: 4GB, max_mem: 128MB, file_shards: %d }
+jetstream { store_dir: %q, max_file: 4GB, max_mem: 128MB, file_shards: %d, domain: %q }
 mqtt { listen: %s, stream_replicas: %d, ack_wait: "2s" }
 plugins { store-s3 { archives { %s %s, %s %s } } }
 include accounts.conf
@@ -42,15 +44,21 @@ const javaOptions = "-Xmx512m -XX:TieredStopAtLevel=1 "
 
 func (s *server) config() []byte {
 	d := s.deployment
+	if s == d.leaf {
+		return fmt.Appendf(nil, leafConfig, s.client, s.monitor)
+	}
 	archive := fmt.Sprintf(archiveConfig, d.path("archive"))
 	text := fmt.Appendf(nil, serverConfig, s.name, s.tag, s.client, s.monitor,
-		d.path(s.name+".store"), *fileShards, s.mqtt, *serverCount, archiveName, archive, archiveAlias, archive)
+		d.path(s.name+".store"), *fileShards, domain(), s.mqtt, homeSize(), archiveName, archive, archiveAlias, archive)
 	if d.authority != nil {
 		text = fmt.Appendf(nil, "server_name: %s, listen: %s, authorization { timeout: 50 }\n%s", s.name, s.client, d.authority.config(s))
 	}
 	if isCluster() {
-		routes := []string{d.servers[0].route, d.servers[1].route, d.servers[2].route}
-		text = append(text, rig.ClusterBlock("churn", s.route, routes)...)
+		routes := d.addresses(s.cluster, func(s *server) string { return s.route })
+		text = append(text, rig.ClusterBlock(s.cluster, s.route, routes)...)
+	}
+	if isSupercluster() {
+		text = append(text, s.linkConfig()...)
 	}
 	return text
 }

@@ -50,6 +50,7 @@ type streamInfo struct {
 	}
 	Cluster struct {
 		leadership
+		Name     string
 		Desired  object
 		Replicas []struct {
 			Name    string
