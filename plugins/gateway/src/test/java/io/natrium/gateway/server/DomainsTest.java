@@ -70,6 +70,11 @@ class DomainsTest {
     return "{name: %s, url: '%s'}".formatted(server.server().identity().name(), url(server));
   }
 
+  private static void awaitLinks(EmbeddedServer one, EmbeddedServer other) {
+    one.awaitLinkTo(other);
+    other.awaitLinkTo(one);
+  }
+
   private static boolean reaches(EmbeddedServer server, String subject) {
     try (InternalClient client = server.server().client()) {
       return client.hasInterest(subject);
@@ -124,7 +129,7 @@ class DomainsTest {
     EmbeddedServer east = start("east", to(west), domain("east"));
     fill(west, "w");
     fill(east, "e");
-    east.awaitLinkTo(west);
+    awaitLinks(east, west);
 
     assertEquals("e1", ask(east, "$JS.API." + PULL, "1").text());
     Frame first = ask(east, "$JS.west.API." + PULL, "1");
@@ -146,6 +151,7 @@ class DomainsTest {
 
     east.close();
     EmbeddedServer again = start("east", to(west), domain("east"));
+    awaitLinks(again, west);
     ask(again, first.reply(), "+ACK");
     assertEquals(1, count(again, "$JS.west.API.", "JOBS"));
     Await.until("east has its jobs", () -> count(again, "$JS.API.", "JOBS") == 2);
@@ -158,7 +164,8 @@ class DomainsTest {
     EmbeddedServer unnamed = start("unnamed", to(west), domain(""));
     EmbeddedServer guest = start("guest", to(west), "");
     fill(west, "w");
-    unnamed.awaitLinkTo(west);
+    awaitLinks(unnamed, west);
+    awaitLinks(guest, west);
 
     assertFalse(reaches(unnamed, "$JS.API." + PULL));
     ask(guest, ask(guest, "$JS.west.API." + PULL, "1").reply(), "+ACK");
