@@ -138,14 +138,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
 
   @Override
   public void rank(int nearer) {
-    if (rank != nearer) {
-      rank = nearer;
-      accounts.values().forEach(LinkedAccount::rankAgain);
-    }
-  }
-
-  @Override
-  public void filterChanged() {
+    rank = nearer;
     accounts.values().forEach(LinkedAccount::rankAgain);
   }
 

@@ -33,11 +33,11 @@ public interface LinkPort {
    */
   void leadsTo(String name, Predicate<String> accounts);
 
-  /** Says of a gateway how many others are nearer. Queue groups prefer the nearest (GW-05). */
+  /**
+   * Says of a gateway how many others are nearer. Queue groups prefer the nearest (GW-05). Each
+   * call also drops the cached answers of {@link LinkHeads#allows}.
+   */
   void rank(int nearer);
-
-  /** Drops the cached answers of {@link LinkHeads#allows}. */
-  void filterChanged();
 
   /** What has passed so far. Thread: any. */
   LinkTraffic traffic();

@@ -29,6 +29,7 @@ final class OutboundGateway extends GatewayConnection {
   private final RemoteCluster remote;
   private final LinkUrl url;
   private final OutboundRules rules;
+  private int rank;
 
   OutboundGateway(Supercluster supercluster, RemoteCluster remote, LinkUrl url) {
     super(supercluster);
@@ -142,12 +143,20 @@ final class OutboundGateway extends GatewayConnection {
 
   @Override
   void domainsChanged() {
-    link().filterChanged();
+    link().rank(rank); // drops the cached matches
   }
 
   /** Says how many other clusters are nearer. Thread: any. */
   void rank(int nearer) {
-    channel().loop().execute(() -> link().rank(nearer));
+    channel()
+        .loop()
+        .execute(
+            () -> {
+              if (rank != nearer) {
+                rank = nearer;
+                link().rank(nearer);
+              }
+            });
   }
 
   @Override
