@@ -25,6 +25,7 @@ public final class Account {
   private final SubscriptionIndex index;
   private final DrainedSubjects drained = new DrainedSubjects();
   private final AtomicInteger connections = new AtomicInteger();
+  private final AtomicInteger internalClients = new AtomicInteger();
   private final AtomicInteger leafNodes = new AtomicInteger();
   private final Map<String, Connected> elsewhere;
   private final PublishHooks hooks;
@@ -77,6 +78,11 @@ public final class Account {
   /** The number of leaf node connections. */
   public AtomicInteger leafNodes() {
     return leafNodes;
+  }
+
+  /** The number of open clients inside the server, such as those of streams. */
+  public AtomicInteger internalClients() {
+    return internalClients;
   }
 
   /** Whether a client or a leaf node is connected. */

@@ -142,6 +142,11 @@ public final class Connections {
         account, (key, members) -> members.remove(session) && members.isEmpty() ? null : members);
   }
 
+  /** The leaf node connections of both sides that have authenticated; a snapshot. */
+  public List<Session> leafNodes() {
+    return leafNodes.values().stream().filter(session -> session.account() != null).toList();
+  }
+
   /** The clients, and the leaf node connections of both sides; a snapshot. */
   public List<Session> withLeafNodes() {
     List<Session> all = new ArrayList<>(byId.values());

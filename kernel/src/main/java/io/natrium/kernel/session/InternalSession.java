@@ -59,6 +59,7 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
   InternalSession(SessionEnvironment environment, Account account, String name) {
     this.environment = environment;
     this.account = account;
+    account.internalClients().incrementAndGet();
     long id = environment.connections().nextId();
     this.peer = name == null ? null : new TracePeer(PeerKind.SYSTEM, id, name, account.name());
     this.gate = new OutboundBuffer(environment.blocks(), Long.MAX_VALUE);
@@ -230,6 +231,9 @@ final class InternalSession implements InternalClient, SubscriptionOwner {
   @Override
   public void close() {
     synchronized (this) {
+      if (!closed) {
+        account.internalClients().decrementAndGet();
+      }
       closed = true;
       if (imports != null) {
         imports.close();

@@ -63,6 +63,7 @@ public final class Session implements SubscriptionOwner, Publisher {
   private volatile long messagesIn;
   private volatile long bytesIn;
   private volatile Instant lastActivity = started;
+  private volatile long lastLinkMillis;
   private final InputShare input;
   private boolean echo = true;
   private boolean dropsWhenStalled;
@@ -404,6 +405,7 @@ public final class Session implements SubscriptionOwner, Publisher {
   public void received(long messages, long bytes) {
     messagesIn += messages;
     bytesIn += bytes;
+    lastLinkMillis = System.currentTimeMillis();
   }
 
   /** Stops reading until {@link #resume} was called as often. */
@@ -557,7 +559,8 @@ public final class Session implements SubscriptionOwner, Publisher {
 
   /** When the client last published or subscribed. */
   public Instant lastActivity() {
-    return lastActivity;
+    Instant own = lastActivity;
+    return lastLinkMillis > own.toEpochMilli() ? Instant.ofEpochMilli(lastLinkMillis) : own;
   }
 
   /** Nanoseconds, 0 until a ping was answered. */

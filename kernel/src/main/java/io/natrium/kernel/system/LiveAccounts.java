@@ -43,4 +43,11 @@ public record LiveAccounts(SessionEnvironment environment) implements AccountTab
   private AccountView view(Account account) {
     return new LiveAccount(environment, account);
   }
+
+  @Override
+  public long active() {
+    return environment.accounts().all().stream()
+        .filter(account -> account.isInUse() || account.internalClients().get() > 0)
+        .count();
+  }
 }

@@ -31,6 +31,11 @@ record LiveConnection(SessionEnvironment environment, Session session) implement
   }
 
   @Override
+  public boolean isLeafNode() {
+    return session.isLeafNode();
+  }
+
+  @Override
   public Optional<AccountView> account() {
     return Optional.ofNullable(session.account()).map(in -> new LiveAccount(environment, in));
   }

@@ -16,6 +16,11 @@ public record LiveConnections(SessionEnvironment environment) implements Connect
   }
 
   @Override
+  public List<ConnectionView> leafNodes() {
+    return LiveConnection.of(environment, environment.connections().leafNodes());
+  }
+
+  @Override
   public List<ConnectionSnapshot> closed() {
     return environment.connections().closed().all();
   }

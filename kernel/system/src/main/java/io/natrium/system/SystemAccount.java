@@ -54,9 +54,10 @@ final class SystemAccount implements ServerObserver {
   SystemAccount(SystemPort port, PluginContext context) {
     this.port = port;
     executors = context.executors();
-    header = new ServerHeader(context.server(), port.server());
-    thread = new SystemThread(executors.pool("requests", 1));
     Descriptions parts = new Descriptions(port.documents());
+    header = new ServerHeader(context.server(), port.server(), parts);
+    thread = new SystemThread(executors.pool("requests", 1));
+
     ServerStatsDocument stats =
         new ServerStatsDocument(port.accounts(), port.connections(), port.server(), parts);
     AccountsDocument accounts = new AccountsDocument(port.accounts(), parts, context.server().id());

@@ -27,4 +27,7 @@ public interface AccountTable {
 
   /** How many subscriptions all accounts have. */
   long subscriptions();
+
+  /** How many accounts have a leaf node or a client, also one inside the server. */
+  long active();
 }

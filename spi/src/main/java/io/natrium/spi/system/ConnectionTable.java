@@ -13,6 +13,9 @@ public interface ConnectionTable {
   /** The open connections of clients. */
   List<ConnectionView> open();
 
+  /** The open connections to leaf nodes and to hubs that have authenticated. */
+  List<ConnectionView> leafNodes();
+
   /** The remembered connections, in the order in which they closed. */
   List<ConnectionSnapshot> closed();
 

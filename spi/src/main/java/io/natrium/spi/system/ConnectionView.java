@@ -15,6 +15,9 @@ public interface ConnectionView {
   /** Its {@code cid}. */
   long id();
 
+  /** Whether the peer is a leaf node or a hub. */
+  boolean isLeafNode();
+
   /** Empty until the client has authenticated. */
   Optional<AccountView> account();
 

@@ -43,10 +43,9 @@ public record AccountsDocument(AccountTable accounts, Descriptions parts, String
 
     for (AccountView account : shown) {
       out.beginObject();
-      ConnectionSums open = new ConnectionSums(account.connections());
-      statistics(out, account, open);
+      statistics(out, account);
       if (request.flag("totals")) {
-        open.write(out.name("totals"));
+        new ConnectionSums(account.connections()).write(out.name("totals"));
       }
       out.endObject();
     }
@@ -56,10 +55,10 @@ public record AccountsDocument(AccountTable accounts, Descriptions parts, String
 
   /** Writes the statistics of one account into the open object. */
   public void statistics(JsonOut out, AccountView account) {
-    statistics(out, account, new ConnectionSums(account.connections()));
-  }
-
-  private static void statistics(JsonOut out, AccountView account, ConnectionSums open) {
+    // The traffic of leaf nodes is in that of the links.
+    ConnectionSums open =
+        new ConnectionSums(
+            account.connections().stream().filter(one -> !one.isLeafNode()).toList());
     AccountView.Usage usage = account.usage();
     int connected = usage.connections();
     int leafNodes = usage.leafNodes();

@@ -133,7 +133,8 @@ public record ConnectionsDocument(
       String account = request.text("acc");
       for (ConnectionView session :
           account.isEmpty()
-              ? connections.open()
+              ? Stream.concat(connections.open().stream(), connections.leafNodes().stream())
+                  .toList()
               : accounts.byName(account).map(AccountView::connections).orElse(List.of())) {
         if (allById) {
           chosen.add(new Ranked(session.id(), session.id(), session, null));

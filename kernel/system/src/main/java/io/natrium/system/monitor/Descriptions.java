@@ -17,6 +17,9 @@ public record Descriptions(DocumentRegistry registry) {
   /** Begins the names of fields that belong to {@code STATSZ}. */
   static final String STATISTICS = "statsz.";
 
+  /** Has a value while the server uses its name as that of its cluster. No document shows it. */
+  static final String OWN_CLUSTER = "natrium.own_cluster";
+
   /** Begins the names of the queues in {@code IPQUEUESZ}. */
   public static final String QUEUES = "ipqueuesz.";
 

@@ -27,9 +27,11 @@ public final class ServerHeader {
   private final ServerIdentity identity;
   private final String host;
   private final ServerView server;
+  private final Descriptions parts;
   private final AtomicLong sequence = new AtomicLong();
 
-  public ServerHeader(ServerIdentity identity, ServerView server) {
+  public ServerHeader(ServerIdentity identity, ServerView server, Descriptions parts) {
+    this.parts = parts;
     this.identity = identity;
     this.host = server.labels().host();
     this.server = server;
@@ -53,9 +55,16 @@ public final class ServerHeader {
     String domain = request.text("domain");
     return names(request, "server_name", identity.name())
         && names(request, "host", host)
-        && names(request, "cluster", place.cluster())
+        && names(request, "cluster", cluster(place))
         && request.texts("tags").stream().allMatch(this::hasTag)
         && (domain.isEmpty() || domain.equals(place.domain()));
+  }
+
+  /** A leaf node without a cluster counts as a cluster of its own name. */
+  private String cluster(Advertisement place) {
+    return place.cluster().isEmpty() && parts.description(Descriptions.OWN_CLUSTER).isPresent()
+        ? identity.name()
+        : place.cluster();
   }
 
   private boolean hasTag(String tag) {
@@ -81,7 +90,7 @@ public final class ServerHeader {
     out.name("name").value(identity.name());
     out.name("host").value(host);
     out.name("id").value(identity.id());
-    out.optional("cluster", place.cluster());
+    out.optional("cluster", cluster(place));
     out.optional("domain", place.domain());
     out.name("ver").value(identity.version());
     out.optional("tags", now.tags());

@@ -3,7 +3,6 @@ package io.natrium.system.monitor;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.system.AccountTable;
-import io.natrium.spi.system.AccountView;
 import io.natrium.spi.system.ConnectionTable;
 import io.natrium.spi.system.ServerView;
 import io.natrium.spi.system.TrafficSnapshot;
@@ -59,7 +58,7 @@ public final class ServerStatsDocument {
     out.name("cpu").value(load());
     out.name("connections").value(connections.count());
     out.name("total_connections").value(connections.total());
-    out.name("active_accounts").value(active());
+    out.name("active_accounts").value(accounts.active());
     out.name("subscriptions").value(accounts.subscriptions());
     amounts(
         out,
@@ -88,10 +87,6 @@ public final class ServerStatsDocument {
     described.forEach((field, value) -> out.name(field).raw(value));
     out.name("gomaxprocs").value(cores);
     out.endObject();
-  }
-
-  private long active() {
-    return accounts.all().stream().filter(AccountView::isInUse).count();
   }
 
   /** Writes an object with numbers of messages and bytes. */

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.cluster.ApiCounts;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ErrorCode;
@@ -44,23 +45,29 @@ final class AccountEndpoints {
 
   private static CompletionStage<Consumer<JsonOut>> info(ApiCall call) {
     return CompletableFuture.completedStage(
-        info(call, Map.of(AccountLimits.tierName(1), call.served().streams().usage())));
+        info(
+            call,
+            Map.of(AccountLimits.tierName(1), call.served().streams().usage()),
+            ApiCounts.NONE));
   }
 
   /**
    * Describes the account of a request.
    *
    * @param usage what its streams take, by the name of their tier
+   * @param elsewhere the requests that other servers have answered
    */
-  static Consumer<JsonOut> info(ApiCall call, Map<String, AccountStreams.Usage> usage) {
+  static Consumer<JsonOut> info(
+      ApiCall call, Map<String, AccountStreams.Usage> usage, ApiCounts elsewhere) {
+    ApiCounts requests = call.account().counts().plus(elsewhere);
     AccountLimits limits = call.served().limits();
     return out -> {
       usage(call.served(), usage, tier -> true, out);
       limits(limits.tiers().isEmpty() ? limits : AccountLimits.UNSET, out.name("limits"));
       out.optional("domain", call.options().domain());
       out.name("api").beginObject().name("level").value(Versions.LEVEL);
-      out.name("total").value(call.account().requests());
-      out.name("errors").value(call.account().errors()).endObject();
+      out.name("total").value(requests.total());
+      out.name("errors").value(requests.errors()).endObject();
       if (!limits.tiers().isEmpty()) {
         out.name("tiers").beginObject();
         for (String tier : new TreeSet<>(limits.tiers().keySet())) {

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.advisory.Advisories;
+import io.natrium.jetstream.cluster.ApiCounts;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.wire.Quoted;
 import java.util.concurrent.Executor;
@@ -82,12 +83,9 @@ final class ApiAccount implements AutoCloseable {
     }
   }
 
-  long requests() {
-    return requests.sum();
-  }
-
-  long errors() {
-    return errors.sum();
+  /** The requests that this server has answered. */
+  ApiCounts counts() {
+    return new ApiCounts(requests.sum(), errors.sum());
   }
 
   @Override

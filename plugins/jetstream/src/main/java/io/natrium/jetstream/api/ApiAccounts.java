@@ -1,5 +1,6 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.cluster.ApiCounts;
 import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /** All accounts, and what they have reserved together. Thread: any. */
 final class ApiAccounts implements ToLongFunction<Storage> {
@@ -70,6 +72,13 @@ final class ApiAccounts implements ToLongFunction<Storage> {
 
   boolean isSystem(ApiAccount account) {
     return account.name().equals(system);
+  }
+
+  /** The answered requests of each account that has made any. */
+  Map<String, ApiCounts> counts() {
+    return all().stream()
+        .filter(account -> account.counts().total() > 0)
+        .collect(Collectors.toMap(ApiAccount::name, ApiAccount::counts));
   }
 
   /** Every account. */

@@ -153,6 +153,13 @@ final class ApiQueue {
     }
   }
 
+  /** Requests that have not begun. */
+  int queued(Lane lane) {
+    synchronized (waiting) {
+      return waiting.get(lane).size();
+    }
+  }
+
   /** Requests that have no answer yet. */
   int inFlight() {
     synchronized (waiting) {

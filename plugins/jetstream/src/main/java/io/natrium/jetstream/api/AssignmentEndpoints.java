@@ -220,6 +220,9 @@ final class AssignmentEndpoints {
     return cluster
         .usage()
         .of(call.account().name())
-        .thenApply(usage -> AccountEndpoints.info(call, usage));
+        .thenApply(
+            usage ->
+                AccountEndpoints.info(
+                    call, usage, cluster.usage().requestsElsewhere(call.account().name())));
   }
 }

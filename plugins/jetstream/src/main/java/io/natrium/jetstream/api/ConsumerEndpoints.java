@@ -137,7 +137,8 @@ final class ConsumerEndpoints {
                     rules.maxInTier(config)))
         .thenApply(
             info -> {
-              if (info.isNew()) {
+              // In a cluster, nats-server does not announce the consumers of mirrors and sources.
+              if (info.isNew() && !(config.direct() && json.isClustered())) {
                 tell(call, "CREATED", "create", info.name());
               }
               warn(call, info.name(), config);

@@ -48,6 +48,10 @@ final class ConsumerInfoJson {
     return new ConsumerInfoJson(server, options, groups, name);
   }
 
+  boolean isClustered() {
+    return groups.isPresent();
+  }
+
   /** Writes the fields of a consumer that was created or changed. */
   void writeChanged(ConsumerInfo info, JsonOut out) {
     write(info, shown(info.config().metadata()), "", out);
@@ -115,8 +119,7 @@ final class ConsumerInfoJson {
     out.name("num_redelivered").value(info.redelivered());
     out.name("num_waiting").value(info.waiting());
     out.name("num_pending").value(info.pending());
-    groups.ifPresent(
-        json -> json.cluster(new StreamId(account, info.stream()), info.config(), out));
+    groups.ifPresent(json -> json.cluster(new StreamId(account, info.stream()), info, out));
     out.optional("push_bound", info.pushBound());
     info.pauseRemaining()
         .ifPresent(

@@ -68,7 +68,7 @@ public final class JetStreamApi {
   private final Map<Address, String> troubled;
   private final ApiQueue queue;
   private final OpenResults replies = new OpenResults();
-  private final Optional<GroupJson> groups;
+  private final Optional<JetStreamCluster> cluster;
   private final Responder responder;
 
   /** Dropped requests of which the log and the advisory have yet to tell. */
@@ -97,7 +97,8 @@ public final class JetStreamApi {
       Hosted hosted,
       Map<Address, String> troubled,
       Optional<JetStreamCluster> cluster) {
-    this.groups = cluster.map(JetStreamCluster::json);
+    this.cluster = cluster;
+    Optional<GroupJson> groups = cluster.map(JetStreamCluster::json);
     this.server = server;
     this.troubled = troubled;
     this.sessions = sessions;
@@ -106,6 +107,7 @@ public final class JetStreamApi {
 
     this.options = options;
     this.accounts = new ApiAccounts(hosted::served);
+    cluster.ifPresent(all -> all.usage().countRequestsWith(accounts::counts));
     this.queue = new ApiQueue(executor, memory);
     executor.execute(() -> {}); // starts its thread, for which the loop of a request must not wait
     List<Endpoint> all = new ArrayList<>(AccountEndpoints.all());
@@ -137,13 +139,13 @@ public final class JetStreamApi {
   public Registration serve(PluginContext context, StoreDisk disk) {
     List<Registration> registrations = new ArrayList<>(offer(context.accounts()));
     JetStreamDocument document =
-        new JetStreamDocument(server, options, accounts, queue, disk, groups);
+        new JetStreamDocument(server, options, accounts, queue, disk, cluster);
     disk.announce(options.get().limits());
     Monitoring monitoring = context.monitoring();
     registrations.add(monitoring.register(document));
     registrations.add(monitoring.register(document.streamList()));
     registrations.add(monitoring.describe("jetstream", document::describe));
-    registrations.add(monitoring.describe("statsz.jetstream", document::describe));
+    registrations.add(monitoring.describe("statsz.jetstream", document::describeStatistics));
     registrations.addAll(queue.describeIn(monitoring));
     registrations.add(
         monitoring.describeAccounts(

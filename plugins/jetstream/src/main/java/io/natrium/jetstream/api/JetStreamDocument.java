@@ -1,6 +1,8 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.cluster.ApiCounts;
 import io.natrium.jetstream.cluster.GroupJson;
+import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.ServerLimits;
@@ -54,6 +56,7 @@ final class JetStreamDocument implements MonitorEndpoint {
   private final ApiAccounts accounts;
   private final ApiQueue queue;
   private final StoreDisk disk;
+  private final Optional<JetStreamCluster> cluster;
   private final Optional<GroupJson> groups;
   private final StreamInfoJson streams;
   private final ConsumerInfoJson consumers;
@@ -64,8 +67,9 @@ final class JetStreamDocument implements MonitorEndpoint {
       ApiAccounts accounts,
       ApiQueue queue,
       StoreDisk disk,
-      Optional<GroupJson> groups) {
-    this.groups = groups;
+      Optional<JetStreamCluster> cluster) {
+    this.cluster = cluster;
+    this.groups = cluster.map(all -> all.json().asSeenHere());
     this.server = server;
     this.options = options;
     this.accounts = accounts;
@@ -82,7 +86,12 @@ final class JetStreamDocument implements MonitorEndpoint {
 
   /** The document that pages through streams. */
   MonitorEndpoint streamList() {
-    return new StreamsDocument(accounts, groups, streams, consumers);
+    Optional<GroupJson> asInApi = cluster.map(JetStreamCluster::json);
+    return new StreamsDocument(
+        accounts,
+        asInApi,
+        new StreamInfoJson(server, options.get().domain(), asInApi),
+        new ConsumerInfoJson(server, options, asInApi));
   }
 
   /** An account with all its streams at one moment. */
@@ -153,7 +162,7 @@ final class JetStreamDocument implements MonitorEndpoint {
     out.optional("consumers_leader", led.stream().mapToLong(s -> s.state().consumers()).sum());
     out.name("messages").value(everything.stream().mapToLong(s -> s.state().messages()).sum());
     out.name("bytes").value(everything.stream().mapToLong(s -> s.state().bytes()).sum());
-    groups.ifPresent(json -> json.meta(queue.inFlight(), out.name("meta_cluster")));
+    groups.ifPresent(json -> meta(json, false, out.name("meta_cluster")));
     List<Snapshot> shown = chosen(request, all);
     if (!shown.isEmpty()) {
       out.name("account_details").beginArray();
@@ -196,26 +205,41 @@ final class JetStreamDocument implements MonitorEndpoint {
 
   /** Describes JetStream in the document about the server. */
   void describe(JsonOut out) {
+    describe(false, out);
+  }
+
+  /** The same in {@code STATSZ}, where tools take every listed replica for the leader's word. */
+  void describeStatistics(JsonOut out) {
+    describe(true, out);
+  }
+
+  private void describe(boolean isBriefOnFollower, JsonOut out) {
     out.beginObject();
     config(out);
     out.name("stats").beginObject();
     usage(out);
     out.endObject();
     limits(out);
-    groups.ifPresent(json -> json.meta(queue.inFlight(), out.name("meta")));
+    groups.ifPresent(json -> meta(json, isBriefOnFollower && !json.leadsMeta(), out.name("meta")));
     disk.describe(out);
     out.endObject();
+  }
+
+  private void meta(GroupJson json, boolean isBrief, JsonOut out) {
+    json.meta(isBrief, out.beginObject());
+    long requests = queue.queued(Endpoint.Lane.REQUEST);
+    long infos = queue.queued(Endpoint.Lane.INFO);
+    out.name("pending").value(requests + infos).name("pending_requests").value(requests);
+    out.name("pending_infos").value(infos).endObject();
   }
 
   private void usage(JsonOut out) {
     long memory = 0;
     long storage = 0;
     int serving = 0;
-    long requests = 0;
-    long errors = 0;
+    ApiCounts requests = ApiCounts.NONE;
     for (ApiAccount account : accounts.all()) {
-      requests += account.requests();
-      errors += account.errors();
+      requests = requests.plus(account.counts());
       Optional<JetStreamAccount> served = accounts.served(account.name());
       if (served.isPresent()) {
         AccountStreams.Usage usage = served.get().streams().usage();
@@ -231,12 +255,12 @@ final class JetStreamDocument implements MonitorEndpoint {
         .value(serving)
         .name("ha_assets")
         .value(groups.map(GroupJson::groups).orElse(0L));
-    api(Versions.LEVEL, requests, errors, queue.inFlight(), out);
+    api(Versions.LEVEL, requests, queue.inFlight(), out);
   }
 
-  private static void api(int level, long total, long errors, int inFlight, JsonOut out) {
-    out.name("api").beginObject().name("level").value(level).name("total").value(total);
-    out.name("errors").value(errors).optional("inflight", inFlight).endObject();
+  private static void api(int level, ApiCounts requests, int inFlight, JsonOut out) {
+    out.name("api").beginObject().name("level").value(level).name("total").value(requests.total());
+    out.name("errors").value(requests.errors()).optional("inflight", inFlight).endObject();
   }
 
   private void config(JsonOut out) {
@@ -267,9 +291,10 @@ final class JetStreamDocument implements MonitorEndpoint {
   }
 
   private void account(Snapshot one, MonitorRequest request, JsonOut out) {
-    AccountStreams.Usage usage = one.served().streams().usage();
-    out.beginObject().name("name").value(accounts.label(one.account().name()));
-    out.name("id").value(one.account().name());
+    String id = one.account().name();
+    AccountStreams.Usage usage =
+        cluster.map(all -> all.usage().bytes(id)).orElseGet(one.served().streams()::usage);
+    out.beginObject().name("name").value(accounts.label(id)).name("id").value(id);
     out.name("memory").value(usage.memory()).name("storage").value(usage.storage());
     // As in nats-server these are the limits, without a sign: none is the largest number.
     AccountLimits limits =
@@ -277,7 +302,9 @@ final class JetStreamDocument implements MonitorEndpoint {
     out.name("reserved_memory").raw(Long.toUnsignedString(limits.maxMemory()));
     out.name("reserved_storage").raw(Long.toUnsignedString(limits.maxStorage()));
     out.name("accounts").value(0).name("ha_assets").value(0);
-    api(0, one.account().requests(), one.account().errors(), 0, out);
+    ApiCounts elsewhere =
+        cluster.map(all -> all.usage().requestsElsewhere(id)).orElse(ApiCounts.NONE);
+    api(0, one.account().counts().plus(elsewhere), 0, out);
     if (showsStreams(request) && !one.streams().isEmpty()) {
       out.name("stream_detail").beginArray();
       one.streams().stream()
@@ -291,11 +318,11 @@ final class JetStreamDocument implements MonitorEndpoint {
   private void stream(Snapshot one, StreamInfo stream, MonitorRequest request, JsonOut out) {
     String account = one.account().name();
     String name = stream.config().name();
+    StreamId id = new StreamId(account, name);
     out.beginObject().name("name").value(name).name("created").value(stream.created().toString());
     streams.in(account).cluster(stream, out);
     if (request.flag("raft")) {
-      groups.ifPresent(
-          json -> out.optional("stream_raft_group", json.groupOf(new StreamId(account, name))));
+      groups.ifPresent(json -> out.optional("stream_raft_group", json.groupOf(id)));
     }
     if (request.flag(BRIEF)) {
       out.name("config").beginObject().name("max_msgs").value(stream.config().maxMsgs());
@@ -308,13 +335,49 @@ final class JetStreamDocument implements MonitorEndpoint {
     long most = request.number("max_consumers");
     if (showsConsumers(request) && (most <= 0 || stream.state().consumers() <= most)) {
       AccountConsumers here = one.served().consumers();
-      consumers("consumer_detail", account, here.list(name), request, out);
+      List<ConsumerInfo> listed = asSeenHere(id, here.list(name));
+      consumers("consumer_detail", account, listed, request, out);
+      if (request.flag("raft") && !request.flag(BRIEF) && !listed.isEmpty()) {
+        groups.ifPresent(json -> consumerGroups(json, id, listed, out));
+      }
       if (request.flag("direct_consumer")) {
-        consumers("direct_consumer_detail", account, here.listDirect(name), request, out);
+        consumers(
+            "direct_consumer_detail", account, asSeenHere(id, here.listDirect(name)), request, out);
       }
     }
     StreamInfoJson.copied(stream, out);
     out.endObject();
+  }
+
+  /**
+   * Tools sum over servers, so a consumer shows once for each of its replicas, and its backlog
+   * once.
+   */
+  private List<ConsumerInfo> asSeenHere(StreamId id, CompletionStage<List<ConsumerInfo>> asked) {
+    List<ConsumerInfo> all = answer(asked).orElse(List.of());
+    return groups
+        .filter(json -> !json.leads(id))
+        .map(
+            json ->
+                all.stream()
+                    .filter(consumer -> json.holds(id, consumer))
+                    .map(ConsumerInfo::withoutBacklog)
+                    .toList())
+        .orElse(all);
+  }
+
+  private static void consumerGroups(
+      GroupJson json, StreamId id, List<ConsumerInfo> consumers, JsonOut out) {
+    out.name("consumer_raft_groups").beginArray();
+    for (ConsumerInfo consumer : consumers) {
+      out.beginObject()
+          .name("name")
+          .value(consumer.name())
+          .name("raft_group")
+          .value(json.groupOf(id, consumer))
+          .endObject();
+    }
+    out.endArray();
   }
 
   private static void versions(VersionCounts counts, JsonOut out) {
@@ -325,12 +388,7 @@ final class JetStreamDocument implements MonitorEndpoint {
   }
 
   private void consumers(
-      String field,
-      String account,
-      CompletionStage<List<ConsumerInfo>> asked,
-      MonitorRequest request,
-      JsonOut out) {
-    List<ConsumerInfo> infos = answer(asked).orElse(List.of());
+      String field, String account, List<ConsumerInfo> infos, MonitorRequest request, JsonOut out) {
     if (!infos.isEmpty()) {
       out.name(field).beginArray();
       for (ConsumerInfo info : infos) {

@@ -6,6 +6,7 @@ import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
+import io.natrium.jetstream.peer.PeerTable;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.spi.json.JsonObject;
 import java.time.Duration;
@@ -15,22 +16,62 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * What the streams of an account take on all servers (JSC-20). A server asks the others when a
- * client wants to know. Thread: any.
+ * What the streams of an account take on all servers (JSC-20). It also sums the requests to the
+ * API. Thread: any, but the control thread ticks.
  */
 public final class ClusterUsage {
 
   static final String USAGE = "usage";
+  private static final Duration INTERVAL = Duration.ofMillis(1_500);
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final Node node;
+  private final PeerTable<String, ApiCounts> requests;
+  private volatile Supplier<Map<String, ApiCounts>> ownRequests = Map::of;
+  private Deadline nextRefresh = Deadline.in(Duration.ZERO);
 
   ClusterUsage(Node node) {
     this.node = node;
     node.calls().serve(USAGE, arguments -> here(arguments.text("account")));
+    requests =
+        new PeerTable<>(
+            "api_counts",
+            node.peers(),
+            node.calls(),
+            new PeerTable.Codec<>(
+                account -> Map.of("account", account), fields -> fields.text("account")),
+            new PeerTable.Codec<>(ApiCounts::fields, ApiCounts::read),
+            () -> ownRequests.get());
+  }
+
+  /** Sets what gives the requests that this server has answered, by account. */
+  public void countRequestsWith(Supplier<Map<String, ApiCounts>> source) {
+    ownRequests = source;
+  }
+
+  void tick() {
+    if (nextRefresh.isOver()) {
+      nextRefresh = Deadline.in(INTERVAL);
+      requests.retain(node::isMember);
+      requests.refresh(peer -> !peer.equals(node.self()));
+    }
+  }
+
+  /** The requests that the other servers have answered, as last reported. */
+  public ApiCounts requestsElsewhere(String account) {
+    return node.state().members().stream()
+        .map(server -> requests.rows(server.id()).getOrDefault(account, ApiCounts.NONE))
+        .reduce(ApiCounts.NONE, ApiCounts::plus);
+  }
+
+  /** The bytes of all replicas as last reported, without waiting. Consumers are not counted. */
+  public AccountStreams.Usage bytes(String account) {
+    AccountBytes bytes = billed(account);
+    return new AccountStreams.Usage(bytes.total(Storage.MEMORY), bytes.total(Storage.FILE), 0);
   }
 
   private CompletionStage<Map<String, Object>> here(String account) {
@@ -94,35 +135,28 @@ public final class ClusterUsage {
 
   /** The usage by the name of the tier. Consumers count on the servers that answer in time. */
   public CompletionStage<Map<String, AccountStreams.Usage>> of(String account) {
-    return node.control()
-        .begin(
-            () -> {
-              Set<String> holders =
-                  node.state().streams(account).stream()
-                      .flatMap(stream -> stream.peers().stream())
-                      .collect(Collectors.toSet());
-              // These calls wait for earlier publishes, so the sizes that follow include them.
-              return Stages.successes(
-                      holders.stream()
-                          .map(
-                              peer ->
-                                  node.calls()
-                                      .call(
-                                          peer,
-                                          USAGE,
-                                          Map.of("account", account),
-                                          Deadline.in(PATIENCE)))
-                          .toList())
-                  .thenApply(ClusterUsage::sum)
-                  .thenComposeAsync(
-                      tiers ->
-                          node.sizes().isComplete()
-                              ? node.sizes()
-                                  .refresh(holders::contains)
-                                  .thenApply(current -> withBytes(billed(account), tiers))
-                              : CompletableFuture.completedStage(tiers),
-                      node.control());
-            });
+    return node.control().begin(() -> ask(account));
+  }
+
+  private CompletionStage<Map<String, AccountStreams.Usage>> ask(String account) {
+    Set<String> holders =
+        node.state().streams(account).stream()
+            .flatMap(stream -> stream.peers().stream())
+            .collect(Collectors.toSet());
+    Deadline deadline = Deadline.in(PATIENCE);
+    List<CompletionStage<JsonObject>> calls =
+        holders.stream()
+            .map(peer -> node.calls().call(peer, USAGE, Map.of("account", account), deadline))
+            .toList();
+    CompletionStage<Map<String, AccountStreams.Usage>> counted =
+        Stages.successes(calls).thenApply(ClusterUsage::sum);
+    if (!node.sizes().isComplete()) {
+      return counted;
+    }
+    // Those calls wait for earlier publishes, so the sizes that follow include them.
+    return counted
+        .thenComposeAsync(tiers -> node.sizes().refresh(holders::contains), node.control())
+        .thenCombine(counted, (current, tiers) -> withBytes(billed(account), tiers));
   }
 
   private AccountBytes billed(String account) {

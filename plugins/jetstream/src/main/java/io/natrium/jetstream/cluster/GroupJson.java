@@ -3,8 +3,10 @@ package io.natrium.jetstream.cluster;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.Feature;
+import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.config.StreamConfigJson;
+import io.natrium.jetstream.consumer.ConsumerInfo;
 import io.natrium.jetstream.meta.Assignment;
 import io.natrium.jetstream.meta.MetaMembership;
 import io.natrium.jetstream.meta.Reconfiguration;
@@ -15,6 +17,7 @@ import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.MonitorEndpoint;
 import io.natrium.spi.monitor.MonitorRequest;
+import io.natrium.spi.subject.AccountHash;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,14 +36,40 @@ import java.util.stream.Stream;
  */
 public final class GroupJson implements MonitorEndpoint {
 
+  /** Which member of a group its {@code replicas} leave out. */
+  private enum Viewpoint {
+    LEADER,
+    THIS_SERVER
+  }
+
   private final Node node;
+  private final Viewpoint viewpoint;
   private final String system;
   private final Function<StreamId, Optional<Instant>> leaderSince;
 
   GroupJson(Node node, String system, Function<StreamId, Optional<Instant>> leaderSince) {
+    this(node, system, leaderSince, Viewpoint.LEADER);
+  }
+
+  private GroupJson(
+      Node node,
+      String system,
+      Function<StreamId, Optional<Instant>> leaderSince,
+      Viewpoint viewpoint) {
     this.node = node;
     this.system = system;
     this.leaderSince = leaderSince;
+    this.viewpoint = viewpoint;
+  }
+
+  /** The writer for documents about this server, whose {@code replicas} are the other members. */
+  public GroupJson asSeenHere() {
+    return new GroupJson(node, system, leaderSince, Viewpoint.THIS_SERVER);
+  }
+
+  private List<String> listed(List<String> members, String leader) {
+    String omitted = viewpoint == Viewpoint.LEADER || leader.isEmpty() ? leader : node.self();
+    return members.stream().filter(peer -> !peer.equals(omitted)).toList();
   }
 
   /** Whether this server leads a stream. */
@@ -71,9 +100,45 @@ public final class GroupJson implements MonitorEndpoint {
     return node.meta().leads();
   }
 
-  /** The name of the group of a stream, empty if it has none. */
+  /**
+   * The name of the group of a stream. Tools file streams by it, so one without a group has one
+   * too.
+   */
   public String groupOf(StreamId id) {
-    return node.group(id).map(ConsensusGroup::name).orElse("");
+    return node.state().stream(id)
+        .map(stream -> stream.founding().group())
+        .orElseGet(() -> "S-R1F-" + AccountHash.of(node.self() + id));
+  }
+
+  /** The name by which tools tell a consumer from the others in the group of its stream. */
+  public String groupOf(StreamId id, ConsumerInfo consumer) {
+    Optional<StreamConfig> stream = node.state().stream(id).map(Assignment::config);
+    boolean inMemory =
+        consumer.config().memStorage()
+            || stream.filter(config -> config.storage() == Storage.MEMORY).isPresent();
+    return "C-R"
+        + stream.map(config -> ConsumerRules.replicas(consumer.config(), config)).orElse(1)
+        + (inMemory ? "M-" : "F-")
+        + AccountHash.of(groupOf(id) + ' ' + consumer.name());
+  }
+
+  /** Whether this server is among those that the {@code cluster} of a consumer names. */
+  public boolean holds(StreamId id, ConsumerInfo consumer) {
+    int max = maxServers(id, consumer.config());
+    return max == Integer.MAX_VALUE || servers(id, leader(id), max).contains(node.self());
+  }
+
+  private String leader(StreamId id) {
+    return node.group(id)
+        .map(group -> group.status().leader())
+        .orElse(node.leads(id) ? node.self() : "");
+  }
+
+  private List<String> servers(StreamId id, String leader, int max) {
+    return node.state().stream(id).map(Assignment::peers).orElse(List.of()).stream()
+        .sorted(Comparator.comparing(peer -> !peer.equals(leader)))
+        .limit(max)
+        .toList();
   }
 
   /** How many groups have a member here, the meta group included. */
@@ -84,24 +149,26 @@ public final class GroupJson implements MonitorEndpoint {
 
   /** Writes the field {@code cluster} of a stream. */
   public void cluster(StreamId id, JsonOut out) {
-    cluster(id, Integer.MAX_VALUE, out);
+    cluster(id, groupOf(id), Integer.MAX_VALUE, out);
   }
 
   /** Writes the field {@code cluster} of a consumer, with as many servers as it has asked for. */
-  public void cluster(StreamId id, ConsumerConfig consumer, JsonOut out) {
-    int shown =
-        node.state().stream(id)
-            .map(Assignment::config)
-            .filter(stream -> ConsumerRules.replicas(consumer, stream) < stream.numReplicas())
-            .map(stream -> ConsumerRules.replicas(consumer, stream))
-            .orElse(Integer.MAX_VALUE);
-    cluster(id, shown, out);
+  public void cluster(StreamId id, ConsumerInfo consumer, JsonOut out) {
+    cluster(id, groupOf(id, consumer), maxServers(id, consumer.config()), out);
   }
 
-  private void cluster(StreamId id, int maxServers, JsonOut out) {
+  private int maxServers(StreamId id, ConsumerConfig consumer) {
+    return node.state().stream(id)
+        .map(Assignment::config)
+        .filter(stream -> ConsumerRules.replicas(consumer, stream) < stream.numReplicas())
+        .map(stream -> ConsumerRules.replicas(consumer, stream))
+        .orElse(Integer.MAX_VALUE);
+  }
+
+  private void cluster(StreamId id, String group, int maxServers, JsonOut out) {
     Optional<Assignment> assigned = node.state().stream(id);
     Optional<GroupStatus> status = node.group(id).map(ConsensusGroup::status);
-    String leader = status.map(GroupStatus::leader).orElse(node.leads(id) ? node.self() : "");
+    String leader = leader(id);
     List<String> peers = assigned.map(Assignment::peers).orElse(List.of());
     out.name("cluster").beginObject();
     out.name("name")
@@ -111,14 +178,11 @@ public final class GroupJson implements MonitorEndpoint {
                 .orElseGet(() -> node.peers().own().cluster()));
     out.optional("leader", leader.isEmpty() ? "" : node.nameOf(leader));
     if (Math.min(peers.size(), maxServers) > 1) {
-      out.name("raft_group").value(assigned.orElseThrow().founding().group());
+      out.name("raft_group").value(group);
       leaderSince.apply(id).ifPresent(time -> out.name("leader_since").value(time.toString()));
       traffic(id.account(), out);
     }
-    replicas(
-        peers.stream().filter(peer -> !peer.equals(leader)).limit(maxServers - 1L).toList(),
-        status,
-        out);
+    replicas(listed(servers(id, leader, maxServers), leader), status, out);
     assigned
         .flatMap(Assignment::change)
         .filter(change -> maxServers >= peers.size())
@@ -159,14 +223,15 @@ public final class GroupJson implements MonitorEndpoint {
     }
   }
 
-  /** Writes the field {@code replicas} with all members but the leader. */
+  /** Writes the field {@code replicas} of a group. */
   void replicas(GroupStatus status, JsonOut out) {
     replicas(
-        status.members().stream()
-            .filter(member -> member.isVoter() || !node.state().isRemoved(member.peer()))
-            .map(GroupStatus.Member::peer)
-            .filter(peer -> !peer.equals(status.leader()))
-            .toList(),
+        listed(
+            status.members().stream()
+                .filter(member -> member.isVoter() || !node.state().isRemoved(member.peer()))
+                .map(GroupStatus.Member::peer)
+                .toList(),
+            status.leader()),
         Optional.of(status),
         out);
   }
@@ -221,29 +286,29 @@ public final class GroupJson implements MonitorEndpoint {
   }
 
   /**
-   * Writes the meta group as an object.
+   * Writes the meta group into an open object.
    *
-   * @param pending requests to the API that have no answer yet
+   * @param isBrief leaves out the other members, of which only the leader knows how far they are
    */
-  public void meta(int pending, JsonOut out) {
+  public void meta(boolean isBrief, JsonOut out) {
     Optional<GroupStatus> status =
         node.meta()
             .group()
             .map(ConsensusGroup::status)
             .filter(group -> node.meta().isEstablished());
-    out.beginObject().name("name").value(node.peers().own().cluster());
+    out.name("name").value(isBrief ? MetaMembership.NAME : node.peers().own().cluster());
     status
         .map(GroupStatus::leader)
         .filter(leader -> !leader.isEmpty())
         .ifPresent(
             leader -> out.name("leader").value(node.nameOf(leader)).name("peer").value(leader));
-    status.ifPresent(group -> replicas(group, out));
+    status.filter(group -> !isBrief).ifPresent(group -> replicas(group, out));
     int size =
         status
             .map(group -> Reconciler.voters(group).size())
             .orElse(node.options().get().cluster().expectedServers());
     out.name("cluster_size").value(size).name("quorum_needed").value(size / 2 + 1);
-    out.name("pending").value(pending).endObject();
+    node.meta().snapshots().write(out.name("snapshot"));
   }
 
   @Override

@@ -243,6 +243,7 @@ public final class JetStreamCluster {
     reconciler.tick();
     admission.tick();
     quotas.tick();
+    usage.tick();
     events.tick();
   }
 

@@ -71,6 +71,11 @@ public record ConsumerInfo(
         pending, KeyOrder.hideBlocker(waitsFor, readable), order.map(each -> each.shownTo(limit)));
   }
 
+  /** This info without what only the leader reports, so that sums over servers are right. */
+  public ConsumerInfo withoutBacklog() {
+    return with(0, waitsFor, order.map(Order::withoutHeld));
+  }
+
   private ConsumerInfo with(long newPending, String newWaitsFor, Optional<Order> newOrder) {
     return new ConsumerInfo(
         stream,
@@ -110,6 +115,10 @@ public record ConsumerInfo(
    */
   public record Order(
       boolean isInForce, int held, int lookAhead, String reason, List<BlockedKey> blocked) {
+
+    private Order withoutHeld() {
+      return new Order(isInForce, 0, lookAhead, reason, List.of());
+    }
 
     private Order shownTo(ReadLimit limit) {
       return new Order(

@@ -25,6 +25,7 @@ public final class MetaGroup {
   private static final String REVISION = "revision";
 
   private final MetaState state = new MetaState();
+  private final SnapshotMeter machine = new SnapshotMeter(new Machine(state));
   private final Replicas replicas;
   private final Peers peers;
   private final PeerCalls calls;
@@ -52,6 +53,10 @@ public final class MetaGroup {
   /** The state as far as this server has applied it. */
   public MetaState state() {
     return state;
+  }
+
+  public SnapshotMeter snapshots() {
+    return machine;
   }
 
   /** Empty until this server has founded or joined a group. */
@@ -93,7 +98,7 @@ public final class MetaGroup {
 
   CompletionStage<Void> open(GroupSpec spec) {
     return control
-        .resume(replicas.openMeta(spec, new Machine(state)))
+        .resume(replicas.openMeta(spec, machine))
         .thenAccept(
             member -> {
               group = Optional.of(member);

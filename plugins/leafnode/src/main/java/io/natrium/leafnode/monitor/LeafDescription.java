@@ -27,6 +27,13 @@ public record LeafDescription(LocalServer server, Remotes remotes, int port) {
     monitoring.register(new LeafzDocument(server));
     monitoring.describe("leaf", this::options);
     monitoring.describe("leafnodes", out -> out.value(server.table().established().size()));
+    monitoring.describe(
+        "natrium.own_cluster",
+        out -> {
+          if (!server.cluster().equals(server.profile().cluster())) {
+            out.value(true);
+          }
+        });
     monitoring.health("leafnodes", this::problem);
   }
 

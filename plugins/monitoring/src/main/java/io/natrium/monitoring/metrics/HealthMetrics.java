@@ -8,11 +8,11 @@ final class HealthMetrics {
 
   private HealthMetrics() {}
 
-  static void add(Gauges gauges, JsonObject healthz, String server) {
+  static void add(Gauges gauges, String name, JsonObject healthz, String server) {
     Labels labels = Labels.of("server_id", server);
     String status = healthz.text("status");
     boolean well = status.equals("ok");
-    gauges.add("healthz_status", labels, !well); // as the exporter has it: 0 is well
-    gauges.add("healthz_status_value", labels.merge(Labels.of("value", status)), well);
+    gauges.add(name + "_status", labels, !well); // as the exporter has it: 0 is well
+    gauges.add(name + "_status_value", labels.merge(Labels.of("value", status)), well);
   }
 }

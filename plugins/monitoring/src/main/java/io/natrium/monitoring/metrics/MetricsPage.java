@@ -167,7 +167,7 @@ public final class MetricsPage {
     new LinkMetrics(own, server).routes(routez);
     ClientMetrics clients = new ClientMetrics(gauges, server);
     JsonObject accstatz = read("ACCSTATZ", Map.of("include_unused", true, "totals", true));
-    clients.connections(varz.number("connections"), accstatz);
+    clients.connections(varz.number("connections") + varz.number("leafnodes"), accstatz);
     if (query.flag(DETAILED)) {
       clients.details(read("CONNZ", CONNECTIONS));
     }
@@ -180,7 +180,14 @@ public final class MetricsPage {
     LinkMetrics links = new LinkMetrics(gauges, server);
     links.gateways(read("GATEWAYZ", Map.of()));
     links.leafNodes(read("LEAFZ", Map.of()));
-    HealthMetrics.add(gauges, read("HEALTHZ", Map.of()), server);
+    HealthMetrics.add(gauges, "healthz", read("HEALTHZ", Map.of()), server);
+    for (String scope : List.of("js-enabled-only", "js-server-only")) {
+      HealthMetrics.add(
+          gauges,
+          "healthz_" + scope.replace('-', '_'),
+          read("HEALTHZ", Map.of(scope, true)),
+          server);
+    }
   }
 
   /** As much of what is wanted as fits, so that no tenant can fail the scrape of all others. */
@@ -193,7 +200,7 @@ public final class MetricsPage {
         Gauges gauges = new Gauges(prefix);
         new JetStreamMetrics(gauges, varz, jsz).add(jsz);
         if (gauges.length() <= maxJetStreamBytes) {
-          new ReplicaMetrics(own, varz.text("server_id")).add(jsz);
+          new ReplicaMetrics(own, varz.text("server_id"), varz.text("server_name")).add(jsz);
           own.add("metrics_omitted_streams", server, detail.omittedStreams(jsz, wanted));
           own.add("metrics_omitted_consumers", server, detail.omittedConsumers(jsz, wanted));
           return gauges;

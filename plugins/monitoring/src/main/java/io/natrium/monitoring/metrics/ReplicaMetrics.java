@@ -4,7 +4,7 @@ import io.natrium.spi.json.JsonObject;
 import io.prometheus.metrics.model.snapshots.Labels;
 
 /** The meta group and the replicated streams of {@code JSZ}, as this server sees them. Pure. */
-record ReplicaMetrics(Gauges gauges, String server) {
+record ReplicaMetrics(Gauges gauges, String server, String serverName) {
   private static final double NANO = 1e-9;
 
   void add(JsonObject jsz) {
@@ -26,10 +26,14 @@ record ReplicaMetrics(Gauges gauges, String server) {
     gauges.add(kind + "_has_leader", labels, !group.text("leader").isEmpty());
     for (JsonObject replica : group.objects("replicas")) {
       Labels of = labels.add("replica", replica.text("name"));
-      gauges.add(kind + "_replica_current", of, replica.flag("current"));
       gauges.add(kind + "_replica_offline", of, replica.flag("offline"));
-      gauges.add(kind + "_replica_lag", of, replica.number("lag"));
-      gauges.add(kind + "_replica_silent_seconds", of, replica.number("active") * NANO);
+      if (group
+          .text("leader")
+          .equals(serverName)) { // a follower does not know how far the others are
+        gauges.add(kind + "_replica_current", of, replica.flag("current"));
+        gauges.add(kind + "_replica_lag", of, replica.number("lag"));
+        gauges.add(kind + "_replica_silent_seconds", of, replica.number("active") * NANO);
+      }
     }
   }
 }

@@ -32,6 +32,6 @@ export function Accounts({ search }) {
   ];
   return h(Card, { title: data ? plural(rows.length, 'account') : 'Accounts' },
     h(Trouble, { error }),
-    live.inCluster && h(Scope, { text: `These are the figures of ${ownName()} alone.`, connect: false }),
+    live.inCluster && h(Scope, { text: `These are the figures of ${ownName()} alone, but Stored counts the replicas on all servers.`, connect: false }),
     data && h(Table, { columns, rows, sort: ['outRate', true], empty: 'No account has that name.' }));
 }

@@ -13,7 +13,7 @@ import { askServer } from './servers.js';
 const PAGE = 100;
 const MAX_SUBSCRIPTIONS = 200;
 
-const clientOf = one => [one.lang, one.version].filter(Boolean).join(' ') || one.type;
+const clientOf = one => [one.lang, one.version].filter(Boolean).join(' ') || (one.kind === 'Leafnode' ? 'leaf node' : one.type);
 const accountOf = one => one.name_tag || one.account || '$G';
 const nameOf = one => one.name || one.mqtt_client;
 

@@ -27,6 +27,13 @@ function serversOf(answers) {
   return [...all.values()].map(one => ({ ...one, key: one.name }));
 }
 
+/** The replicas in the VARZ of a follower are the other members. */
+function withThisServer(meta) {
+  const name = live.varz.server_name;
+  const others = (meta.replicas ?? []).filter(one => one.name !== name);
+  return others.length < meta.cluster_size ? { ...meta, replicas: [...others, { name }].sort((a, b) => a.name.localeCompare(b.name)) } : meta;
+}
+
 export function Servers() {
   const { system } = useSession();
   const { data: answers = [], error } = usePolled(() => (system ? answering(system) : []), [system], 5000);
@@ -57,7 +64,7 @@ export function Replication({ go }) {
   if (!meta && !data?.total) return null;
   const trouble = replicationTrouble(meta);
   const rows = [
-    meta && { key: 'streams', name: 'Meta group', note: 'places streams on servers', cluster: meta, leads: meta.leader === live.varz.server_name, problem: trouble ? [meta.leader ? 'warn' : 'bad', trouble] : ['good', 'works'] },
+    meta && { key: 'streams', name: 'Meta group', note: 'places streams on servers', cluster: withThisServer(meta), leads: meta.leader === live.varz.server_name, problem: trouble ? [meta.leader ? 'warn' : 'bad', trouble] : ['good', 'works'] },
     ...(data?.rows ?? []).map(one => ({ ...one, note: one.account_name, problem: streamProblems(one)[0] ?? (one.state ? ['good', 'works'] : ['', 'on other servers']) })),
   ].filter(Boolean);
   return h(Card, { title: 'Replication' },

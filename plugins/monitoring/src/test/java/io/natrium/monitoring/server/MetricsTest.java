@@ -33,6 +33,8 @@ class MetricsTest {
           "gnatsd_routez_num_routes{",
           "gnatsd_leafz_conn_nodes_total{",
           "gnatsd_healthz_status{",
+          "gnatsd_healthz_js_enabled_only_status{",
+          "gnatsd_healthz_js_server_only_status_value{",
           "gnatsd_accstatz_current_connections{",
           "jetstream_server_total_streams{",
           "jetstream_stream_total_messages{",
