@@ -186,12 +186,20 @@ final class PeerPlanner {
     return change;
   }
 
+  /** False while the size of a stream is unknown, and a server of it may still report it. */
+  private boolean isMeasured(Assignment stream) {
+    return stream.peers().stream().noneMatch(node::isMember)
+        || !node.sizes().isComplete()
+        || stream.peers().stream().anyMatch(node.sizes()::knows);
+  }
+
   /** Adds servers to the streams that have fewer than their configuration asks for. */
   MetaChange replenish(MetaChange change) {
     List<Assignment> lacking =
         node.state().streams().stream()
             .filter(stream -> stream.target().peers().size() < stream.config().numReplicas())
             .filter(stream -> stream.isSupported() && !stream.config().isRestoring())
+            .filter(this::isMeasured)
             .toList();
     if (!lacking.isEmpty()) {
       Placer placer = new Placer(node);
