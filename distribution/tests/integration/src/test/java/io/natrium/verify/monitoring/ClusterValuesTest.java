@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 /** The values that tools read from three servers with a leaf node. JSON has single quotes here. */
 @Timeout(90)
 class ClusterValuesTest {
+  private static final int UNAVAILABLE = 10008;
   private static final String DETAILS = "{'consumer':true,'raft':true}";
   private static final List<String> CREATED = new CopyOnWriteArrayList<>();
   private static ClusterUnderTest cluster;
@@ -107,19 +109,28 @@ class ClusterValuesTest {
 
   private static JsonObject request(
       NatsServer server, String account, String subject, String body) {
+    AtomicReference<JsonObject> answer = new AtomicReference<>();
+    Await.until(
+        subject + " finds a leader",
+        () -> {
+          answer.set(send(server, account, subject, body));
+          return answer.get().object("error").number("err_code") != UNAVAILABLE;
+        });
+    assertFalse(answer.get().has("error"), answer::toString);
+    return answer.get();
+  }
+
+  private static JsonObject send(NatsServer server, String account, String subject, String body) {
     try (InternalClient client = server.client(account)) {
       Message request = Message.of(subject, null, null, body.replace('\'', '"').getBytes(UTF_8));
-      JsonObject answer =
-          JsonObject.read(
-              new String(
-                  client
-                      .request(request, Duration.ofSeconds(30))
-                      .toCompletableFuture()
-                      .join()
-                      .payload(),
-                  UTF_8));
-      assertFalse(answer.has("error"), answer::toString);
-      return answer;
+      return JsonObject.read(
+          new String(
+              client
+                  .request(request, Duration.ofSeconds(30))
+                  .toCompletableFuture()
+                  .join()
+                  .payload(),
+              UTF_8));
     }
   }
 
