@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.testkit.Await;
 import java.util.List;
@@ -24,6 +25,10 @@ class RemovedServerTest {
           api.system(0, "SERVER.REMOVE", "{'peer':'test-" + server + "'}");
           return voters(api) == remaining;
         });
+  }
+
+  private static List<JsonObject> orphans(ClusterApi api) {
+    return ok(api.system(0, "ORPHAN.LIST", "{'server':'test-2'}")).objects("orphans");
   }
 
   private static long voters(ClusterApi api) {
@@ -80,14 +85,9 @@ class RemovedServerTest {
       assertEquals(1, api.publish(0, "S"));
 
       api.cluster().heal();
-      Await.until("the old replica is gone", () -> api.document(2, "JSZ").number("streams") == 0);
+      Await.until("the old replica is an orphan", () -> !orphans(api).isEmpty());
       assertEquals(2, api.publish(2, "S"));
-      assertEquals(
-          1,
-          ok(api.system(0, "ORPHAN.LIST", "{'server':'test-2'}"))
-              .objects("orphans")
-              .get(0)
-              .number("messages"));
+      assertEquals(1, orphans(api).get(0).number("messages"));
     }
   }
 
