@@ -127,21 +127,7 @@ final class RunningJetStream {
       memory.close();
       throw e;
     }
-    LOG.info("JetStream keeps streams in {}", directory);
-    if (!Files.exists(directory) && ImportCommand.findsStreams(directory.getParent())) {
-      LOG.warn(
-          "The streams of nats-server are not served. To take them over, stop this server and run: natrium import-store {}",
-          directory.toAbsolutePath().getParent().getParent());
-    }
-    warnOfSmallHeap(options.get().limits().maxMemory());
-    if (options.get().encryption().isOn()) {
-      LOG.info("Streams in files are encrypted with {}", options.get().encryption());
-    }
-    if (!options.get().syncInterval().isZero()) {
-      LOG.info(
-          "Acknowledged messages may be lost with the power for {}, as sync_interval says",
-          GoDuration.format(options.get().syncInterval()));
-    }
+    logStart(directory, options.get());
     api =
         new JetStreamApi(
             context.server(),
@@ -161,6 +147,24 @@ final class RunningJetStream {
     describeIn(context.monitoring());
 
     services.add(api.serve(context, disk));
+  }
+
+  private void logStart(Path directory, JetStreamOptions options) throws IOException {
+    LOG.info("JetStream keeps streams in {}", directory);
+    if (!Files.exists(directory) && ImportCommand.findsStreams(directory.getParent())) {
+      LOG.warn(
+          "The streams of nats-server are not served. To take them over, stop this server and run: natrium import-store {}",
+          directory.toAbsolutePath().getParent().getParent());
+    }
+    warnOfSmallHeap(options.limits().maxMemory());
+    if (options.encryption().isOn()) {
+      LOG.info("Streams in files are encrypted with {}", options.encryption());
+    }
+    if (!options.syncInterval().isZero()) {
+      LOG.info(
+          "Acknowledged messages may be lost with the power for {}, as sync_interval says",
+          GoDuration.format(options.syncInterval()));
+    }
   }
 
   private static void connect(ConsumerDirectory consumers, JetStreamCluster cluster) {
