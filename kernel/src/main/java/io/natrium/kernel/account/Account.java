@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** An account: a subject space of its own. Thread: any; each value is replaced as a whole. */
 public final class Account {
@@ -27,7 +28,7 @@ public final class Account {
   private final AtomicInteger connections = new AtomicInteger();
   private final AtomicInteger internalClients = new AtomicInteger();
   private final AtomicInteger leafNodes = new AtomicInteger();
-  private final Map<String, Connected> elsewhere;
+  private final Supplier<Map<String, Connected>> elsewhere;
   private final PublishHooks hooks;
   private final PendingReplies replies;
   private final Traffic past = new Traffic();
@@ -35,12 +36,17 @@ public final class Account {
   private volatile AccountSpec spec;
   private volatile MappingTable mappings;
   private volatile boolean limitsReads;
+  private volatile boolean loaded;
   private volatile List<AccountImport> imports = List.of();
   private volatile List<StreamImport> streamImports = List.of();
   private final List<Runnable> importers = new CopyOnWriteArrayList<>();
 
   /** Makes one whose clients at other servers are counted, by server, in a map. */
-  Account(String name, Map<String, Connected> elsewhere, PublishHooks hooks, MemoryBudget memory) {
+  Account(
+      String name,
+      Supplier<Map<String, Connected>> elsewhere,
+      PublishHooks hooks,
+      MemoryBudget memory) {
     index = new SubscriptionIndex(HeapCap.MATCH_CACHE.of(memory.total()));
     replies = new PendingReplies(index, memory.meter(HeapShare.SERVICE_REPLIES));
     this.hooks = hooks;
@@ -51,6 +57,15 @@ public final class Account {
 
   public String name() {
     return name;
+  }
+
+  /** False if the server only relays it, and does not know its rules. */
+  public boolean isLoaded() {
+    return loaded;
+  }
+
+  void loaded(boolean now) {
+    loaded = now;
   }
 
   public PublishHooks hooks() {
@@ -92,7 +107,7 @@ public final class Account {
 
   /** The number of other servers at which the account has clients. */
   public long serversElsewhere() {
-    return elsewhere.values().stream().filter(server -> server.clients() > 0).count();
+    return elsewhere.get().values().stream().filter(server -> server.clients() > 0).count();
   }
 
   /** How many leaf nodes, or else clients, the limit and the other servers leave to this server. */
@@ -104,7 +119,7 @@ public final class Account {
     return Math.max(
         0,
         limit
-            - elsewhere.values().stream()
+            - elsewhere.get().values().stream()
                 .mapToLong(forLeafNodes ? Connected::leafNodes : Connected::clients)
                 .sum());
   }

@@ -7,7 +7,6 @@ import io.natrium.spi.account.AccountSpec;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.memory.MemoryBudget;
 import io.natrium.spi.subject.TransformException;
-import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -43,11 +42,7 @@ public final class Accounts {
   /** By account, which may come later, and server how many clients are connected there. */
   private final Map<String, Map<String, Account.Connected>> elsewhere = new ConcurrentHashMap<>();
 
-  /**
-   * Removed accounts, as long as something holds them. Streams and other clients inside the server
-   * outlive the removal, and must find the same account if the name comes back.
-   */
-  private final Map<String, WeakReference<Account>> removed = new HashMap<>();
+  private final AccountInstances instances = new AccountInstances(this::create);
 
   private final PublishHooks hooks = new PublishHooks();
   private final MemoryBudget memory;
@@ -64,14 +59,19 @@ public final class Accounts {
 
   public Accounts(MemoryBudget memory) {
     this.memory = memory;
-    global = create(Grant.GLOBAL_ACCOUNT);
-    system = create(AccountOptions.DEFAULT_SYSTEM);
-    byName.put(global.name(), global);
-    byName.put(system.name(), system);
+    global = specifyBuiltIn(Grant.GLOBAL_ACCOUNT);
+    system = specifyBuiltIn(AccountOptions.DEFAULT_SYSTEM);
+  }
+
+  private Account specifyBuiltIn(String name) {
+    Account account = instances.get(name);
+    account.loaded(true);
+    byName.put(name, account);
+    return account;
   }
 
   private Account create(String name) {
-    return new Account(name, connectionsElsewhere(name), hooks, memory);
+    return new Account(name, () -> elsewhere.getOrDefault(name, Map.of()), hooks, memory);
   }
 
   public MemoryBudget memory() {
@@ -117,6 +117,16 @@ public final class Accounts {
 
   public Optional<Account> byName(String name) {
     return Optional.ofNullable(byName.get(name));
+  }
+
+  /** The account of a name, whether or not it is loaded. Loading it keeps its subscriptions. */
+  public Account instance(String name) {
+    return instances.get(name);
+  }
+
+  /** An account that is loaded, or that links or clients hold all the same. */
+  public Optional<Account> held(String name) {
+    return instances.find(name);
   }
 
   /** As {@link #byName}; if there is none, whoever can bring it is asked to. */
@@ -229,8 +239,7 @@ public final class Accounts {
   private void remove(String name) {
     Account gone = byName.remove(name);
     if (gone != null) {
-      removed.values().removeIf(former -> former.refersTo(null));
-      removed.put(name, new WeakReference<>(gone));
+      gone.loaded(false);
       gone.replies().clear();
       noteImports(gone.spec(), false);
       listeners.forEach(listener -> listener.removed(gone));
@@ -241,16 +250,14 @@ public final class Accounts {
     Account account = byName.get(spec.name());
     boolean isNew = account == null;
     if (isNew) {
-      account =
-          Optional.ofNullable(removed.remove(spec.name()))
-              .map(WeakReference::get)
-              .orElseGet(() -> create(spec.name()));
+      account = instances.get(spec.name());
     } else {
       noteImports(account.spec(), false);
     }
     account.specify(spec, MappingTable.of(spec.mappings(), cluster));
     noteImports(spec, true);
     if (isNew) {
+      account.loaded(true);
       byName.put(spec.name(), account);
       for (Listener listener : listeners) {
         listener.added(account);

@@ -51,7 +51,7 @@ final class MatchTable {
 
   void put(MatchResult result) {
     // Clients choose the length of subjects and the number of receivers, so a count is no bound.
-    if (bytes > index.cacheBytes) {
+    if (bytes > index.cacheLimit()) {
       Arrays.fill(results, null);
       move(SMALLEST);
     }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * The subscriptions of one account by subject.
@@ -58,8 +59,19 @@ public final class SubscriptionIndex {
   /** Bytes of each cache of its matches. */
   final long cacheBytes;
 
+  private volatile IntSupplier cacheSharers = () -> 1;
+
   public SubscriptionIndex(long cacheBytes) {
     this.cacheBytes = cacheBytes;
+  }
+
+  /** Sets among how many accounts the bytes of one cache are divided. Thread: any. */
+  public void shareCacheAmong(IntSupplier accounts) {
+    cacheSharers = accounts;
+  }
+
+  long cacheLimit() {
+    return cacheBytes / Math.max(1, cacheSharers.getAsInt());
   }
 
   /** Shows an observer all subscriptions, then each change. */

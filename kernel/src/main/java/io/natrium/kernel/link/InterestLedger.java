@@ -3,10 +3,12 @@ package io.natrium.kernel.link;
 import io.natrium.kernel.account.Account;
 import io.natrium.kernel.account.Accounts;
 import io.natrium.spi.Registration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 
 /**
  * The interest in all accounts, as other servers learn it. Counts nothing before the first link
@@ -15,13 +17,15 @@ import java.util.Set;
 final class InterestLedger implements Accounts.Listener {
 
   private final Set<Account> accounts = new HashSet<>();
+  private final Set<Account> relayed = new HashSet<>();
 
-  /** The feeds of routes and gateways, with the accounts that tell them. */
+  /** The feeds of routes and gateways, with the accounts that tell them and are still in use. */
   private final Map<InterestFeed, Set<AccountInterest>> feeds = new HashMap<>();
 
   /** Tells a route or a gateway the interest in all accounts, those to come included. */
   synchronized Registration observe(InterestFeed feed) {
-    feeds.put(feed, new HashSet<>());
+    feeds.put(feed, Collections.newSetFromMap(new WeakHashMap<>()));
+    relayed.forEach(account -> connect(account, feed));
     accounts.forEach(account -> connect(account, feed));
     return () -> forget(feed);
   }
@@ -62,5 +66,16 @@ final class InterestLedger implements Accounts.Listener {
   @Override
   public synchronized void removed(Account account) {
     accounts.remove(account);
+  }
+
+  /** Tells the interest in an account that is not loaded. */
+  synchronized void relay(Account account) {
+    relayed.add(account);
+    feeds.keySet().forEach(feed -> connect(account, feed));
+  }
+
+  /** Present links still learn how the interest in the account ends. */
+  synchronized void stopRelaying(Account account) {
+    relayed.remove(account);
   }
 }

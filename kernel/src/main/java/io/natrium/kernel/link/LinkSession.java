@@ -32,9 +32,7 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.session.WireSink;
 import io.natrium.spi.transport.StreamChannel;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -60,7 +58,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   private final LoopContext context;
   private final Publication publication = new Publication();
   private final Publication row = new Publication();
-  private final Map<String, LinkedAccount> accounts = new HashMap<>();
+  private final LinkedAccounts accounts;
   private final Map<Account, SubscriptionEntry> onwardReplies = new ConcurrentHashMap<>();
   private final AtomicBoolean slow = new AtomicBoolean();
   private volatile LinkSpec spec;
@@ -98,6 +96,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     this.outbound.attach(channel, writeDeadline::watch);
     this.outbound.headers(true);
     this.context = environment.loops().of(channel.loop());
+    this.accounts = new LinkedAccounts(this, links, environment.accounts(), channel.loop());
   }
 
   LinkRole role() {
@@ -139,12 +138,15 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   @Override
   public void rank(int nearer) {
     rank = nearer;
-    accounts.values().forEach(LinkedAccount::rankAgain);
+    accounts.all().forEach(LinkedAccount::rankAgain);
   }
 
   /** Measures the answer to a request, if the other server tracks its latency. */
   void timeResponder(Account account, Message request) {
-    if (ResponderTiming.isAskedFor(request) && leaf == null && environment.accounts().hasSystem()) {
+    if (ResponderTiming.isAskedFor(request)
+        && leaf == null
+        && account.isLoaded()
+        && environment.accounts().hasSystem()) {
       links
           .timings()
           .add(
@@ -171,7 +173,8 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
 
   /** The stored subjects that the other server may read in an account, null for all. */
   ReadLimit readLimit(Account in) {
-    if (!in.limitsReads()) {
+    // An account that is not loaded may have limits.
+    if ((in.isLoaded() || leaf != null) && !in.limitsReads()) {
       return null;
     }
     if (leaf != null) {
@@ -227,13 +230,16 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
 
   @Override
   public LinkAccount account(String name) {
-    LinkedAccount known = accounts.get(name);
-    if (known == null) {
-      known = new LinkedAccount(this, name, null);
-      accounts.put(name, known);
-      follow(known);
-    }
-    return known;
+    return accounts.get(name);
+  }
+
+  LinkedAccounts accounts() {
+    return accounts;
+  }
+
+  /** A read was limited only because the rules of its account are unknown. */
+  void missed(Account unloaded) {
+    links.lookUp(unloaded.name(), PeerLookups.Need.URGENT);
   }
 
   /** Makes the link that of a leaf node or a hub, in its one account. */
@@ -246,7 +252,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     if (terms.isolated()) {
       linked.link().isolate();
     }
-    accounts.put(account.name(), linked);
+    accounts.bind(linked);
     linked.follow(account);
     return linked;
   }
@@ -256,13 +262,14 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     return leaf;
   }
 
-  private void follow(LinkedAccount linked) {
-    environment.accounts().byName(linked.name()).ifPresent(linked::follow);
+  /** An account was loaded or removed. Thread: any. */
+  void changed(String name) {
+    channel.loop().execute(() -> accounts.changed(name));
   }
 
-  /** There is an account that was not there, or another one of the same name. Thread: any. */
-  void added(String name) {
-    channel.loop().execute(() -> Optional.ofNullable(accounts.get(name)).ifPresent(this::follow));
+  /** Thread: any. */
+  void reviewAccounts() {
+    channel.loop().execute(accounts::review);
   }
 
   /** Closes the link once what is pending was sent. Thread: any. */
@@ -272,7 +279,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
 
   @Override
   public void eachInterest(InterestListener listener) {
-    accounts.values().forEach(account -> account.eachInterest(listener));
+    accounts.all().forEach(account -> account.eachInterest(listener));
   }
 
   MatchCache cache(Account account) {
@@ -369,8 +376,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
   public void ended() {
     writeDeadline.stop();
     outbound.close(); // from here on it takes no messages, whatever the indexes still say
-    accounts.values().forEach(LinkedAccount::end);
-    accounts.clear();
+    accounts.end();
     heap.close();
     outbound.release();
     links.ended(this);
@@ -388,7 +394,7 @@ final class LinkSession implements LinkPort, SubscriptionOwner, WriteDeadline.Pe
     channel.close(false);
   }
 
-  private String label() {
+  String label() {
     return channel.peer().host() + ':' + channel.peer().port();
   }
 

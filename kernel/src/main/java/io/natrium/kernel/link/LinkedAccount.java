@@ -32,8 +32,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * One account of a link: the interest of the other server in it. It may come before the account,
- * which clients or their operator bring later. Owned by the link's loop.
+ * One account of a link: the interest of the other server in it. The server need not have loaded
+ * the account. Owned by the link's loop.
  */
 final class LinkedAccount implements LinkAccount, Publisher {
 
@@ -48,6 +48,10 @@ final class LinkedAccount implements LinkAccount, Publisher {
 
   private final LinkSession link;
   private final String name;
+
+  /** Itself, or the one of whose {@link #origins} it is a part. */
+  private final LinkedAccount whole;
+
   private final LinkReceiver receiver;
   private final StreamDelivery delivery = new StreamDelivery();
   private final SubscriptionTable interests = new SubscriptionTable();
@@ -55,13 +59,18 @@ final class LinkedAccount implements LinkAccount, Publisher {
   /** The parts of a route that belong to leaf nodes, by their origin cluster. */
   private final Map<String, LinkedAccount> origins = new HashMap<>();
 
-  /** Null while there is none. */
+  /** Null while it is neither loaded nor relayed. */
   private Account account;
 
   /** Null until such a message comes. */
   private PrefixedMessages prefixed;
 
   LinkedAccount(LinkSession link, String name, LeafOrigin origin) {
+    this(link, name, origin, null);
+  }
+
+  private LinkedAccount(LinkSession link, String name, LeafOrigin origin, LinkedAccount whole) {
+    this.whole = whole == null ? this : whole;
     this.link = link;
     this.name = name;
     this.receiver = new LinkReceiver(link.role(), name, link.heads(), origin);
@@ -79,30 +88,43 @@ final class LinkedAccount implements LinkAccount, Publisher {
     return name;
   }
 
-  /** Has the interest in an account that was not there, or that is another one now. */
+  /** Enters the interest in the index of the account. */
   void follow(Account current) {
     if (account == current) {
       return;
     }
-    if (account != null) {
-      interests.forEach(account.index()::remove);
-    }
     account = current;
-    prefixed = null;
     receiver.meter(current.past().over(link.role()));
     receiver.readLimit(() -> link.readLimit(current));
     interests.forEach(account.index()::add);
     origins.values().forEach(part -> part.follow(current));
   }
 
+  /** Lets go of an account in which it has no interest. */
+  void unfollow() {
+    account = null;
+    prefixed = null;
+    origins.values().forEach(LinkedAccount::unfollow);
+  }
+
+  boolean hasInterest() {
+    return !interests.isEmpty() || origins.values().stream().anyMatch(LinkedAccount::hasInterest);
+  }
+
+  /** Itself, or its successor if the link has forgotten it while a plugin kept it. */
+  private LinkedAccount current() {
+    LinkedAccount now = link.accounts().get(name);
+    return whole == this ? now : now.ofLeaves(receiver.origin().cluster());
+  }
+
   @Override
-  public LinkAccount ofLeaves(String origin) {
+  public LinkedAccount ofLeaves(String origin) {
     LinkedAccount part = origins.get(origin);
     if (part == null) {
       if (Integer.bitCount(origins.size()) == 1) { // leaf nodes come and go, each with a name
         origins.values().removeIf(other -> other.interests.isEmpty());
       }
-      part = new LinkedAccount(link, name, LeafOrigin.of(origin, ""));
+      part = new LinkedAccount(link, name, LeafOrigin.of(origin, ""), this);
       part.follow(account);
       origins.put(origin, part);
     }
@@ -113,6 +135,13 @@ final class LinkedAccount implements LinkAccount, Publisher {
   public void interest(byte[] subject, byte[] queue, int weight) {
     if (!Subjects.isValid(subject, 0, subject.length)) {
       throw new IllegalArgumentException("not a valid subject");
+    }
+    if (account == null && current() != this) {
+      current().interest(subject, queue, weight);
+      return;
+    }
+    if (weight > 0 && (account == null || !account.isLoaded())) {
+      link.accounts().relayInterest(whole);
     }
     SubscriptionEntry former = interests.find(subject, queue);
     SubscriptionEntry entry =
@@ -178,11 +207,14 @@ final class LinkedAccount implements LinkAccount, Publisher {
   /** Publishes to some queue groups and some subscriptions; null stands for all of either. */
   PublishResult publish(Message sent, List<byte[]> queues, Predicate<SubscriptionEntry> receivers) {
     if (account == null) {
-      return PublishResult.NO_INTEREST;
+      return relay(sent, queues);
     }
     ReadLimit reads = link.readLimit(account);
     Message message =
         reads == null ? sent : LimitedReads.apply(reads, sent, link.limits().maxPayload());
+    if (message != sent && !account.isLoaded()) {
+      link.missed(account);
+    }
     if (message == null) {
       return PublishResult.NO_INTEREST; // DENIED would let any client close the connection
     }
@@ -204,7 +236,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
     }
     link.count(account, 1, message.headerLength() + message.payloadLength());
     link.timeResponder(account, message);
-    if (mapped) {
+    if (mapped && account.isLoaded()) { // no responder is here otherwise
       prefixed.keepWayBack(publication.message());
     }
     boolean delivered =
@@ -220,6 +252,12 @@ final class LinkedAccount implements LinkAccount, Publisher {
       tellNoResponders(message);
     }
     return delivered ? PublishResult.DELIVERED : PublishResult.NO_INTEREST;
+  }
+
+  private PublishResult relay(Message message, List<byte[]> queues) {
+    LinkedAccount now = current();
+    link.accounts().relayMessages(now.whole, isReturnedReply(message));
+    return now.account == null ? PublishResult.NO_INTEREST : now.publish(message, queues);
   }
 
   private void tellNoResponders(Message request) {

@@ -14,12 +14,15 @@ import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.session.Message;
 import io.natrium.spi.subject.Subjects;
 import java.util.Arrays;
+import java.util.Map;
 
 /**
  * The messages with a {@link ReplyPrefix} that one link brings in one account, see {@link
  * GatewayReplies}. Owned by the link's loop.
  */
 final class PrefixedMessages {
+
+  private static final int SWEEP_EVERY = 128;
 
   private final LinkSession link;
   private final Account account;
@@ -76,10 +79,14 @@ final class PrefixedMessages {
 
   /** The receiver of all replies that go on over a route. */
   private SubscriptionEntry onward(LinkSession route) {
-    SubscriptionEntry entry = route.onwardReplies().get(account);
+    Map<Account, SubscriptionEntry> known = route.onwardReplies();
+    SubscriptionEntry entry = known.get(account);
     if (entry == null) {
+      if (known.size() % SWEEP_EVERY == 0) {
+        known.keySet().removeIf(other -> !other.isLoaded()); // they come and go
+      }
       entry = entry(route, new byte[0], new byte[0]);
-      route.onwardReplies().put(account, entry);
+      known.put(account, entry);
     }
     return entry;
   }

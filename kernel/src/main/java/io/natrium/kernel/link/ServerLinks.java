@@ -1,5 +1,7 @@
 package io.natrium.kernel.link;
 
+import io.natrium.kernel.account.Account;
+import io.natrium.kernel.account.Accounts;
 import io.natrium.kernel.outbound.OutboundBuffer;
 import io.natrium.kernel.session.Session;
 import io.natrium.kernel.session.SessionEnvironment;
@@ -14,17 +16,26 @@ import io.natrium.spi.link.Links;
 import io.natrium.spi.transport.StreamChannel;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The kernel's side of {@link Links}. Thread: any but where the contract names the loop. */
 public final class ServerLinks {
 
+  /** Names that were looked up are remembered. A public key has 56 characters. */
+  private static final int MAX_LOOKUP_NAME = 256;
+
   private final SessionEnvironment environment;
   private final InterestLedger ledger = new InterestLedger();
   private final LostInterest lostInterest;
+  private final RelayedAccounts relayed;
+  private final PeerLookups lookups;
+  private final Set<LinkSession> withoutReadLimits = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean hasGateways = new AtomicBoolean();
   private final GatewayReplies gatewayReplies;
   private final PassingInterest timings;
   private final Advertisements advertisements;
@@ -49,10 +60,24 @@ public final class ServerLinks {
     this.environment = environment;
     this.advertisements = advertisements;
     this.lostInterest = new LostInterest(background);
+    this.relayed = new RelayedAccounts(environment.accounts(), ledger);
+    this.lookups = new PeerLookups(System::nanoTime, relayed.max());
     environment.accounts().observe(ledger);
-    environment
-        .accounts()
-        .observe(account -> open.keySet().forEach(link -> link.added(account.name())));
+    environment.accounts().observe(new AccountWatch());
+  }
+
+  private final class AccountWatch implements Accounts.Listener {
+
+    @Override
+    public void added(Account account) {
+      lookups.loaded(account.name());
+      open.keySet().forEach(link -> link.changed(account.name()));
+    }
+
+    @Override
+    public void removed(Account account) {
+      open.keySet().forEach(link -> link.changed(account.name()));
+    }
   }
 
   public LinkPort open(LinkSpec spec, StreamChannel channel, Runnable onEnd) {
@@ -65,6 +90,9 @@ public final class ServerLinks {
       LinkSpec spec, StreamChannel channel, long id, OutboundBuffer outbound, Runnable onEnd) {
     LinkSession link = new LinkSession(environment, this, spec, channel, id, outbound);
     open.put(link, onEnd);
+    if (spec.role() == LinkRole.GATEWAY && !hasGateways.getAndSet(true)) {
+      open.keySet().forEach(LinkSession::reviewAccounts);
+    }
     if (isClosed) { // accepted or dialed just before the shutdown, which would wait for it
       channel.loop().execute(link::close);
     }
@@ -78,6 +106,32 @@ public final class ServerLinks {
         ledger,
         session,
         open(spec, channel, session.id(), session.outbound(), () -> {}));
+  }
+
+  RelayedAccounts relayed() {
+    return relayed;
+  }
+
+  /** False before the first gateway. Routes alone pass nothing on to each other. */
+  boolean hasGateways() {
+    return hasGateways.get();
+  }
+
+  /** Notes a route or a gateway whose server applies no read limits. */
+  void lacksReadLimits(LinkSession link) {
+    boolean first = withoutReadLimits.isEmpty();
+    if (withoutReadLimits.add(link) && first) {
+      open.keySet().forEach(LinkSession::reviewAccounts);
+    }
+  }
+
+  /** Has a relayed account loaded, if its read limits matter here. */
+  void lookUp(String account, PeerLookups.Need need) {
+    if (!withoutReadLimits.isEmpty()
+        && account.length() <= MAX_LOOKUP_NAME
+        && lookups.tryAcquire(account, need)) {
+      environment.accounts().wanted(account);
+    }
   }
 
   LostInterest lostInterest() {
@@ -94,6 +148,7 @@ public final class ServerLinks {
 
   void ended(LinkSession link) {
     gatewayReplies.remove(link);
+    withoutReadLimits.remove(link);
     Optional.ofNullable(open.remove(link)).ifPresent(Runnable::run);
   }
 

@@ -27,9 +27,10 @@ public record ServerSessions(SessionEnvironment environment) implements Sessions
         .orElseThrow(() -> new IllegalArgumentException("there is no account \"" + account + '"'));
   }
 
-  /** The server itself in an account, whose mappings do not apply to it. */
+  /** The server itself in an account, whose mappings do not apply to it. It need not be loaded. */
   public InternalClient server(String account) {
-    return new InternalSession(environment, owner(account), null);
+    return new InternalSession(
+        environment, environment.accounts().held(account).orElseGet(() -> owner(account)), null);
   }
 
   public InternalClient system() {

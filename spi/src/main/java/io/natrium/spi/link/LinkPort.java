@@ -43,8 +43,10 @@ public interface LinkPort {
   LinkTraffic traffic();
 
   /**
-   * The link within an account. If there is none of that name yet, interest is kept for when it
-   * comes, and messages go nowhere.
+   * The link within an account. If the server has not loaded it, interest and messages still pass
+   * between gateways and routes.
+   *
+   * @throws IllegalStateException if the link has interest in too many such accounts
    */
   LinkAccount account(String name);
 

@@ -12,6 +12,8 @@ public enum HeapCap {
   MATCH_CACHE(64),
   /** The spare input arrays of one event loop. */
   SPARE_ARRAYS(128),
+  /** The accounts that are relayed without being loaded, or those that one link may name. */
+  UNLOADED_ACCOUNTS(8),
   /** The list of closed connections. */
   CLOSED_CONNECTIONS(32),
   /** One message of a client. */

@@ -54,7 +54,7 @@ public final class AccountEvents {
     this.accounts = port.accounts();
     this.documents = documents;
     this.executor = executor;
-    this.traces = new TraceDocuments(clients, header, accounts);
+    this.traces = new TraceDocuments(clients, header);
   }
 
   public void connected(ConnectionView session) {

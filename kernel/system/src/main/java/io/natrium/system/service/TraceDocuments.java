@@ -2,8 +2,6 @@ package io.natrium.system.service;
 
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.session.InternalClient;
-import io.natrium.spi.system.AccountTable;
-import io.natrium.spi.system.AccountView;
 import io.natrium.spi.system.CompletedTrace;
 import io.natrium.system.monitor.ServerHeader;
 import java.util.function.Function;
@@ -17,27 +15,22 @@ final class TraceDocuments {
 
   private final Function<String, InternalClient> clients;
   private final ServerHeader header;
-  private final AccountTable accounts;
-  private @Nullable AccountView account;
+
+  private String account = "";
   private @Nullable InternalClient client;
 
-  TraceDocuments(
-      Function<String, InternalClient> clients, ServerHeader header, AccountTable accounts) {
+  TraceDocuments(Function<String, InternalClient> clients, ServerHeader header) {
     this.clients = clients;
     this.header = header;
-    this.accounts = accounts;
   }
 
   void publish(CompletedTrace trace) {
-    AccountView in = accounts.byName(trace.account()).orElse(null);
-    if (in == null) {
-      return;
-    }
+    String in = trace.account();
     if (client == null || !in.equals(account)) {
       if (client != null) {
         client.close();
       }
-      client = clients.apply(in.name());
+      client = clients.apply(in);
       account = in;
     }
     JsonOut out = new JsonOut();

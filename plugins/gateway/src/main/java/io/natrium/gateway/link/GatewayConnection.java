@@ -13,6 +13,7 @@ import io.natrium.spi.transport.StreamChannel;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,11 @@ public abstract sealed class GatewayConnection extends LinkConnection
 
   static final String CONFLICT = "JetStream Conflict";
 
+  /** Characters of account names that are remembered: those of 37,000 public keys. */
+  private static final int MAX_NAMES_LENGTH = 2 << 20;
+
   final Supercluster supercluster;
+  private final AtomicLong namesLength = new AtomicLong();
   private final Set<String> accounts = ConcurrentHashMap.newKeySet();
 
   /** Null until the other server has said who it is. */
@@ -58,7 +63,19 @@ public abstract sealed class GatewayConnection extends LinkConnection
 
   /** True if the account is new to the connection. */
   boolean addAccount(String account) {
-    return accounts.add(account);
+    boolean isNew = accounts.add(account);
+    if (isNew) {
+      namesLength.addAndGet(account.length());
+    }
+    return isNew;
+  }
+
+  /** Peers choose the names. An account that is forgotten is only announced once more. */
+  void boundAccounts() {
+    if (namesLength.get() > MAX_NAMES_LENGTH) {
+      accounts.clear();
+      namesLength.set(0);
+    }
   }
 
   boolean isEstablished() {

@@ -26,6 +26,9 @@ final class GatewayInterest implements InterestListener {
 
   @Override
   public synchronized void changed(String account, byte[] subject, byte[] queue, int weight) {
+    if (snapshotDone) {
+      connection.boundAccounts();
+    }
     if (connection.addAccount(account)) {
       command(GatewayInfo.INTEREST_BEGINS, account);
       if (snapshotDone) {

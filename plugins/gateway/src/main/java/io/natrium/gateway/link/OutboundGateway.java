@@ -113,7 +113,10 @@ final class OutboundGateway extends GatewayConnection {
     switch (told.command()) {
       case 0 -> supercluster.thread().run(() -> remote.describedAs(urls));
       case GatewayInfo.GOSSIP -> supercluster.heardOf(told.cluster(), urls);
-      case GatewayInfo.INTEREST_BEGINS, GatewayInfo.INTEREST_COMPLETE -> addAccount(told.account());
+      case GatewayInfo.INTEREST_BEGINS, GatewayInfo.INTEREST_COMPLETE -> {
+        boundAccounts();
+        addAccount(told.account());
+      }
       default ->
           LOG.warn("Received unknown command {} from gateway \"{}\"", told.command(), cluster());
     }

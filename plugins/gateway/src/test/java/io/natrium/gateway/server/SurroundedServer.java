@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.cluster.ClusterPlugin;
 import io.natrium.gateway.GatewayPlugin;
+import io.natrium.kernel.NatsServer;
 import io.natrium.leafnode.LeafNodePlugin;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.testkit.EmbeddedServer;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Scanner;
+import java.util.function.UnaryOperator;
 
 /**
  * A server of the cluster HOME whose peers of all kinds are played by the test. With {@code
@@ -52,10 +54,14 @@ final class SurroundedServer implements Closeable {
   private String id;
 
   SurroundedServer() throws IOException {
+    this(builder -> builder);
+  }
+
+  SurroundedServer(UnaryOperator<NatsServer.Builder> more) throws IOException {
     String config =
         CONFIG.formatted(listen("EAST"), listen("WEST"), listen("HUB1"), listen("HUB2"));
     if (REFERENCE.isEmpty()) {
-      startNatrium(config);
+      startNatrium(config, more);
     } else {
       startReference(config);
     }
@@ -69,12 +75,12 @@ final class SurroundedServer implements Closeable {
     return "127.0.0.1:" + listener.getLocalPort();
   }
 
-  private void startNatrium(String config) {
+  private void startNatrium(String config, UnaryOperator<NatsServer.Builder> more) {
     EmbeddedServer server =
         EmbeddedServer.start(
             config,
             builder ->
-                builder
+                more.apply(builder)
                     .plugin("cluster", new ClusterPlugin())
                     .plugin("gateway", new GatewayPlugin())
                     .plugin("leafnode", new LeafNodePlugin()));
