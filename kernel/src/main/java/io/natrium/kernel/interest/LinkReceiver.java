@@ -6,6 +6,7 @@ import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.link.LinkHeads;
 import io.natrium.spi.link.LinkRole;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -16,6 +17,7 @@ public final class LinkReceiver implements DeliveryFilter {
 
   private static final byte[] NOTHING = {};
   private static final byte[] UNNAMED_ORIGIN = {'_'};
+  private static final Predicate<String> NO_CLUSTERS = name -> false;
   private static final LinkHeads ENDED = (account, headers) -> NOTHING;
   private static final LinkHeads UNFILTERED = (account, headers) -> NOTHING;
 
@@ -37,6 +39,7 @@ public final class LinkReceiver implements DeliveryFilter {
   private final WayBack wayBack;
   private volatile byte[] replyPrefix = NOTHING;
   private volatile int rank;
+  private volatile Predicate<String> leafClusters = NO_CLUSTERS;
   private volatile boolean isolated;
   private volatile LinkHeads heads;
   private volatile Meter meter = (messages, bytes) -> {};
@@ -80,14 +83,27 @@ public final class LinkReceiver implements DeliveryFilter {
   }
 
   /**
-   * The origin that a route learns with the messages of this link, null for none. Not to be
-   * changed.
+   * The origin that a route or a gateway learns with the messages of this link, null for none. Not
+   * to be changed.
    */
-  public byte[] originFor(LinkReceiver route) {
+  public byte[] originFor(LinkReceiver to) {
+    if (to.role == LinkRole.GATEWAY) {
+      boolean mayReturn =
+          cluster.length > 0 && role != LinkRole.HUB && to.leafClusters.test(origin.cluster());
+      return mayReturn ? cluster : null;
+    }
+    if (to.role != LinkRole.ROUTE) {
+      return null;
+    }
     if (cluster.length > 0) {
       return cluster;
     }
-    return origin != null && route.heads.knowsUnnamedOrigin() ? UNNAMED_ORIGIN : null;
+    return origin != null && to.heads.knowsUnnamedOrigin() ? UNNAMED_ORIGIN : null;
+  }
+
+  /** Sets the leaf clusters that messages may reach through this gateway. Asked on any thread. */
+  public void reaches(Predicate<String> clusters) {
+    leafClusters = clusters;
   }
 
   /** Keeps the messages of other leaf node connections from this one. */
@@ -97,7 +113,7 @@ public final class LinkReceiver implements DeliveryFilter {
 
   /** True if it is isolated, and another link stands for leaf nodes, here or behind a route. */
   public boolean isIsolatedFrom(LinkReceiver from) {
-    return from.origin != null && isolated;
+    return from.origin != null && isolated && from.wayBack == null; // it has asked for a reply
   }
 
   /**
@@ -214,6 +230,7 @@ public final class LinkReceiver implements DeliveryFilter {
   /** Ends it, see {@link SubscriptionIndex#end}. */
   void end() {
     heads = ENDED;
+    leafClusters = NO_CLUSTERS;
     readLimit = () -> ReadLimit.NOTHING; // lets go of the link
   }
 

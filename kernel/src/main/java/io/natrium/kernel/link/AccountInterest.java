@@ -114,6 +114,9 @@ final class AccountInterest implements InterestObserver {
       if (origin != null && entry.isShadow()) {
         origin = LeafOrigin.UNKNOWN; // its cluster has not seen this interest in this account
       }
+      if (source == InterestSource.GATEWAY && entry.queueBytes() == null) {
+        origin = null; // a loop probe, which must return to a server that is connected twice
+      }
       count(new Interest.Key(entry.subjectBytes(), entry.queueBytes()), source, origin, members);
     }
   }

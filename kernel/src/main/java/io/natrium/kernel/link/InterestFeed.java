@@ -18,7 +18,10 @@ final class InterestFeed {
   /** The sources of all interest that did not come over a leaf node connection. */
   static final int WITHOUT_ORIGIN = sources(LinkRole.LEAF, true);
 
+  private static final int AT_LEAVES = InterestSource.LEAF.bit() | InterestSource.ROUTED_LEAF.bit();
+
   private final LinkRole to;
+  private final boolean gatewayTakesOrigins;
   private final Predicate<String> accounts;
   private final InterestListener listener;
 
@@ -46,6 +49,7 @@ final class InterestFeed {
       LeafOrigin origin,
       boolean isolated) {
     this.to = to;
+    this.gatewayTakesOrigins = to == LinkRole.GATEWAY && listener.takesOrigins();
     this.accounts = accounts;
     this.listener = listener;
     this.own = origin == null ? null : origin.key();
@@ -78,10 +82,10 @@ final class InterestFeed {
     if (members > 0) {
       tell(account, interest, null, members);
     }
-    if (isRoute()) {
+    if (isRoute() || namesClusters(interest)) {
       for (String origin : interest.origins()) {
-        long atLeaf = interest.members(InterestSource.LEAF.bit(), origin);
-        if (atLeaf > 0 && LeafOrigin.isCluster(origin)) {
+        long atLeaf = interest.members(sources & AT_LEAVES, origin);
+        if (atLeaf > 0 && LeafOrigin.isCluster(origin) && isToldApart(interest, origin)) {
           tell(account, interest, origin, atLeaf);
         }
       }
@@ -94,11 +98,25 @@ final class InterestFeed {
     if ((sourcesOf(interest) & source.bit()) == 0 || (origin != null && origin.key().equals(own))) {
       return;
     }
-    String cluster = isRoute() && origin != null ? origin.cluster() : null;
-    long members = cluster == null ? members(interest) : interest.members(source.bit(), cluster);
+    String cluster =
+        origin != null && isToldApart(interest, origin.cluster()) ? origin.cluster() : null;
+    long members =
+        cluster == null ? members(interest) : interest.members(sources & AT_LEAVES, cluster);
     if ((isWeighed(interest) || members == 0 || members == change) && follows(account)) {
       tell(account, interest, cluster, members);
     }
+  }
+
+  private boolean isToldApart(Interest interest, String cluster) {
+    return isRoute() || (namesClusters(interest) && !cluster.isEmpty());
+  }
+
+  /**
+   * A leaf cluster may be connected to the other cluster too. The loop probes tell that one whose
+   * messages need their origin, and it must not pick a queue member that the origin rules out.
+   */
+  private boolean namesClusters(Interest interest) {
+    return gatewayTakesOrigins && (interest.queue() != null || interest.isLoopProbe());
   }
 
   /** Another cluster only learns whether a queue group has members. */
@@ -120,6 +138,9 @@ final class InterestFeed {
   }
 
   private long members(Interest interest) {
+    if (namesClusters(interest)) {
+      return interest.members(sources & ~AT_LEAVES) + interest.members(AT_LEAVES, "");
+    }
     int counted = isRoute() ? InterestSource.CLIENT.bit() : sourcesOf(interest);
     return interest.members(counted) - (own == null ? 0 : interest.members(counted, own));
   }

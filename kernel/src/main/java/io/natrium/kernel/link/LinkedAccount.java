@@ -26,9 +26,9 @@ import io.natrium.spi.subject.Subjects;
 import io.natrium.spi.wire.Wire;
 import java.lang.ref.WeakReference;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -43,6 +43,9 @@ final class LinkedAccount implements LinkAccount, Publisher {
   /** Fewer bytes are copied, so that they join the run of the messages around them. */
   private static final int SHORTEST_ROW = 1 << 10;
 
+  /** So many origins may stay without interest, which a gateway that brings messages never has. */
+  private static final int KEPT_ORIGINS = 64;
+
   private static final byte[] NO_PREFIX = {};
   private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\n\r\n".getBytes(US_ASCII);
 
@@ -56,8 +59,11 @@ final class LinkedAccount implements LinkAccount, Publisher {
   private final StreamDelivery delivery = new StreamDelivery();
   private final SubscriptionTable interests = new SubscriptionTable();
 
-  /** The parts of a route that belong to leaf nodes, by their origin cluster. */
-  private final Map<String, LinkedAccount> origins = new HashMap<>();
+  /**
+   * The parts of a route or a gateway that belong to leaf nodes, by their origin cluster. Any
+   * thread reads the keys.
+   */
+  private final Map<String, LinkedAccount> origins = new ConcurrentHashMap<>();
 
   /** Null while it is neither loaded nor relayed. */
   private Account account;
@@ -74,11 +80,15 @@ final class LinkedAccount implements LinkAccount, Publisher {
     this.link = link;
     this.name = name;
     this.receiver = new LinkReceiver(link.role(), name, link.heads(), origin);
+    if (link.role() == LinkRole.GATEWAY) {
+      receiver.reaches(this.whole.origins::containsKey);
+    }
     link.place(receiver);
   }
 
   void rankAgain() {
     link.place(receiver);
+    origins.values().forEach(part -> link.place(part.receiver));
     if (account != null) {
       account.index().invalidate();
     }
@@ -121,7 +131,8 @@ final class LinkedAccount implements LinkAccount, Publisher {
   public LinkedAccount ofLeaves(String origin) {
     LinkedAccount part = origins.get(origin);
     if (part == null) {
-      if (Integer.bitCount(origins.size()) == 1) { // leaf nodes come and go, each with a name
+      // Leaf nodes come and go, each with a name.
+      if (origins.size() >= KEPT_ORIGINS && Integer.bitCount(origins.size()) == 1) {
         origins.values().removeIf(other -> other.interests.isEmpty());
       }
       part = new LinkedAccount(link, name, LeafOrigin.of(origin, ""), this);
@@ -318,7 +329,7 @@ final class LinkedAccount implements LinkAccount, Publisher {
   private boolean passOn(Publication publication, byte[] queue) {
     SubscriptionEntry other =
         link.queueFallback().find(account.index(), publication.message(), queue);
-    return other != null && link.context().fanOut().send(other, publication);
+    return other != null && link.context().fanOut().send(Publisher.SERVER, other, publication);
   }
 
   /** Delivers from the link's own bytes, in which all behind the subject is what receivers get. */

@@ -32,6 +32,10 @@ final class PrefixedMessages {
   private final RecentInterest interest = new RecentInterest();
   private final byte[] prefix = new byte[ReplyPrefix.LENGTH];
   private final MatchCache returned;
+  private final Publisher responder;
+
+  /** A leaf cluster whose reply has come back, and must not go there again. */
+  private record LeafResponder(LinkReceiver link) implements Publisher {}
 
   PrefixedMessages(LinkSession link, Account account, LeafOrigin origin) {
     this.link = link;
@@ -40,6 +44,17 @@ final class PrefixedMessages {
     this.replies = link.gatewayReplies();
     this.own = replies.ownPrefix();
     this.returned = MatchCache.ofReturnedReplies(account.index());
+    this.responder =
+        origin == null
+            ? Publisher.RETURNED
+            : new LeafResponder(
+                LinkReceiver.wayBack(
+                    link.role(),
+                    account.name(),
+                    link.heads(),
+                    origin,
+                    new byte[0],
+                    WayBack.EXCLUSIVE));
   }
 
   /** Takes the prefix off a reply subject. The result is valid until the next call. */
@@ -74,6 +89,9 @@ final class PrefixedMessages {
         LinkReceiver.wayBack(to.role(), account.name(), to.heads(), origin, before, kind);
     receiver.meter(account.past().over(to.role()));
     receiver.place(own, 0);
+    if (to.heads().takesOrigins()) {
+      receiver.reaches(cluster -> true); // the requester's server passes it on to all clusters
+    }
     return SubscriptionEntry.behind(receiver, to, to.outbound(), subject, null, 1);
   }
 
@@ -108,11 +126,11 @@ final class PrefixedMessages {
       return route
               .heads()
               .allows(buffer, start + prefix.length, reply.subjectLength() - prefix.length)
-          && fanOut.send(onward(route), publication);
+          && fanOut.send(responder, onward(route), publication);
     }
     reply.subject(start + prefix.length, reply.subjectLength() - prefix.length);
     return fanOut.routeNamed(
-        Publisher.RETURNED,
+        responder,
         returned.match(buffer, reply.subjectOffset(), reply.subjectLength()),
         publication,
         null);

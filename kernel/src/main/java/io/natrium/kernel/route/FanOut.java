@@ -187,7 +187,7 @@ public final class FanOut {
   /** True if no receiver is left out, and none gets a frame of another form. */
   private boolean isSameForAll(Publisher publisher, MatchResult match) {
     for (Target target : match.plain()) {
-      if (isEcho(publisher, target.entry()) || origin(publisher, target) != null) {
+      if (isEcho(publisher, target.entry()) || origin(publisher, target.entry()) != null) {
         return false;
       }
     }
@@ -216,10 +216,10 @@ public final class FanOut {
     return (imported || !mixed) && to.leadsBack(from, imported);
   }
 
-  /** The origin cluster that a route learns with a message of a leaf node, null for none. */
-  private byte[] origin(Publisher publisher, Target target) {
-    LinkReceiver to = target.entry().link();
-    if (to == null || to.role() != LinkRole.ROUTE || importDepth > 0) {
+  /** The origin cluster that another server learns with a message of a leaf node, null for none. */
+  private byte[] origin(Publisher publisher, SubscriptionEntry entry) {
+    LinkReceiver to = entry.link();
+    if (to == null || importDepth > 0) {
       return null;
     }
     LinkReceiver from = publisher.link();
@@ -308,9 +308,10 @@ public final class FanOut {
   }
 
   /** Sends a message to one interest of another server, whatever its subject and its audience. */
-  public boolean send(SubscriptionEntry link, Publication publication) {
+  public boolean send(Publisher publisher, SubscriptionEntry link, Publication publication) {
     endRun();
-    return append(Publisher.SERVER, link, publication, frames.write(link, publication));
+    return append(
+        publisher, link, publication, frames.write(link, publication, origin(publisher, link)));
   }
 
   /** A random number from 0 to 2^32 - 1. */
@@ -339,7 +340,7 @@ public final class FanOut {
         publisher,
         entry,
         publication,
-        frames.write(target, publication, origin(publisher, target)));
+        frames.write(target, publication, origin(publisher, target.entry())));
   }
 
   /**
@@ -351,7 +352,7 @@ public final class FanOut {
         publisher,
         link.entry(),
         publication,
-        frames.write(link, publication, origin(publisher, link), names, namesLength));
+        frames.write(link, publication, origin(publisher, link.entry()), names, namesLength));
   }
 
   private boolean append(

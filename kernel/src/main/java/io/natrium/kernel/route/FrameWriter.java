@@ -30,7 +30,7 @@ final class FrameWriter {
   /**
    * The frame for a receiver, without the headers if its client takes none.
    *
-   * @param origin the origin cluster that a route has to learn, null for none
+   * @param origin the origin cluster that another server has to learn, null for none
    */
   Frame write(Target target, Publication publication, byte[] origin) {
     if (origin != null || (target.isLink() && mayChangeReply(target, publication))) {
@@ -69,7 +69,7 @@ final class FrameWriter {
   }
 
   /** The frame for one interest of another server, with its queue group if it has one. */
-  Frame write(SubscriptionEntry link, Publication publication) {
+  Frame write(SubscriptionEntry link, Publication publication, byte[] origin) {
     byte[] queue = link.queueBytes();
     int length = 0;
     if (queue != null) {
@@ -78,8 +78,8 @@ final class FrameWriter {
       System.arraycopy(queue, 0, group, 0, queue.length);
       group[queue.length] = ' ';
     }
-    boolean headers = writeLinkTail(link, publication, null, group, length);
-    writeLinkHead(link.link().start(headers), false, publication.message(), null);
+    boolean headers = writeLinkTail(link, publication, origin, group, length);
+    writeLinkHead(link.link().start(headers), false, publication.message(), origin);
     return frame;
   }
 

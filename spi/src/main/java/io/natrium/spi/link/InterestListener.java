@@ -20,11 +20,19 @@ public interface InterestListener {
   void changed(String account, byte[] subject, byte[] queue, int weight);
 
   /**
-   * The interest of the leaf nodes of one cluster changed. Only routes learn it apart from the
-   * interest of clients (RTE-04).
+   * The interest of the leaf nodes of one cluster changed. Routes learn it apart from the interest
+   * of clients (RTE-04), and so do gateways that {@linkplain #takesOrigins take origins}.
    *
    * @param origin name of that cluster, empty for all leaf nodes without one
    */
   default void changedAtLeaf(
       String origin, String account, byte[] subject, byte[] queue, int weight) {}
+
+  /**
+   * Says whether a gateway learns the queue groups and the loop probes of leaf clusters by {@link
+   * #changedAtLeaf}. Asked once.
+   */
+  default boolean takesOrigins() {
+    return false;
+  }
 }

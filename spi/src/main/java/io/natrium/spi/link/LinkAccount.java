@@ -29,9 +29,9 @@ public interface LinkAccount {
   PublishResult publish(Message message, List<byte[]> queues);
 
   /**
-   * The same account for the interest and the messages that a route passes on from leaf nodes.
-   * These never return to the cluster that they came from (RTE-04). The caller asks anew for each
-   * change of interest.
+   * The same account for the interest and the messages that a route or a gateway passes on from
+   * leaf nodes. These never return to the cluster that they came from (RTE-04). The caller asks
+   * anew for each change of interest.
    *
    * @param origin name of the cluster of the leaf nodes, empty if they have none
    */

@@ -40,4 +40,9 @@ public interface LinkHeads {
   default boolean knowsUnnamedOrigin() {
     return false;
   }
+
+  /** Says whether a gateway takes messages with the leaf cluster of their origin. Thread: any. */
+  default boolean takesOrigins() {
+    return false;
+  }
 }

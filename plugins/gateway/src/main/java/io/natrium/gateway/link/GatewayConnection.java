@@ -6,6 +6,7 @@ import io.natrium.shared.link.LinkConnection;
 import io.natrium.shared.link.ServerFields;
 import io.natrium.shared.link.Verb;
 import io.natrium.spi.Registration;
+import io.natrium.spi.link.LinkAccount;
 import io.natrium.spi.link.LinkHeads;
 import io.natrium.spi.link.LinkRole;
 import io.natrium.spi.link.LinkSpec;
@@ -40,6 +41,7 @@ public abstract sealed class GatewayConnection extends LinkConnection
 
   private volatile boolean appliesReadLimits;
   private Registration domainChanges = () -> {};
+  private volatile boolean takesOrigins;
 
   GatewayConnection(Supercluster supercluster) {
     super("Gateway", supercluster.memory());
@@ -78,6 +80,16 @@ public abstract sealed class GatewayConnection extends LinkConnection
     }
   }
 
+  boolean takesOrigins() {
+    return takesOrigins;
+  }
+
+  /** The link within an account, for the leaf cluster of a frame; that is empty for none. */
+  LinkAccount linked(String origin, String account) {
+    LinkAccount linked = link().account(account);
+    return origin.isEmpty() ? linked : linked.ofLeaves(origin);
+  }
+
   boolean isEstablished() {
     return peer != null;
   }
@@ -101,6 +113,7 @@ public abstract sealed class GatewayConnection extends LinkConnection
         supercluster.domains().onChange(() -> channel().loop().execute(this::domainsChanged));
     link().introduce(told.serverName(), told.traces());
     appliesReadLimits = ServerFields.appliesReadLimits(told.fields());
+    takesOrigins = ServerFields.takesOrigins(told.fields());
     establish(Dialect.ALL_ACCOUNTS, supercluster.pings());
     return true;
   }
@@ -151,6 +164,11 @@ public abstract sealed class GatewayConnection extends LinkConnection
     @Override
     public boolean appliesReadLimits() {
       return appliesReadLimits;
+    }
+
+    @Override
+    public boolean takesOrigins() {
+      return takesOrigins;
     }
   }
 }

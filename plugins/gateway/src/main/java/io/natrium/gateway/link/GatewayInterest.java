@@ -26,6 +26,23 @@ final class GatewayInterest implements InterestListener {
 
   @Override
   public synchronized void changed(String account, byte[] subject, byte[] queue, int weight) {
+    announce(account);
+    lines.changed(account, subject, queue, weight);
+  }
+
+  @Override
+  public synchronized void changedAtLeaf(
+      String origin, String account, byte[] subject, byte[] queue, int weight) {
+    announce(account);
+    lines.changedAtLeaf(origin, account, subject, queue, weight);
+  }
+
+  @Override
+  public boolean takesOrigins() {
+    return connection.takesOrigins();
+  }
+
+  private void announce(String account) {
     if (snapshotDone) {
       connection.boundAccounts();
     }
@@ -35,7 +52,6 @@ final class GatewayInterest implements InterestListener {
         command(GatewayInfo.INTEREST_COMPLETE, account);
       }
     }
-    lines.changed(account, subject, queue, weight);
   }
 
   /** All interest that there was at the beginning has been told. */

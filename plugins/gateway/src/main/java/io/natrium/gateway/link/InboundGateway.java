@@ -137,7 +137,7 @@ final class InboundGateway extends GatewayConnection {
     if (rules == null || !rules.admit(account, message)) {
       return;
     }
-    link().account(account).publish(message, queues);
+    linked(origin, account).publish(message, queues);
   }
 
   @Override

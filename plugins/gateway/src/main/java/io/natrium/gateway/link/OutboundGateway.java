@@ -131,7 +131,7 @@ final class OutboundGateway extends GatewayConnection {
       return;
     }
     rules.interest(told.account(), told.subject(), told.weight());
-    link().account(told.account()).interest(told.subject(), told.queue(), told.weight());
+    linked(told.origin(), told.account()).interest(told.subject(), told.queue(), told.weight());
   }
 
   @Override

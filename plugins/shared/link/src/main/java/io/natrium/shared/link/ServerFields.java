@@ -18,7 +18,14 @@ public final class ServerFields {
   /** Stands in the description of the build, so that INFO has only the fields of nats-server's. */
   private static final String READ_LIMITS = '+' + ReadLimit.APPLIED;
 
+  private static final String ORIGINS = "+natrium_origins";
+
   private ServerFields() {}
+
+  /** Whether the server with this INFO takes {@code LS+} and {@code LMSG} over gateways. */
+  public static boolean takesOrigins(JsonObject info) {
+    return info.members().get("go") instanceof String build && build.contains(ORIGINS);
+  }
 
   /** Whether the server with this INFO applies the read limits of its clients. */
   public static boolean appliesReadLimits(JsonObject info) {
@@ -36,7 +43,7 @@ public final class ServerFields {
     fields.put("server_name", server.name());
     fields.put("version", server.version());
     fields.put("proto", TRACING);
-    fields.put("go", "java" + Runtime.version().feature() + READ_LIMITS);
+    fields.put("go", "java" + Runtime.version().feature() + READ_LIMITS + ORIGINS);
     fields.put("host", address.host());
     fields.put("port", address.port());
     fields.put("headers", true);
