@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,12 +30,18 @@ final class AccountLookup {
 
   private static final Logger LOG = LoggerFactory.getLogger(AccountLookup.class);
   private static final int MOST_WANTED = 65_536;
+  private static final long MAX_RETRY_SECONDS = 16;
   private static final String LIMITED = "too many lookups of unknown accounts";
 
   private final ClaimedAccounts accounts;
   private final AccountResolver resolver;
   private final Clock clock;
   private final LookupLimit limit;
+  private final ObjLongConsumer<Runnable> timers;
+
+  /** The exporters that an outage of the resolver has kept away, and that are tried again. */
+  private final Set<String> retried = ConcurrentHashMap.newKeySet();
+
   private final Map<String, CompletableFuture<ClaimedAccount>> wanted = new ConcurrentHashMap<>();
 
   /** Accounts whose exporters are being looked for. Their users wait, or would miss imports. */
@@ -42,17 +50,23 @@ final class AccountLookup {
   /** When the missing exporters of an account may be looked for again. */
   private final Map<String, Instant> retries = new ConcurrentHashMap<>();
 
-  /** Makes one that looks for any number of unknown accounts. */
+  /** Makes one that looks for any number of unknown accounts, and has no timers. */
   AccountLookup(ClaimedAccounts accounts, AccountResolver resolver, Clock clock) {
     this(
         accounts,
         resolver,
         clock,
-        new LookupLimit(() -> 0, System::nanoTime, (task, nanos) -> task.run()));
+        new LookupLimit(() -> 0, System::nanoTime, (task, nanos) -> task.run()),
+        (task, nanos) -> {});
   }
 
   AccountLookup(
-      ClaimedAccounts accounts, AccountResolver resolver, Clock clock, LookupLimit limit) {
+      ClaimedAccounts accounts,
+      AccountResolver resolver,
+      Clock clock,
+      LookupLimit limit,
+      ObjLongConsumer<Runnable> timers) {
+    this.timers = timers;
     this.limit = limit;
     this.accounts = accounts;
     this.resolver = resolver;
@@ -164,6 +178,7 @@ final class AccountLookup {
                           one.subject(),
                           found.name(),
                           BadTokenException.reason(missing));
+                      retryAfterOutage(one.account(), missing, 1);
                       return null;
                     })
                 .toCompletableFuture());
@@ -173,6 +188,30 @@ final class AccountLookup {
         ? CompletableFuture.completedStage(found)
         : CompletableFuture.allOf(others.toArray(new CompletableFuture<?>[0]))
             .thenApply(all -> found);
+  }
+
+  /**
+   * Clients and streams that are connected would otherwise lack the import until the next login.
+   */
+  private void retryAfterOutage(String exporter, Throwable failure, long seconds) {
+    if (isOutage(failure) && retried.add(exporter)) {
+      timers.accept(() -> retry(exporter, seconds), TimeUnit.SECONDS.toNanos(seconds));
+    }
+  }
+
+  private void retry(String exporter, long waitedSeconds) {
+    retried.remove(exporter);
+    if (accounts.get(exporter) == null && accounts.isNeeded(exporter)) {
+      load(exporter)
+          .thenCompose(this::withImports)
+          .exceptionally(
+              failure -> {
+                LOG.debug(
+                    "Account {} is not found: {}", exporter, BadTokenException.reason(failure));
+                retryAfterOutage(exporter, failure, Math.min(2 * waitedSeconds, MAX_RETRY_SECONDS));
+                return null;
+              });
+    }
   }
 
   /** Asks the resolver for an account, whether or not it is in force. */

@@ -65,8 +65,8 @@ final class ClaimedAccounts {
 
   private volatile Consumer<ClaimedAccount> updated = account -> {};
 
-  /** The accounts that import, by the one they import from. Changes only. */
-  private final Map<String, Set<String>> importers = new HashMap<>();
+  /** The accounts that import, by the one they import from. Only changes write it. */
+  private final Map<String, Set<String>> importers = new ConcurrentHashMap<>();
 
   /** What happens when something of an account expires. Changes only. */
   private final Map<String, Future<?>> expiries = new HashMap<>();
@@ -100,10 +100,6 @@ final class ClaimedAccounts {
         .map(ClaimedAccount::token)
         .or(() -> kernel.spec(name).map(spec -> spec.token().token()))
         .filter(token -> !token.isEmpty());
-  }
-
-  boolean isInForceOrAwaited(String name) {
-    return inForce.containsKey(name) || awaited.containsKey(name);
   }
 
   /** Whether an account has not expired, and its signer is still trusted. */
@@ -285,7 +281,9 @@ final class ClaimedAccounts {
       }
     }
     for (ImportClaim one : next.claims().imports()) {
-      importers.computeIfAbsent(one.account(), key -> new LinkedHashSet<>()).add(next.name());
+      importers
+          .computeIfAbsent(one.account(), key -> ConcurrentHashMap.newKeySet())
+          .add(next.name());
     }
   }
 
@@ -308,9 +306,11 @@ final class ClaimedAccounts {
             });
   }
 
-  /** Whether somebody uses an account, or waits to import from it. Changes only. */
-  private boolean isNeeded(String name) {
-    return isInForceOrAwaited(name) || !importers.getOrDefault(name, Set.of()).isEmpty();
+  /** Whether somebody uses an account, or waits to import from it. */
+  boolean isNeeded(String name) {
+    return inForce.containsKey(name)
+        || awaited.containsKey(name)
+        || !importers.getOrDefault(name, Set.of()).isEmpty();
   }
 
   /**

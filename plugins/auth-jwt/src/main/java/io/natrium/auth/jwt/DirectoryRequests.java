@@ -55,7 +55,7 @@ record DirectoryRequests(
     String account = claim.account();
     store.checkSigner(claim);
     // A cached token that nobody has used since the start must not outlive its successor.
-    if (!options.full() && !accounts.isInForceOrAwaited(account) && !directory.knows(account)) {
+    if (!options.full() && !accounts.isNeeded(account) && !directory.knows(account)) {
       return "jwt update cache skipped";
     }
     change(claim);

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,12 +81,12 @@ public final class JwtAuthPlugin implements ServerPlugin {
             this::rules, context.accounts(), workers, context.executors().strand(workers), clock);
     ClaimsRequests requests = requests(context);
     Started resolver = resolver(context, requests, accounts, workers);
+    ObjLongConsumer<Runnable> timers =
+        (task, nanos) -> workers.schedule(task, nanos, TimeUnit.NANOSECONDS);
     LookupLimit limit =
         new LookupLimit(
-            context.auth()::failedLoginRateLimit,
-            context.executors()::nanoTime,
-            (task, nanos) -> workers.schedule(task, nanos, TimeUnit.NANOSECONDS));
-    AccountLookup lookup = new AccountLookup(accounts, resolver.resolver(), clock, limit);
+            context.auth()::failedLoginRateLimit, context.executors()::nanoTime, timers);
+    AccountLookup lookup = new AccountLookup(accounts, resolver.resolver(), clock, limit, timers);
     context.accounts().source(lookup::bring);
     new SystemAccount(context.accounts().system(), accounts, lookup, workers)
         .find(read.resolver() instanceof ResolverOptions.Memory);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -202,5 +203,25 @@ class ClaimedAccountsTest {
     accounts.update(EXPORTER.name(), next);
     assertTrue(appliedAt.orTimeout(20, TimeUnit.SECONDS).join() >= begin);
     assertEquals(next, accounts.get(EXPORTER.name()).token());
+  }
+
+  @Test
+  void shouldFetchAnExporterAgainAfterAnOutage() {
+    String importer = IMPORTERS.get(0);
+    Map<String, String> tokens = new HashMap<>(Map.of(importer, token(importer, IMPORTS)));
+    AccountResolver resolver =
+        name ->
+            tokens.containsKey(name)
+                ? CompletableFuture.completedStage(Optional.of(tokens.get(name)))
+                : CompletableFuture.failedStage(new IOException("no answer"));
+    List<Runnable> due = new ArrayList<>();
+    LookupLimit none = new LookupLimit(() -> 0, System::nanoTime, (task, nanos) -> task.run());
+    new AccountLookup(accounts, resolver, Clock.systemUTC(), none, (task, nanos) -> due.add(task))
+        .find(importer);
+    due.remove(0).run();
+    tokens.put(EXPORTER.name(), token(EXPORTER.name(), EXPORTS));
+    due.remove(0).run();
+    assertEquals(1, kernel.applied.get(importer).imports().size());
+    assertEquals(List.of(), due);
   }
 }
