@@ -171,11 +171,27 @@ public final class MatchResult {
       if (entry.feedsStream() && hasStreamOf(entries, entry, subject)) {
         continue;
       }
-      if (entry.queueBytes() == null && (!mayRepeat || links.add(entry.outbound()))) {
+      if (entry.queueBytes() == null
+          && (!mayRepeat || links.add(entry.outbound()) || isOtherCopy(entries, entry, subject))) {
         entries.add(entry);
       }
     }
     return entries;
+  }
+
+  /** True if a leaf node gets the message under a further subject, by a second import. */
+  private static boolean isOtherCopy(
+      List<SubscriptionEntry> entries, SubscriptionEntry entry, byte[] subject) {
+    if (!entry.isShadow()) {
+      return false;
+    }
+    byte[] told = entry.mapped(subject);
+    for (SubscriptionEntry other : entries) {
+      if (other.outbound() == entry.outbound() && Arrays.equals(other.mapped(subject), told)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static boolean hasStreamOf(

@@ -1,7 +1,6 @@
 package io.natrium.kernel.route;
 
 import io.natrium.kernel.interest.MatchResult.Target;
-import io.natrium.kernel.outbound.OutboundBuffer;
 import java.util.Arrays;
 
 /** The servers that one message goes to, with their queue groups. Owned like the fan-out. */
@@ -23,7 +22,7 @@ final class LinkDelivery {
    * room for the group.
    */
   boolean add(Target link, byte[] queue) {
-    int at = find(link.entry().outbound());
+    int at = find(link);
     if (at == count) {
       if (count == links.length) {
         links = Arrays.copyOf(links, count * 2);
@@ -51,15 +50,21 @@ final class LinkDelivery {
   }
 
   boolean has(Target link) {
-    return find(link.entry().outbound()) < count;
+    return find(link) < count;
   }
 
-  private int find(OutboundBuffer link) {
+  private int find(Target link) {
     int at = 0;
-    while (at < count && links[at].entry().outbound() != link) {
+    while (at < count && !isSameFrame(links[at], link)) {
       at++;
     }
     return at;
+  }
+
+  /** Imports may take a message to one leaf node under several subjects. */
+  private static boolean isSameFrame(Target one, Target other) {
+    return one.entry().outbound() == other.entry().outbound()
+        && Arrays.equals(one.subject(), other.subject());
   }
 
   /** Sends to one server, with the groups of which it is to pick members. */
