@@ -1,7 +1,6 @@
 package io.natrium.kernel.interest;
 
 import io.natrium.spi.link.LinkRole;
-import java.util.Arrays;
 
 /**
  * Who may get messages from whom, so that none goes in circles between servers. Applied when the
@@ -21,23 +20,15 @@ import java.util.Arrays;
  */
 final class Audience {
 
-  private static final byte[] SERVICE_REPLY = {'_', 'R', '_', '.'};
-
   private Audience() {}
 
   /** True if messages may go to another server; {@code from} is null for a client of this one. */
-  static boolean reaches(LinkRole from, LinkRole to, byte[] buffer, int offset, int length) {
+  static boolean reaches(LinkRole from, LinkRole to) {
     return switch (to) {
       case ROUTE -> from != LinkRole.ROUTE && from != LinkRole.HUB;
       case GATEWAY -> from != LinkRole.ROUTE && from != LinkRole.GATEWAY;
       case LEAF -> true;
-      case HUB -> from != LinkRole.ROUTE || isServiceReply(buffer, offset, length);
+      case HUB -> from != LinkRole.ROUTE;
     };
-  }
-
-  /** Only one server asks for the replies of a service. */
-  private static boolean isServiceReply(byte[] buffer, int offset, int length) {
-    return Arrays.mismatch(buffer, offset, offset + length, SERVICE_REPLY, 0, SERVICE_REPLY.length)
-        == SERVICE_REPLY.length;
   }
 }

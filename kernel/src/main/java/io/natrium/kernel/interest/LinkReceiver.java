@@ -172,12 +172,12 @@ public final class LinkReceiver implements DeliveryFilter {
   }
 
   /**
-   * True if the server gets messages on a subject.
+   * True if the server gets messages.
    *
    * @param from the link that they came by, null for a client of this server
    */
-  boolean takes(LinkRole from, byte[] buffer, int offset, int length) {
-    return !ended() && Audience.reaches(from, role, buffer, offset, length);
+  boolean takes(LinkRole from) {
+    return !ended() && Audience.reaches(from, role);
   }
 
   public LinkRole role() {

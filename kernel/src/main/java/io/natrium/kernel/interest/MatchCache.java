@@ -156,9 +156,7 @@ public final class MatchCache {
     LinkReceiver link = entry.link();
     boolean takes =
         link == null
-            || (link.wayBack() == null
-                && link.takes(from, bytes, offset, length)
-                && link.allows(bytes, offset, length));
+            || (link.wayBack() == null && link.takes(from) && link.allows(bytes, offset, length));
     return takes ? entry.alone() : null;
   }
 

@@ -62,7 +62,7 @@ final class MatchCollector {
     int kept = 0;
     for (int i = 0; i < count; i++) {
       LinkReceiver link = entries[i].link();
-      if ((link == null || link.takes(from, subject, 0, subject.length))
+      if ((link == null || link.takes(from))
           && (filter == null || filter.test(entries[i]))
           && (!literalOnly || link != null || Arrays.equals(entries[i].subjectBytes(), subject))
           && goesWith(entries[i], wayBack)
