@@ -55,7 +55,9 @@ final class InterestFeed {
     this.own = origin == null ? null : origin.key();
     this.sources = sources(to, isolated);
     // A loop may lead through two hubs, which otherwise learn nothing of each other.
-    this.probeSources = to == LinkRole.HUB ? sources(LinkRole.LEAF, isolated) : sources;
+    // The probe of another server's leaf node could return over a gateway without any loop.
+    int towardsHub = sources(LinkRole.LEAF, isolated) & ~InterestSource.ROUTED_LEAF.bit();
+    this.probeSources = to == LinkRole.HUB ? towardsHub : sources;
   }
 
   private static int sources(LinkRole to, boolean isolated) {
