@@ -32,7 +32,8 @@ def traffic(account: str, name: str) -> dict[str, int]:
     served = east.take(service, 3, 5)
     for request in served:
         east.pub(request["reply"], "answer")
-    seen = {"messages": len(west.take(news, 10, 5)), "served": len(served), "answers": sum(bool(got["data"]) for each in asked for got in west.take(each, 1, 2))}
+    seen = {"messages": len(west.take(news, 10, 5)), "served": len(served),
+            "answers": sum(bool(got["data"]) for each in asked for got in west.take(each, 1, 2))}
     east.close()
     west.close()
     return seen

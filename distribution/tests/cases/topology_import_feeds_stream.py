@@ -1,4 +1,5 @@
-"""A stream stores what its account imports, in a supercluster whose servers load accounts when they need them: after a restart, after pushes, after a revocation."""
+"""A stream stores what its account imports, in a supercluster whose servers load accounts when they need them: after a restart, after pushes, after a
+revocation."""
 
 import time
 
@@ -52,13 +53,15 @@ clerk = sites.client("xy".replace(entrance, ""), "desk")  # its answers pass a s
 time.sleep(1)
 seen = [problem(clerk.ask("ask.1", "x", seconds=5)) or "stored" for _ in range(3)]
 now = count(sites.client("a"), "SOLD")
-check("a third account publishes through a service import, and what is stored is answered", seen[-1] == "stored" and seen.count("stored") == now - stored, (seen, now - stored))
+check("a third account publishes through a service import, and what is stored is answered",
+      seen[-1] == "stored" and seen.count("stored") == now - stored, (seen, now - stored))
 sites.client(entrance).close()
 time.sleep(2)
 check("also after a client of the stream's account has visited the server at which the gateway ends", not (seen := problem(clerk.ask("ask.1", "x"))), seen)
 stored = count(sites.client("a"), "SOLD")
 made = sites.client("x").ask("JS.shop.API.STREAM.CREATE.THEIRS", {"name": "THEIRS", "num_replicas": 2})
-check("a stream is made through the imported API, in the client's cluster", made.get("cluster", {}).get("name") == "west" and count(sites.client("a", "shop"), "THEIRS") == 0, problem(made))
+check("a stream is made through the imported API, in the client's cluster",
+      made.get("cluster", {}).get("name") == "west" and count(sites.client("a", "shop"), "THEIRS") == 0, problem(made))
 operator.push(sites, "shop", ROOM, exports=[{**exports[0], "revocations": {app: int(time.time())}}] + api)
 arrive("the activation is revoked", 0)
 operator.push(sites, "shop", ROOM, exports=exports + api)

@@ -11,7 +11,8 @@ operator = Operator()
 sites = Sites({"east": "abc", "west": "x"}, jetstream="domain: hub", **operator.mode)
 sites.gathered()
 app, scoped, user = operator.id("app"), Key("A"), Key("U")
-role = {"kind": "user_scope", "key": scoped.public, "role": "site", "template": {"subs": -1, "data": -1, "payload": -1, "allowed_connection_types": ["LEAFNODE"]}}
+role = {"kind": "user_scope", "key": scoped.public, "role": "site",
+        "template": {"subs": -1, "data": -1, "payload": -1, "allowed_connection_types": ["LEAFNODE"]}}
 operator.push(sites, "app", ROOM, signing_keys=[role])
 with open(path := os.path.join(tempfile.mkdtemp(), "site.creds"), "w") as file:
     file.write(creds(scoped.issue("user", user, "site", issuer_account=app), user))
@@ -25,14 +26,16 @@ time.sleep(2)
 check("the hub reaches the leaf node's domain over the gateway", (seen := hub.insist("$JS.site.API.INFO", seconds=5)).get("domain") == "site", problem(seen))
 sites.client(entrance).close()
 time.sleep(2)
-check("also after a client has visited the server at which the gateway ends", (seen := hub.insist("$JS.site.API.INFO", seconds=5)).get("domain") == "site", problem(seen))
+check("also after a client has visited the server at which the gateway ends",
+      (seen := hub.insist("$JS.site.API.INFO", seconds=5)).get("domain") == "site", problem(seen))
 site.stream("UP", subjects=["up"])
 hub.stream("DOWN", subjects=["down"], num_replicas=3)
 bucket(hub, "B", num_replicas=3)
 hub.stream("ALL", sources=[{"name": "UP", "external": {"api": "$JS.site.API"}}], num_replicas=3)
 site.stream("COPY", mirror={"name": "DOWN", "external": {"api": "$JS.hub.API"}})
 made = site.ask("$JS.hub.API.STREAM.CREATE.THERE", {"name": "THERE"})
-check("a stream that the leaf node's client makes is in the cluster that it hangs on", made.get("cluster", {}).get("name") == "west", problem(made) or made["cluster"]["name"])
+check("a stream that the leaf node's client makes is in the cluster that it hangs on",
+      made.get("cluster", {}).get("name") == "west", problem(made) or made["cluster"]["name"])
 site.ask("$JS.hub.API.CONSUMER.CREATE.DOWN.work", {"stream_name": "DOWN", "config": {"durable_name": "work", "ack_policy": "explicit"}})
 for turn, when in enumerate(("through west", "through east"), 1):
     site.fill_stream("up", 1000, 3000)
@@ -43,7 +46,8 @@ for turn, when in enumerate(("through west", "through east"), 1):
     sid = site.listen(f"to.{turn}")
     site.pub("$JS.hub.API.CONSUMER.MSG.NEXT.DOWN.work", "5", f"to.{turn}")
     got = site.take(sid, 5)
-    check(f"{when}: pull and acknowledge", len(got) == 5 and all(site.ack(each) for each in got) and hub.info_of("DOWN", "work")["num_ack_pending"] == 0, [each["subject"] for each in got])
+    check(f"{when}: pull and acknowledge",
+          len(got) == 5 and all(site.ack(each) for each in got) and hub.info_of("DOWN", "work")["num_ack_pending"] == 0, [each["subject"] for each in got])
     if turn == 1:
         sites.kill("x")
 admin = sites.client("a", "sys")
