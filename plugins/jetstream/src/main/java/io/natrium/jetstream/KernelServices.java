@@ -1,5 +1,6 @@
 package io.natrium.jetstream;
 
+import io.natrium.jetstream.consumer.AckForm;
 import io.natrium.spi.account.AccountChanges;
 import io.natrium.spi.link.GatewayDomains;
 import io.natrium.spi.plugin.Declaration;
@@ -51,6 +52,20 @@ final class KernelServices {
   /** The clusters behind gateways that have another domain. */
   Set<String> foreignClusters() {
     return domains.foreignClusters();
+  }
+
+  /**
+   * Keeps the short form where it can, because permissions and exports name it. Does not allocate.
+   */
+  AckForm ackForm(FeatureFlags features, String account, String stream) {
+    // MQTT needs no permissions, and an ignored acknowledgement would repeat a QoS 2 message.
+    if (!foreignClusters().isEmpty() && stream.startsWith("$MQTT_")) {
+      return AckForm.LONG;
+    }
+    if (domains.isAmbiguous(account, stream)) {
+      return AckForm.LONG_ONLY;
+    }
+    return features.isSet("js_ack_fc_v2") ? AckForm.LONG : AckForm.SHORT;
   }
 
   boolean isServerReady() {

@@ -7,6 +7,7 @@ import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.cluster.UncleanElections;
 import io.natrium.jetstream.config.Feature;
+import io.natrium.jetstream.consumer.AckForm;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.HostedConsumers;
 import io.natrium.jetstream.host.StreamHost;
@@ -39,7 +40,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,9 +81,8 @@ final class RunningJetStream {
     EntitledAccounts entitled = new EntitledAccounts(context.accounts());
     ConsumerDirectory consumers = new ConsumerDirectory();
     FeatureFlags flags = kernel.flags();
-    // A worker in another domain may have a stream and a consumer of the same names there.
-    BooleanSupplier longAcks =
-        () -> flags.isSet("js_ack_fc_v2") || !kernel.foreignClusters().isEmpty();
+    BiFunction<String, String, AckForm> ackForms =
+        (account, stream) -> kernel.ackForm(flags, account, stream);
     streams =
         new StreamHost(
             options,
@@ -94,7 +94,7 @@ final class RunningJetStream {
             entitled::limits,
             shard ->
                 new HostedConsumers(
-                    shard, this::reachable, consumers, options.get().domain(), longAcks),
+                    shard, this::reachable, consumers, options.get().domain(), ackForms),
             shard -> new HostedSources(shard, options.get().domain()));
     StoreDisk disk = new StoreDisk(directory.getParent());
     HostedAccounts accounts =

@@ -16,4 +16,12 @@ public interface GatewayDomains {
    * they are unreachable. Does not allocate.
    */
   Set<String> foreignClusters();
+
+  /**
+   * Whether a cluster of another domain has, or has had, consumers on a stream of this name. Does
+   * not allocate.
+   */
+  default boolean isAmbiguous(String account, String stream) {
+    return false;
+  }
 }

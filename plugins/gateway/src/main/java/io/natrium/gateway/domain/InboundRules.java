@@ -66,7 +66,8 @@ public final class InboundRules {
     boolean isAddressed =
         relation != Relation.SHARED && own.size() == 1 && !own.contains(DomainSubjects.UNNAMED);
     entry = isAddressed ? observe(new DomainEntry(own.iterator().next(), peer)) : null;
-    acks = relation == Relation.APART ? observe(new ShortAcks(own)) : null;
+    acks =
+        relation == Relation.APART ? observe(new ShortAcks(own, domains.streamsOf(cluster))) : null;
   }
 
   private Relation relation() {
@@ -96,7 +97,7 @@ public final class InboundRules {
     int end = start + message.subjectLength();
     if (acks != null
         && (DomainSubjects.isLocal(buffer, start, end)
-            || acks.reachesOwnStream(account, buffer, start, end)
+            || acks.isAmbiguous(account, buffer, start, end)
             || (DomainSubjects.isMqttState(buffer, start, end)
                 && own.contains(DomainSubjects.UNNAMED)))) {
       return false;

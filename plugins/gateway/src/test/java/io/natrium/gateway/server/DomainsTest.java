@@ -95,6 +95,13 @@ class DomainsTest {
     }
   }
 
+  private static void tell(EmbeddedServer server, String subject) throws IOException {
+    try (RawClient client = server.connect()) {
+      client.publish(subject, "");
+      client.flush();
+    }
+  }
+
   private static void create(EmbeddedServer server, String subject, String body) {
     Await.until(
         subject,
@@ -131,10 +138,12 @@ class DomainsTest {
     fill(east, "e");
     awaitLinks(east, west);
 
-    assertEquals("e1", ask(east, "$JS.API." + PULL, "1").text());
+    Frame local = ask(east, "$JS.API." + PULL, "1");
+    assertEquals("e1", local.text());
     Frame first = ask(east, "$JS.west.API." + PULL, "1");
     assertEquals("w1", first.text());
-    ask(east, "$JS.ACK.JOBS.work.1.1.1.1.2", "+ACK");
+    tell(east, "$JS.ACK.JOBS.work.1.1.1.1.2");
+    ask(east, local.reply(), "+ACK");
     assertEquals("e2", ask(east, "$JS.API." + PULL, "1").text());
     ask(east, ask(east, "$JS.west.API." + PULL, "1").reply(), "+ACK");
     assertEquals(2, count(east, "$JS.west.API.", "JOBS"));
@@ -155,6 +164,76 @@ class DomainsTest {
     ask(again, first.reply(), "+ACK");
     assertEquals(1, count(again, "$JS.west.API.", "JOBS"));
     Await.until("east has its jobs", () -> count(again, "$JS.API.", "JOBS") == 2);
+  }
+
+  @Test
+  void shouldKeepShortAcknowledgementsUntilAnotherDomainHasTheName() throws Exception {
+    String users =
+        """
+
+        no_auth_user: admin
+        authorization { users: [{user: admin, password: secret}, {user: worker, password: secret,
+          permissions: {publish: ['$JS.API.>', '$JS.ACK.JOBS.>']}}] }
+        """;
+    EmbeddedServer west = start("west", "", domain("west") + users);
+    EmbeddedServer east = start("east", to(west), domain("east"));
+    fill(west, "w");
+    awaitLinks(east, west);
+
+    Frame foreign = ask(east, "$JS.west.API." + PULL, "1");
+    assertTrue(foreign.reply().startsWith("$JS.ACK.JOBS."), foreign.reply());
+    ask(east, foreign.reply(), "+ACK");
+    try (RawClient worker = RawClient.login(west.server(), "worker", "secret")) {
+      worker.subscribe("inbox", "1");
+      worker.send("PUB $JS.API." + PULL + " inbox 0\r\n\r\n");
+      worker.send("PUB " + worker.message().reply() + " inbox 0\r\n\r\n");
+      assertEquals("", worker.message().text());
+    }
+    assertEquals(1, count(west, "$JS.API.", "JOBS"));
+
+    // A job of west is still in flight when east gets one with the same names and numbers.
+    Frame held = ask(east, "$JS.west.API." + PULL, "1");
+    fill(east, "e");
+    awaitLinks(east, west);
+    ask(east, "$JS.API." + PULL, "1");
+    ask(east, "$JS.API." + PULL, "1");
+    Frame twin = ask(east, "$JS.API." + PULL, "1");
+    tell(east, held.reply());
+    ask(east, twin.reply(), "+WPI");
+    assertEquals(3, count(east, "$JS.API.", "JOBS"));
+
+    east.close();
+    ask(west, "w", "w4");
+    assertTrue(ask(west, "$JS.API." + PULL, "1").reply().startsWith("$JS.ACK.west."));
+  }
+
+  @Test
+  @Tag("long")
+  void shouldRepeatAnOpenFlowControlRequestInTheLongForm() throws Exception {
+    EmbeddedServer west = start("west", "", domain("west"));
+    EmbeddedServer east = start("east", to(west), domain("east"));
+    create(west, "STREAM.CREATE.JOBS", "{'name':'JOBS'}");
+    List.of("1", "2").forEach(job -> ask(west, "JOBS", job.repeat(600_000)));
+    try (RawClient worker = west.connect()) {
+      worker.subscribe("push", "1");
+      create(
+          west,
+          "CONSUMER.CREATE.JOBS",
+          "{'stream_name':'JOBS','config':{'deliver_subject':'push','flow_control':true,'idle_heartbeat':200000000}}");
+      assertTrue(nextFlowControl(worker).startsWith("$JS.FC.JOBS."));
+      fill(east, "e");
+      assertTrue(nextFlowControl(worker).startsWith("$JS.FC.west."));
+    }
+  }
+
+  private static String nextFlowControl(RawClient worker) throws IOException {
+    for (int i = 0; i < 300; i++) {
+      String reply = worker.message().reply();
+      if (reply != null && reply.startsWith("$JS.FC.")) {
+        return reply;
+      }
+    }
+    throw new AssertionError("only heartbeats came");
   }
 
   @Test

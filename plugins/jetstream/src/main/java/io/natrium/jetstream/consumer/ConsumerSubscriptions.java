@@ -8,6 +8,7 @@ import io.natrium.spi.session.Message;
 import io.natrium.spi.session.Subscription;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Subscribes to what clients send to the consumers of a stream, from its first consumer on. Owned
@@ -20,6 +21,7 @@ final class ConsumerSubscriptions {
   private final long number;
   private final String stream;
   private final ConsumerTraffic traffic;
+  private final Supplier<AckForm> form;
   private final List<Subscription> subscriptions = new ArrayList<>();
   private boolean isAllowed = true;
 
@@ -27,12 +29,18 @@ final class ConsumerSubscriptions {
   private Subscription parking;
 
   ConsumerSubscriptions(
-      Shard shard, AccountOutlet outlet, long number, String stream, ConsumerTraffic traffic) {
+      Shard shard,
+      AccountOutlet outlet,
+      long number,
+      String stream,
+      ConsumerTraffic traffic,
+      Supplier<AckForm> form) {
     this.shard = shard;
     this.outlet = outlet;
     this.number = number;
     this.stream = stream;
     this.traffic = traffic;
+    this.form = form;
   }
 
   /** Subscribes, unless it has. */
@@ -44,12 +52,20 @@ final class ConsumerSubscriptions {
         subscriptions.add(parking);
         parking = null;
       }
-      // Gateways keep the short forms of other domains from a stream that has the long one.
-      for (String from : List.of(outlet.origin(), "")) {
-        subscribe("$JS.ACK." + from + stream + ".>", traffic::acknowledge);
-        subscribe("$JS.FC." + from + stream + ".>", traffic::flowControl);
-      }
+      // Gateways know the streams of their own domain by the long form.
+      subscribe("$JS.ACK." + outlet.origin() + stream + ".>", traffic::acknowledge);
+      subscribe("$JS.FC." + outlet.origin() + stream + ".>", traffic::flowControl);
+      subscribe("$JS.ACK." + stream + ".>", unlessAmbiguous(traffic::acknowledge));
+      subscribe("$JS.FC." + stream + ".>", unlessAmbiguous(traffic::flowControl));
     }
+  }
+
+  private Receiver unlessAmbiguous(Receiver next) {
+    return (message, now) -> {
+      if (form.get() != AckForm.LONG_ONLY) {
+        next.receive(message, now);
+      }
+    };
   }
 
   private void subscribe(String subject, Receiver receiver) {

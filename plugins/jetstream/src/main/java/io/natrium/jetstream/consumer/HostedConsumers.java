@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -33,7 +33,7 @@ public final class HostedConsumers implements ShardConsumers {
   private final Function<String, AccountStreams> accountStreams;
   private final ConsumerDirectory directory;
   private final String domain;
-  private final BooleanSupplier longAcks;
+  private final BiFunction<String, String, AckForm> ackForms;
   private final ConsumerSchedule schedule = new ConsumerSchedule();
   private final ConsumerLog log;
   private final HeldSends.Pool heldSends;
@@ -55,19 +55,19 @@ public final class HostedConsumers implements ShardConsumers {
    * @param accountStreams gives the streams of an account
    * @param directory is told of them
    * @param domain JetStream domain of the server, empty for none
-   * @param longAcks whether the subjects of acknowledgements name the domain and the account
+   * @param ackForms gives the current form for an account and a stream
    */
   public HostedConsumers(
       Shard shard,
       Function<String, AccountStreams> accountStreams,
       ConsumerDirectory directory,
       String domain,
-      BooleanSupplier longAcks) {
+      BiFunction<String, String, AckForm> ackForms) {
     this.shard = shard;
     this.accountStreams = accountStreams;
     this.directory = directory;
     this.domain = domain;
-    this.longAcks = longAcks;
+    this.ackForms = ackForms;
     heldSends =
         new HeldSends.Pool(HeapCap.HELD_DELIVERIES.of(shard.heapSize()) / shard.fileShards());
     log = new ConsumerLog(shard.log());
@@ -85,6 +85,7 @@ public final class HostedConsumers implements ShardConsumers {
             stream.account(),
             account -> new AccountOutlet(shard, account, domain, accountStreams.apply(account)));
 
+    Supplier<AckForm> form = () -> ackForms.apply(stream.account(), name);
     ConsumerContext context =
         new ConsumerContext(
             name,
@@ -93,8 +94,8 @@ public final class HostedConsumers implements ShardConsumers {
             retention::settled,
             new ConsumerAdvisories(name, outlet, directory.problems()),
             Advisories::id,
-            prefix("$JS.ACK.", outlet),
-            prefix("$JS.FC.", outlet),
+            prefix("$JS.ACK.", outlet, form),
+            prefix("$JS.FC.", outlet, form),
             config.maxMsgSize() > 0 ? config.maxMsgSize() : 1 << 20,
             record,
             added,
@@ -110,16 +111,18 @@ public final class HostedConsumers implements ShardConsumers {
     ConsumerTraffic traffic = new ConsumerTraffic(consumers, outlet);
     streams.put(
         number,
-        new Hosted(consumers, new ConsumerSubscriptions(shard, outlet, number, name, traffic)));
+        new Hosted(
+            consumers, new ConsumerSubscriptions(shard, outlet, number, name, traffic, form)));
     directory
         .streams()
         .put(stream.messages(), new ConsumerDirectory.Place(consumers, shard, null, null));
     return consumers;
   }
 
-  private Supplier<String> prefix(String shortForm, AccountOutlet outlet) {
+  private static Supplier<String> prefix(
+      String shortForm, AccountOutlet outlet, Supplier<AckForm> form) {
     String longForm = shortForm + outlet.origin();
-    return () -> longAcks.getAsBoolean() ? longForm : shortForm;
+    return () -> form.get() == AckForm.SHORT ? shortForm : longForm;
   }
 
   @Override

@@ -212,7 +212,7 @@ final class PushSubscribers implements Receivers {
     if (active && now >= heartbeatAt) {
       Status.heartbeat(outlet, subject, state.deliveredNumber(), state.next() - 1, question);
       restartHeartbeat(now);
-      if (needsAcks()) {
+      if (needsAcks() || isQuestionOutdated()) {
         ask();
       }
     }
@@ -223,6 +223,11 @@ final class PushSubscribers implements Receivers {
         restartHeartbeat(now); // a heartbeat would report the new request as stalled
       }
     }
+  }
+
+  /** After a change of the {@link AckForm}, the answer to an open question may be ignored. */
+  private boolean isQuestionOutdated() {
+    return !question.isEmpty() && !question.startsWith(answerPrefix.get());
   }
 
   private boolean needsAcks() {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.archive.Archiving;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
+import io.natrium.jetstream.consumer.AckForm;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.ConsumerRequests;
 import io.natrium.jetstream.consumer.HostedConsumers;
@@ -321,7 +322,8 @@ final class SimulatedServer implements SimulatedWorld.Node, Shard.Setting {
 
   @Override
   public ShardConsumers consumers(Shard of) {
-    return new HostedConsumers(of, account -> streams, directory, "", () -> false);
+    return new HostedConsumers(
+        of, account -> streams, directory, "", (account, stream) -> AckForm.SHORT);
   }
 
   @Override
