@@ -1,5 +1,6 @@
 package io.natrium.launcher.cache;
 
+import io.natrium.kernel.plugin.pf4j.JarSigners;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -13,10 +14,10 @@ import java.util.zip.CRC32;
 import java.util.zip.ZipFile;
 
 /**
- * What an archive depends on, in one line: the JDK, the start script with its options, the jars.
- * What the libraries hold is part of the archive's name already, since the start script must know
- * it before there is a JVM. Their dates count all the same, because newer JVMs refuse an archive
- * over them.
+ * What an archive depends on, in one line: the JDK, the start script, the libraries and the bundled
+ * plugins. What the libraries hold and the options that matter are part of the archive's name
+ * already, since the start script must know them before there is a JVM. The libraries' dates count
+ * all the same, because newer JVMs refuse an archive over them.
  */
 final class CacheKey {
   private final StringBuilder text = new StringBuilder();
@@ -29,27 +30,25 @@ final class CacheKey {
     key.add(System.getProperty("java.home"));
     key.add(System.getProperty("java.vm.version"));
     key.add(System.getProperty("java.vm.vendor"));
-    key.add(System.getenv().getOrDefault("NATRIUM_JAVA_OPTS", ""));
-    for (String folder : List.of("bin", "conf", "lib", "plugins")) {
-      key.addFiles(home.resolve(folder));
-    }
+    key.add(String.valueOf(System.getProperty(JarSigners.PROPERTY) != null));
+    key.addFiles(home.resolve("bin"), "nats-server");
+    key.addFiles(home.resolve("lib"), "*.jar");
+    key.addFiles(home.resolve("plugins"), "*.jvmargs");
     key.addContents(home.resolve("plugins"));
     CRC32 crc = new CRC32();
     crc.update(key.text.toString().getBytes(StandardCharsets.UTF_8));
     return "3 " + Long.toHexString(crc.getValue()) + " " + key.text.length();
   }
 
-  private void addFiles(Path folder) throws IOException {
+  private void addFiles(Path folder, String glob) throws IOException {
     if (!Files.isDirectory(folder)) {
       return;
     }
     List<String> lines = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, glob)) {
       for (Path file : files) {
         String name = file.getFileName().toString();
-        if (name.endsWith(".conf")) {
-          continue; // the server's configuration does not change its classes' archive
-        }
+
         BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
         if (attributes.isRegularFile()) {
           lines.add(
@@ -75,6 +74,9 @@ final class CacheKey {
     List<String> lines = new ArrayList<>();
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(folder, "*.jar")) {
       for (Path jar : jars) {
+        if (!PluginCopies.isPrepared(jar)) {
+          continue; // the JVM compares each of its classes with the archive
+        }
         CRC32 all = new CRC32();
         try (ZipFile entries = new ZipFile(jar.toFile())) {
           entries.stream()

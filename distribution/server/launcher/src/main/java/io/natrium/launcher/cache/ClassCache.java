@@ -1,12 +1,10 @@
 package io.natrium.launcher.cache;
 
+import io.natrium.kernel.plugin.pf4j.JarSigners;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -16,14 +14,11 @@ import org.slf4j.LoggerFactory;
  * Keeps the class archive up to date. The start script names the file ({@code natrium.cache}) and
  * uses it if it is there; this class compares its key and, if it does not fit, has the start script
  * make a new one in a child process of low priority, which outlives this one if need be. The child
- * writes aside and renames, so a start never sees half a file, and of two children the last wins.
- * Thread: any.
+ * writes aside and renames, so a start never sees half a file. Thread: any.
  */
 public final class ClassCache {
-  /** A child that takes longer was killed or is stuck. */
-  private static final Duration LOCK_LIFE = Duration.ofMinutes(3);
-
-  private static final Duration LOCK_POLL = Duration.ofMillis(100);
+  /** The exit status of a child that has not got the lock. */
+  private static final int LOCKED = 75;
 
   /** The check of an archive reads every plugin jar, so it waits for the first clients. */
   private static final Duration FIRST_CLIENTS = Duration.ofSeconds(3);
@@ -32,10 +27,12 @@ public final class ClassCache {
 
   private final Path home;
   private final Path cache;
+  private final TrainingLock lock;
 
   private ClassCache(Path home, Path cache) {
     this.home = home;
     this.cache = cache;
+    lock = TrainingLock.beside(cache);
   }
 
   /** The archive of this installation; empty if the start script wants none. */
@@ -55,9 +52,8 @@ public final class ClassCache {
    * @throws IOException if there is no archive afterwards
    */
   public Path make() throws IOException {
-    awaitUnlocked(lockOf(cache));
-    refresh().ifPresent(child -> child.onExit().join());
-    awaitUnlocked(lockOf(cache)); // the child of a starting server may have been faster
+    refresh();
+    lock.await(); // the smaller archive comes second
     if (!isCurrent(CacheKey.of(home))) {
       throw new IOException(cache + " was not made: memory or disk is short");
     }
@@ -94,7 +90,7 @@ public final class ClassCache {
       if (exists) {
         Thread.sleep(FIRST_CLIENTS.toMillis());
       }
-      refresh().ifPresent(child -> LOG.debug("Making the class cache {}", cache));
+      refresh();
     } catch (IOException e) {
       LOG.debug("No class cache: {}", e.toString());
     } catch (InterruptedException e) {
@@ -102,27 +98,26 @@ public final class ClassCache {
     }
   }
 
-  /** Returns the child, if one had to be started. */
-  private Optional<Process> refresh() throws IOException {
-    String key = CacheKey.of(home);
-    PluginCopies copies = new PluginCopies(cache, key);
+  /** Blocks until the archive is up to date or its training has failed. */
+  private void refresh() throws IOException {
     Path plugins = home.resolve("plugins");
-    if (isCurrent(key) && !copies.areMissing(plugins)) {
-      copies.removeOthers();
-      return Optional.empty();
+    while (true) {
+      String key = CacheKey.of(home);
+      PluginCopies copies = new PluginCopies(cache, key);
+      if (isCurrent(key) && !copies.areMissing(plugins)) {
+        copies.removeOthers();
+        return;
+      }
+      if (!lock.isHeld()) {
+        Files.createDirectories(cache.getParent());
+        copies.make(plugins);
+        LOG.debug("Making the class cache {}", cache);
+        if (startChild(key).onExit().join().exitValue() != LOCKED || !lock.isHeld()) {
+          return;
+        }
+      }
+      lock.await();
     }
-    Path lock = lockOf(cache);
-    if (Files.exists(lock) && !isStale(lock)) {
-      return Optional.empty();
-    }
-    Files.createDirectories(cache.getParent());
-    copies.make(plugins);
-    return Optional.of(startChild(key));
-  }
-
-  /** The folder that exists while a child makes an archive. */
-  static Path lockOf(Path archive) {
-    return archive.resolveSibling(archive.getFileName() + ".lock");
   }
 
   private boolean isCurrent(String key) throws IOException {
@@ -130,27 +125,6 @@ public final class ClassCache {
     return Files.exists(cache)
         && Files.exists(keyFile)
         && Files.readString(keyFile).strip().equals(key + " " + Files.size(cache));
-  }
-
-  /** Waits until no child holds the lock, or it is stale. */
-  static void awaitUnlocked(Path lock) throws IOException {
-    try {
-      while (Files.exists(lock) && !isStale(lock)) {
-        Thread.sleep(LOCK_POLL.toMillis());
-      }
-    } catch (NoSuchFileException released) {
-      LOG.trace("{} went while it was looked at", lock);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting for " + lock);
-    }
-  }
-
-  /** Removes the lock of a child that is gone. */
-  private static boolean isStale(Path lock) throws IOException {
-    Instant made = Files.getLastModifiedTime(lock).toInstant();
-    return Duration.between(made, Instant.now()).compareTo(LOCK_LIFE) > 0
-        && Files.deleteIfExists(lock);
   }
 
   private Process startChild(String key) throws IOException {
@@ -170,6 +144,12 @@ public final class ClassCache {
     environment.keySet().removeIf(name -> name.startsWith("NATRIUM_ARG_"));
     environment.put("NATRIUM_TRAIN", cache.toString());
     environment.put("NATRIUM_TRAIN_KEY", key);
+    environment.put(
+        "TMPDIR", Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath().toString());
+    String signers = System.getProperty(JarSigners.PROPERTY);
+    if (signers != null) { // or the training would run the jars that the server refuses
+      environment.put("NATRIUM_TRAIN_SIGNERS", Path.of(signers).toAbsolutePath().toString());
+    }
     String javaHome = System.getProperty("java.home");
     environment.put("NATRIUM_JAVA", javaHome);
     child.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));

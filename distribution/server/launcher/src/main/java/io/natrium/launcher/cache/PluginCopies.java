@@ -64,7 +64,7 @@ final class PluginCopies {
     Files.move(aside, folder);
   }
 
-  private static boolean isPrepared(Path jar) throws IOException {
+  static boolean isPrepared(Path jar) throws IOException {
     try (JarFile file = new JarFile(jar.toFile(), false)) {
       Manifest manifest = file.getManifest();
       return manifest != null && "true".equals(manifest.getMainAttributes().getValue(PREPARED));
@@ -89,7 +89,7 @@ final class PluginCopies {
         Path archive = other.resolveSibling(name.substring(0, name.indexOf(INFIX)));
         boolean isOld = !other.equals(folder) && (name.startsWith(own) || !Files.exists(archive));
         // A server with other options or another JDK may be making the archive for these copies.
-        if (isOld && !Files.exists(ClassCache.lockOf(archive))) {
+        if (isOld && !TrainingLock.beside(archive).isHeld()) {
           remove(other);
         }
       }

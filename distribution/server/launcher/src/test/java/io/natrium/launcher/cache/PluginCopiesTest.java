@@ -3,6 +3,7 @@ package io.natrium.launcher.cache;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -14,13 +15,20 @@ import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The plugins that stand on the class path. */
 class PluginCopiesTest {
-  @TempDir private Path plugins;
+  @TempDir private Path home;
+  private Path plugins;
   @TempDir private Path caches;
+
+  @BeforeEach
+  void install() throws IOException {
+    plugins = Files.createDirectory(home.resolve("plugins"));
+  }
 
   private void plugin(String name, String prepared) throws IOException {
     Manifest manifest = new Manifest();
@@ -52,7 +60,7 @@ class PluginCopiesTest {
     PluginCopies coming = new PluginCopies(archive, "3 ab 7");
     assertTrue(coming.areMissing(plugins));
     coming.make(plugins);
-    Files.createDirectory(ClassCache.lockOf(archive));
+    Files.createDirectory(TrainingLock.beside(archive).folder());
     new PluginCopies(archive, "3 cd 7").removeOthers();
     assertFalse(coming.areMissing(plugins));
   }
@@ -68,5 +76,19 @@ class PluginCopiesTest {
     current.make(plugins);
     current.removeOthers();
     assertEquals(Set.of("1.aot", "2.aot", "1.aot.plugins-cd", "2.aot.plugins-ab"), names(caches));
+  }
+
+  @Test
+  void dependOnlyOnThePluginsThatTheyHold() throws IOException {
+    plugin("tcp.jar", "true");
+    String key = CacheKey.of(home);
+
+    plugin("mine.jar", "false");
+    Files.writeString(
+        Files.createDirectory(home.resolve("conf")).resolve("jvm.options"), "-Xlog:gc");
+    assertEquals(key, CacheKey.of(home));
+
+    plugin("mqtt.jar", "true");
+    assertNotEquals(key, CacheKey.of(home));
   }
 }

@@ -432,6 +432,60 @@ class StartScriptTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "-Xlog:gc*, true",
+    "-Xmx31g -Dmine=1, true",
+    "-Xmx40g -Xmx512m, true",
+    "-javaagent:agent.jar, true",
+    "-Xmx32g, false",
+    "-XX:MaxHeapSize=40000M, false",
+    "-XX:+UseZGC, false",
+    "-XX:-UseCompressedOops, false",
+    "--add-opens java.base/java.io=ALL-UNNAMED, false",
+    "-Dnatrium.plugins.signers=a.pem, false"
+  })
+  void keepsAnotherCacheOnlyForOptionsThatNeedOne(String options, boolean isSame) throws Exception {
+    useJdk("25.0.3");
+    Path usual = cache(run());
+
+    environment.put("NATRIUM_JAVA_OPTS", options);
+    Path chosen = cache(run());
+    assertEquals(isSame, usual.equals(chosen));
+
+    environment.remove("NATRIUM_JAVA_OPTS");
+    Files.writeString(
+        Files.createDirectory(home.resolve("conf")).resolve("jvm.options"),
+        options + "\r\n-Dother=1 # -XX:+UseG1GC\r\n");
+    assertEquals(chosen, cache(run()));
+  }
+
+  @Test
+  void trainsOneAtATimeAndWithoutLogsAndAgents() throws Exception {
+    useJdk("25.0.3");
+    environment.put("NATRIUM_JAVA_OPTS", "-Xlog:gc:file=mine -XX:+UseG1GC -Xmx1g");
+    environment.put("JAVA_TOOL_OPTIONS", "-javaagent:mine.jar");
+    environment.put("FAKE_JAVA", "echo \"$JAVA_TOOL_OPTIONS\"");
+    Files.writeString(
+        Files.createDirectory(home.resolve("conf")).resolve("jvm.options"), "-agentlib:mine");
+    Path cache = cache(run());
+    Path lock = Files.createDirectories(cache.resolveSibling("training.lock"));
+    environment.put("NATRIUM_TRAIN", cache.toString());
+    environment.put("NATRIUM_TRAIN_KEY", "key");
+    assertEquals(new Result(75, List.of(), ""), run());
+
+    Files.delete(lock);
+    Result training = run();
+
+    assertTrue(training.has("-XX:+UseG1GC") && training.has("-Xmx1g"), training::toString);
+    assertEquals(
+        List.of(),
+        training.lines().stream()
+            .filter(line -> line.contains("mine") || line.startsWith("@"))
+            .toList());
+    assertTrue(Files.exists(cache));
+  }
+
   private static Path core(Path cache) {
     return Path.of(cache.toString().replace(".aot", ".core.aot"));
   }
