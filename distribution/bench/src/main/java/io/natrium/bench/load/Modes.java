@@ -43,6 +43,7 @@ public final class Modes {
     byName.put("rtt-16", new RequestReply(16, 4, 128, 0, false, Carrier.PLAIN));
     byName.put("rtt-256", new RequestReply(256, 16, 128, 0, false, Carrier.PLAIN));
     byName.put("lat-1to1", Flow.of(1, 128).rate(10_000));
+    byName.put("steady-20k", Flow.of(1, 128).rate(20_000));
     byName.put("lat-fan-10", Flow.of(10, 128).rate(1_000));
     byName.put("lat-rtt-16", new RequestReply(16, 4, 128, 2_000, true, Carrier.PLAIN));
     byName.put("tls-1to1-128", Flow.of(1, 128).carrier(Carrier.TLS));
