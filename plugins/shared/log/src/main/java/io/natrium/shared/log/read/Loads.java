@@ -27,8 +27,18 @@ public final class Loads {
 
   private static final long RETRY_MILLIS = 250;
 
-  /** A part of a segment or chunk. */
-  private record Key(Object source, int part) {}
+  /** A part of a segment or chunk. Generating its methods would cost the first delivery 10 ms. */
+  private record Key(Object source, int part) {
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Key key && source.equals(key.source) && part == key.part;
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * source.hashCode() + part;
+    }
+  }
 
   private record Failure(IOException cause, long time) {}
 
