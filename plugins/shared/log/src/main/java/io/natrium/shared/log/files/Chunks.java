@@ -23,9 +23,12 @@ import java.util.function.BiConsumer;
 /** The sealed chunks of a log, by position, by file and by stream. Owner: the log's thread. */
 public final class Chunks {
 
+  // The class cache cannot hold the lambdas of Comparator's factories, and each takes 3 ms to link.
   private static final Comparator<Chunk> ORDER =
-      Comparator.<Chunk>comparingLong(chunk -> chunk.descriptor.first())
-          .thenComparingInt(chunk -> chunk.slot);
+      (a, b) ->
+          a.descriptor.first() == b.descriptor.first()
+              ? Integer.compare(a.slot, b.slot)
+              : Long.compare(a.descriptor.first(), b.descriptor.first());
 
   private static final int DAMAGED = 1;
   private static final int HAS_COPIES = 2;

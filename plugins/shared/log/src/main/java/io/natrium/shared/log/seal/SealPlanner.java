@@ -156,6 +156,9 @@ public final class SealPlanner {
         sparse.add(file);
       }
     }
+    if (sparse.isEmpty()) {
+      return null;
+    }
     sparse.sort(Comparator.comparingDouble(file -> -(double) file.garbage() / file.size));
     List<ChunkFile> chosen = new ArrayList<>();
     long live = 0;
