@@ -148,6 +148,13 @@ public final class LinkReceiver implements DeliveryFilter {
         role, account, (name, headers) -> join(heads.head(name, headers), prefix, 0), origin, kind);
   }
 
+  /** Whether this way back puts a prefix before its replies. */
+  boolean leadsBackTo(byte[] prefix) {
+    byte[] head = start(false);
+    return head.length >= prefix.length
+        && Arrays.equals(head, head.length - prefix.length, head.length, prefix, 0, prefix.length);
+  }
+
   /** Null for ordinary interest. */
   WayBack wayBack() {
     return wayBack;

@@ -77,11 +77,31 @@ final class MatchCollector {
 
   private SubscriptionEntry wayBack() {
     for (int i = 0; i < count; i++) {
-      if (isWayBack(entries[i]) && !yields(entries[i])) {
+      if (isWayBack(entries[i]) && !yields(entries[i]) && !isOutdated(entries[i])) {
         return entries[i];
       }
     }
     return null;
+  }
+
+  /**
+   * Whether another requester has taken the reply subject since. The server of the former one may
+   * not know of that yet, and would drop the reply.
+   */
+  private boolean isOutdated(SubscriptionEntry wayBack) {
+    for (int i = 0; i < count; i++) {
+      SubscriptionEntry other = entries[i];
+      boolean leadsElsewhere =
+          isWayBack(other)
+              ? other.link().wayBack() == LinkReceiver.WayBack.EXCLUSIVE
+              : other.outbound() != wayBack.outbound() && !other.isOnEachServer();
+      if (leadsElsewhere
+          && other.since() - wayBack.since() > 0
+          && Arrays.equals(other.subjectBytes(), wayBack.subjectBytes())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean yields(SubscriptionEntry wayBack) {

@@ -40,16 +40,25 @@ public final class RecentInterest {
 
   /**
    * True if a link has told the requester's interest in a reply. Broad interest may be that of an
-   * observer.
+   * observer. Where the reply has a way back already, that has to be the requester's.
    */
-  public boolean isKnown(SubscriptionIndex index, Message request, OutboundBuffer link) {
+  public boolean isKnown(
+      SubscriptionIndex index, Message request, OutboundBuffer link, byte[] prefix) {
     match(index, request);
-    boolean known = false;
+    boolean isTold = false;
+    boolean hasWayBack = false;
+    boolean hasOwnWayBack = false;
     for (int i = 0; i < found.count(); i++) {
-      known |= found.get(i).outbound() == link && !isBroad(found.get(i).subjectBytes());
+      SubscriptionEntry entry = found.get(i);
+      if (entry.link() != null && entry.link().wayBack() != null) {
+        hasWayBack = true;
+        hasOwnWayBack |= entry.outbound() == link && entry.link().leadsBackTo(prefix);
+      } else {
+        isTold |= entry.outbound() == link && !isBroad(entry.subjectBytes());
+      }
     }
     found.clear();
-    return known;
+    return hasWayBack ? hasOwnWayBack : isTold;
   }
 
   /** True if one of the first two tokens is a wildcard, as in {@code _INBOX.>}. */

@@ -70,7 +70,7 @@ final class PrefixedMessages {
         link.role() == LinkRole.HUB
             ? link
             : replies.find(LinkRole.GATEWAY, account.name(), prefix, 0);
-    if (back == null || interest.isKnown(account.index(), request, back.outbound())) {
+    if (back == null || interest.isKnown(account.index(), request, back.outbound(), prefix)) {
       return;
     }
     byte[] reply =

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.AccountHash;
+import io.natrium.testkit.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,6 +91,30 @@ class GatewayTranscriptTest {
       String reply = "RMSG A " + prefix("HOME", "PEER") + ".t.unknown 2~hi";
       server.from("EAST").send(reply).flush();
       assertTrue(route.flush().contains(reply));
+    }
+  }
+
+  @Test
+  void shouldReplyToWhoeverHasUsedAReplySubjectLast() throws IOException {
+    try (SurroundedServer server = new SurroundedServer()) {
+      ScriptedPeer toEast = server.to("EAST");
+      ScriptedPeer fromEast = server.from("EAST");
+      ScriptedPeer responder = server.client();
+      toEast.flush();
+      responder.send("SUB t.ask 1").flush();
+      for (String requester : List.of("FIRST", "SECOND")) {
+        String reply = prefix("EAST", requester) + ".t.inbox";
+        fromEast.send("RMSG A t.ask " + reply + " 0~").flush();
+        responder.send("PUB t.inbox 2~hi").flush();
+        assertTrue(toEast.flush().contains("RMSG A " + reply + " 2~hi"), requester);
+        long asked = System.nanoTime();
+        Await.until(
+            "the coarse clock of subscriptions has moved",
+            () -> System.nanoTime() - asked > 70_000_000);
+      }
+
+      assertTrue(
+          responder.send("SUB t.inbox 2~PUB t.inbox 2~hi").flush().contains("MSG t.inbox 2 2~hi"));
     }
   }
 
