@@ -31,7 +31,7 @@ public interface LinkAccount {
   /**
    * The same account for the interest and the messages that a route or a gateway passes on from
    * leaf nodes. These never return to the cluster that they came from (RTE-04). The caller asks
-   * anew for each change of interest.
+   * again for each change of interest.
    *
    * @param origin name of the cluster of the leaf nodes, empty if they have none
    */
