@@ -24,9 +24,13 @@ import org.slf4j.LoggerFactory;
 public final class Training {
 
   private static final int ATTEMPTS = 3;
-  private static final int CLIENTS = 1_000;
-  private static final int BATCHES = 200;
-  private static final int REQUESTS = 400;
+
+  /** Repetition only serves the profiles. Classes are loaded the first time. */
+  private static final boolean KEEPS_PROFILES = Runtime.version().feature() >= 25;
+
+  private static final int CLIENTS = KEEPS_PROFILES ? 1_000 : 10;
+  private static final int BATCHES = KEEPS_PROFILES ? 200 : 10;
+  private static final int REQUESTS = KEEPS_PROFILES ? 400 : 20;
   private static final int HANDSHAKES = 4;
   private static final int SUBSCRIPTIONS = 20_000;
   private static final long JOINED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(10);

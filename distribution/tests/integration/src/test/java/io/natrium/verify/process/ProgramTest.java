@@ -294,6 +294,7 @@ class ProgramTest {
     ServerUnderTest training =
         new ServerUnderTest(folder, "-Dnatrium.train=true", List.of("-a", LOCAL, "-p", "-1"));
     started.add(training);
+    training.awaitEndOfLog();
     assertEquals(0, training.awaitEnd(), () -> "" + training.log());
     List<String> log = training.log();
     // plain, configured, two of a cluster, a new and a used store, a hub and its leaf node, two

@@ -97,6 +97,17 @@ public final class ServerUnderTest implements AutoCloseable {
     }
   }
 
+  /**
+   * Waits for a process that runs many servers in turn. Each line may take as long as any other.
+   */
+  synchronized void awaitEndOfLog() throws InterruptedException {
+    while (!ended) {
+      int seen = log.size();
+      wait(TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+      assertTrue(ended || log.size() > seen, () -> "hangs after " + log);
+    }
+  }
+
   synchronized List<String> log() {
     return List.copyOf(log);
   }
