@@ -166,6 +166,9 @@ func (r *round) createStreams() {
 
 // churn runs the operators amid light traffic, and then waits for the streams to come to rest.
 func (r *round) churn() {
+	if *uploads {
+		defer r.addUploads()()
+	}
 	pace := time.Duration(1+*serverCount) * 75 * time.Millisecond
 	var publishers []task
 	for _, s := range r.streams {

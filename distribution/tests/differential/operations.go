@@ -44,6 +44,7 @@ var operations = []operation{
 	{"busy", 4, (*run).readWhileWriting},
 	{"overlap", 4, (*run).overlap},
 	{"seal", 12, (*run).seal},
+	{"upload", 2, (*run).upload},
 	{"quiet", 1, (*run).quiet},
 
 	{"restart", 3, (*run).interrupt},

@@ -60,6 +60,27 @@ func (r *run) seal(*stream) {
 	r.noteChunks()
 }
 
+// upload fills two segments with the messages of one stream, so that they are adopted.
+func (r *run) upload(*stream) {
+	s := r.streamOfKind("plain")
+	if s == nil {
+		return
+	}
+	s.config["compression"] = "none"
+	if metadata, ok := s.config["metadata"].(object); ok {
+		delete(metadata, "natrium.compression")
+	}
+	r.configure(s)
+	size := pick(r, 2_000, 20_000, 200_000)
+	for range 7 {
+		r.publish(s, r.messages(s, segmentSize/3/size, func(_ *stream, m *nats.Msg, _ int) {
+			m.Data = make([]byte, size/2+r.Intn(size))
+			checked(r.Read(m.Data))
+		}))
+	}
+	r.seal(s)
+}
+
 // quiet waits for the sealing that the candidate does after three seconds without a write.
 func (r *run) quiet(*stream) {
 	r.log("quiet")
@@ -75,6 +96,9 @@ func (n *node) chunkFiles() []string {
 // noteChunks records the chunk files, as proof that messages are sealed and compacted.
 func (r *run) noteChunks() {
 	for _, file := range r.nodes[0].chunkFiles() {
+		if !r.chunks[file] && filepath.Ext(file) != ".chunk" {
+			r.counts["adopted_segments"]++
+		}
 		r.chunks[file] = true
 	}
 }

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"natrium.io/rig"
 )
 
 var (
@@ -25,6 +27,7 @@ var (
 	seed    = flag.Int64("seed", time.Now().UnixNano()%1e6, "seed for the choice of faults")
 	rest    = flag.Duration("rest", 0, "time between two rounds")
 	slow    = flag.Int("slow", 1, "how many times slower the clients are, except as a round begins")
+	upload  = flag.Bool("upload", false, "fill three segments before each round, so that the fault meets adopted ones")
 	random  *rand.Rand
 )
 
@@ -32,7 +35,7 @@ func main() {
 	flag.Parse()
 	log.SetFlags(log.Ltime)
 	if *program == "" || *work == "" || flag.NArg() == 0 {
-		fmt.Println("usage: faults.sh -server EXECUTABLE [-rounds N] [-for 1h] [-rest 10s] [-slow N] [-seed N] ROW...")
+		fmt.Println("usage: faults.sh -server EXECUTABLE [-rounds N] [-for 1h] [-rest 10s] [-slow N] [-seed N] [-upload] ROW...")
 		for _, r := range rows {
 			fmt.Printf("%10s  %s\n", r.name, r.title)
 		}
@@ -77,6 +80,10 @@ func run(r row) bool {
 	fmt.Printf("row %s, %s (seed %d)\n", r.name, r.title, *seed)
 	c := newCluster(filepath.Join(*work, "row-"+r.name), r)
 	defer c.close()
+	if *upload {
+		stop := rig.WatchAdoptions(filepath.Join(*work, "row-"+r.name))
+		defer func() { fmt.Printf("  %d segments adopted\n", stop()) }()
+	}
 	var load *workloads
 	recovered := passes(func() {
 		c.heal()
@@ -90,6 +97,9 @@ func run(r row) bool {
 		round, began := 0, time.Now()
 		for ; round < *rounds || time.Since(began) < *length; round++ {
 			time.Sleep(*rest)
+			if *upload {
+				load.set.upload(round)
+			}
 			load.hurry()
 			r.inject(c, load)
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"strings"
 	"sync"
 	"time"
 
@@ -60,6 +61,23 @@ func (s *set) adder(client int, js nats.JetStreamContext) func() error {
 	}
 }
 
+// upload adds large values, which fill more than three segments.
+func (s *set) upload(round int) {
+	for count := range 220 {
+		id := fmt.Sprint("upload-", round, "-", count)
+		value := element + id + strings.Repeat(".", 240_000)
+		await("a large value is acknowledged", func() error {
+			ack, err := s.js.Publish("SET", []byte(value), nats.MsgId(id))
+			if err == nil {
+				s.Lock()
+				defer s.Unlock()
+				s.acknowledged[value] = ack.Sequence
+			}
+			return err
+		})
+	}
+}
+
 func (s *set) awaitAcknowledgement() {
 	since := time.Now()
 	await("writes go on", func() error {
@@ -80,7 +98,7 @@ func (s *set) read() map[uint64]string {
 		return err
 	})
 	values := map[uint64]string{}
-	const window = 64
+	const window = 32
 	for first := uint64(1); first <= info.State.LastSeq; first += window {
 		await("messages are read", func() error {
 			var readers sync.WaitGroup

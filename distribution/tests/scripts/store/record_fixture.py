@@ -24,6 +24,10 @@ with tempfile.TemporaryDirectory() as work:
             client.add_stream('F', subjects=['f'], metadata={'natrium.compression': 'zstd'}, duplicate_window=CENTURY)
             for sequence in range(1, 5001):
                 client.request('f', b'%5d' % sequence * 200, {'Nats-Msg-Id': sequence})
+            client.add_stream('A', subjects=['a.*'])  # its segments are adopted
+            for sequence in range(1, 901):
+                client.request('a.%d' % (sequence % 3), b'%5d' % sequence * 8000, {'Number': sequence})
+            client.api('STREAM.MSG.DELETE.A', seq=500, no_erase=True)
         time.sleep(10)  # Natrium seals its log
         client.api('STREAM.MSG.DELETE.S', seq=100, no_erase=True)
         for message, answer in zip(client.fetch('S', 'C', 3), [b'+WPI', b'+ACK', b'-NAK']):

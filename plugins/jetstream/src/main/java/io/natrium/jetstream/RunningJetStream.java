@@ -117,7 +117,7 @@ final class RunningJetStream {
     meter.onUnwritten(
         new OutOfStorage(context, () -> profile.get().cluster(), options.get().domain()));
     streams.uncleanElections(new UncleanElections(context, options));
-    streams.chunkJournals(meter.around(new ChunkJournals()));
+    streams.chunkJournals(meter.around(new ChunkJournals(this::mayAdoptSegments)));
     streams.use(meter.around(journals));
     try {
       streams.open(Peer.idOf(context.server().name()));
@@ -180,6 +180,10 @@ final class RunningJetStream {
     services.add(monitoring.health("journal", meter));
     services.add(monitoring.health("shards", streams));
     services.add(monitoring.health("archive", streams.archiving()));
+  }
+
+  private boolean mayAdoptSegments() {
+    return cluster.isEmpty() || cluster.get().isSupportedByAll(Feature.ADOPTED_SEGMENTS);
   }
 
   private void gateFeatures(JetStreamCluster joined) {

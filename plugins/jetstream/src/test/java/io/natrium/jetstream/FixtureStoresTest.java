@@ -138,6 +138,22 @@ class FixtureStoresTest {
     assertEquals(7, server.ask("f", "Nats-Msg-Id: 7", new byte[0]).number("seq"));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "key: new"})
+  void opensAStoreWithAdoptedSegments(String keys) throws IOException {
+    unpack("natrium-6");
+    assertEquals(6, Files.readAllBytes(server.store().resolve("STORE"))[3]);
+    server.start(keys);
+    assertRecorded();
+    assertEquals(5000, server.state("F").number("messages"));
+    assertEquals(899, server.state("A").number("messages"));
+    for (int sequence = 10; sequence <= 900; sequence += 10) {
+      assertEquals(
+          sequence == 500 ? "" : "%5d".formatted(sequence).repeat(8000),
+          server.payload("A", sequence));
+    }
+  }
+
   /** Its stream went to three replicas and back, and it has an orphan. Then it started alone. */
   @Test
   void opensTheStoreOfAServerThatHasLeftItsCluster() throws IOException {

@@ -8,6 +8,11 @@ import java.util.List;
  * its metadata key and ignore it, so servers announce the keys of their features in heartbeats.
  */
 public enum Feature {
+  /**
+   * Chunk files that were segments, which an earlier release cannot open after a rollback. No
+   * metadata switches them on.
+   */
+  ADOPTED_SEGMENTS("natrium.adopted_segments", false),
   /** Old messages in an archive. */
   ARCHIVE(ArchivePolicy.ARCHIVE, true),
   /** Records of uploads and pending deletions. No metadata switches them on. */

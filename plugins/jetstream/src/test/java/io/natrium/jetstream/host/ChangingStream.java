@@ -195,6 +195,7 @@ final class ChangingStream {
       case 0, 1, 2, 3 -> leader().ifPresent(gets::get);
       case 4 -> publisher.publishGuarded();
       case 5 -> consumer.pull();
+      case 9 -> publisher.upload();
       case 6, 7, 8 -> leader().ifPresent(this::changeUnderLoad);
       default ->
           publisher.publish(

@@ -10,6 +10,7 @@ final class Coverage {
 
   enum Event {
     CHUNK_SEALED,
+    SEGMENT_ADOPTED,
     INDEX_PAGED_OUT,
     INDEX_PAGED_IN,
     CHECKPOINT_WRITTEN,

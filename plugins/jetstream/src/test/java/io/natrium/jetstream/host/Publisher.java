@@ -34,6 +34,13 @@ final class Publisher {
     }
   }
 
+  /** Publishes enough large messages for a segment to be adopted. */
+  void upload() {
+    for (int i = 0; i < 40; i++) {
+      send(stream.anyKey(), "Padding: " + ".".repeat(2500), sequence -> {});
+    }
+  }
+
   /** Publishes on the condition that a key has its last known message, or none. */
   void publishGuarded() {
     int key = stream.anyKey();

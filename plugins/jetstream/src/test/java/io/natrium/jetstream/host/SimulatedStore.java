@@ -2,6 +2,7 @@ package io.natrium.jetstream.host;
 
 import static io.natrium.jetstream.host.SimulatedWorld.MILLISECOND;
 
+import io.natrium.jetstream.host.Coverage.Event;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.SimulatedDisk;
 import io.natrium.shared.log.encryption.Encryption;
@@ -67,6 +68,7 @@ final class SimulatedStore {
   SimulatedStore(SimulatedWorld world) {
     this.world = world;
     probe = new LogProbe(world);
+    disk.onAdoption = () -> world.coverage.add(Event.SEGMENT_ADOPTED);
     directory = world.newDirectory();
     world.onClose(this::unlock);
   }

@@ -43,7 +43,7 @@ record OwnMetrics(Gauges gauges, String server) {
       return;
     }
     Labels labels = Labels.of("server_id", server);
-    for (String amount : List.of("batches", "bytes", "forces", "errors")) {
+    for (String amount : List.of("batches", "bytes", "forces", "errors", "adopted_segments")) {
       gauges.add("journal_" + amount, labels, journal.number(amount));
     }
     gauges.add("journal_force_seconds", labels, journal.number("force_time") * NANO);

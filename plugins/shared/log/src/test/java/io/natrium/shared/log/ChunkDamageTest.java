@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.log.encryption.Encryption;
+import io.natrium.shared.log.journal.ChunkJournals;
 import io.natrium.shared.log.tool.StoreBackup;
 import io.natrium.shared.log.tool.StoreInventory;
 import java.io.IOException;
@@ -26,11 +27,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damage to a chunk costs what it touches, or its block; never more, and never silently. */
+@ParameterizedClass(name = "adopts: {0}")
+@ValueSource(booleans = {false, true})
 class ChunkDamageTest {
+  @Parameter boolean adopts;
 
   private final ScheduledExecutorService timers = Executors.newScheduledThreadPool(2);
   private SealedStore store;
@@ -38,6 +45,7 @@ class ChunkDamageTest {
   @BeforeEach
   void make(@TempDir Path directory) {
     store = new SealedStore(directory.resolve("store"));
+    store.resources = TestLogs.resources(new ChunkJournals(() -> adopts), Runnable::run);
   }
 
   @AfterEach
@@ -75,6 +83,7 @@ class ChunkDamageTest {
   void losesOneMessageToABitAndRepairNamesIt() throws Exception {
     ModelStreams streams = store.fill(1, 4000);
     damage(77);
+    assertEquals(adopts, store.files("chunks").get(0).toString().endsWith(".seg"));
     assertEquals(1, store.open().unreadable());
     long position = store.streams.streams.get(1L).positions.get(77L);
     assertThrows(

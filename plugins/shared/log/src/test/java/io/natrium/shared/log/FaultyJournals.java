@@ -1,5 +1,6 @@
 package io.natrium.shared.log;
 
+import io.natrium.shared.log.journal.AdoptingJournal;
 import io.natrium.shared.log.journal.ChunkJournals;
 import io.natrium.shared.log.journal.ForwardingJournal;
 import io.natrium.spi.store.Journal;
@@ -7,6 +8,7 @@ import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -93,7 +95,7 @@ public final class FaultyJournals implements JournalProvider {
 
   @Override
   public String kind() {
-    return "faulty";
+    return journals.kind();
   }
 
   @Override
@@ -139,6 +141,19 @@ public final class FaultyJournals implements JournalProvider {
       public void overwrite(long position, ByteBuffer with) throws IOException {
         check(Fault.OVERWRITE);
         super.overwrite(position, with);
+      }
+
+      @Override
+      public boolean adopt(String itsKind, Path folder, Journal.Segment segment)
+          throws IOException {
+        check(Fault.ROLL);
+        return super.adopt(itsKind, folder, segment);
+      }
+
+      @Override
+      public boolean clear(int number, List<AdoptingJournal.Range> ranges) throws IOException {
+        check(Fault.OVERWRITE);
+        return super.clear(number, ranges);
       }
 
       @Override

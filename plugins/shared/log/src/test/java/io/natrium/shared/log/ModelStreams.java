@@ -74,6 +74,10 @@ public final class ModelStreams implements RecordLog.Applier {
         payload(stream, sequence, length(stream, sequence)));
   }
 
+  public void skip(long stream, int sequences) {
+    streams.get(stream).next += sequences;
+  }
+
   public void remove(long stream, long sequence) {
     add(RecordType.REMOVED, stream, sequence, "", new byte[0]);
   }

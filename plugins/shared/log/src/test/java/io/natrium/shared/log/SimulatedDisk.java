@@ -1,5 +1,6 @@
 package io.natrium.shared.log;
 
+import io.natrium.shared.log.journal.AdoptingJournal;
 import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
@@ -45,6 +46,8 @@ public final class SimulatedDisk implements JournalProvider {
 
   /** Runs before each change, so that a test can end the process between any two. */
   public Runnable beforeChange = () -> {};
+
+  public Runnable onAdoption = () -> {};
 
   /** Offset of a page that cannot be read, in any file, or -1. */
   long badPage = -1;
@@ -162,7 +165,7 @@ public final class SimulatedDisk implements JournalProvider {
     return new String(file.bytes, 0, file.size, StandardCharsets.ISO_8859_1);
   }
 
-  private final class Folder implements Journal {
+  private final class Folder implements AdoptingJournal {
     private final TreeMap<Integer, File> files;
     private final int born = generation;
     private int current;
@@ -266,8 +269,32 @@ public final class SimulatedDisk implements JournalProvider {
         beforeChange.run();
         check();
         File file = files.remove(segment);
-        room += file == null || room == Long.MAX_VALUE ? 0 : file.size;
+        room += file == null || room == Long.MAX_VALUE || files().contains(file) ? 0 : file.size;
       }
+    }
+
+    @Override
+    public boolean adopt(String kind, Path folder, Segment segment) throws IOException {
+      synchronized (SimulatedDisk.this) {
+        beforeChange.run();
+        check();
+        File file = directories.getOrDefault(folder, new TreeMap<>()).get(segment.number());
+        if (file == null || file.size != segment.size()) {
+          return false;
+        }
+        current = files.isEmpty() ? 1 : files.lastKey() + 1;
+        files.put(current, file);
+        onAdoption.run();
+        return true;
+      }
+    }
+
+    @Override
+    public boolean clear(int number, List<AdoptingJournal.Range> ranges) throws IOException {
+      for (AdoptingJournal.Range range : ranges) {
+        overwrite(Journal.position(number, range.offset()), ByteBuffer.allocate(range.length()));
+      }
+      return true;
     }
 
     @Override

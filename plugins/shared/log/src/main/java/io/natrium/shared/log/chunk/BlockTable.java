@@ -4,8 +4,8 @@ import java.util.Arrays;
 
 /**
  * Where the blocks of a chunk are. Stored as their number, then the length and the count of
- * messages of each. A rebuilt table has an entry of length 0 for the messages between intact
- * blocks. Immutable once it is read.
+ * messages of each. In an adopted chunk, the gap before a block comes first. A rebuilt table has an
+ * entry of length 0 for the messages between intact blocks. Immutable once it is read.
  */
 public final class BlockTable {
   private int[] offsets = new int[4];
@@ -13,10 +13,11 @@ public final class BlockTable {
   private int[] limits = new int[4];
   private int size;
 
-  static BlockTable read(Bytes from) {
+  static BlockTable read(Bytes from, boolean hasGaps) {
     BlockTable table = new BlockTable();
     int offset = 0;
     for (int left = from.getInt(); left > 0; left--) {
+      offset += hasGaps ? from.getInt() : 0;
       int length = from.getInt();
       table.add(offset, length, from.getInt());
       offset += length;
@@ -28,6 +29,26 @@ public final class BlockTable {
     to.put(size);
     for (int block = 0; block < size; block++) {
       to.put(lengths[block]).put(count(block));
+    }
+  }
+
+  void writeWithGaps(Bytes to) {
+    to.put(size);
+    int end = 0;
+    for (int block = 0; block < size; block++) {
+      to.put(offsets[block] - end).put(lengths[block]).put(count(block));
+      end = offsets[block] + lengths[block];
+    }
+  }
+
+  /** Adds the next record of an adopted chunk, to the last block if it is near enough. */
+  void addRecord(int offset, int length) {
+    int last = size - 1;
+    if (last >= 0 && lengths[last] > 0 && offset + length - offsets[last] <= Codec.NONE.blockSize) {
+      lengths[last] = offset + length - offsets[last];
+      limits[last]++;
+    } else {
+      add(offset, length, 1);
     }
   }
 

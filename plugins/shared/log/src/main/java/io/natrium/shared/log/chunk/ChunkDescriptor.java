@@ -1,5 +1,9 @@
 package io.natrium.shared.log.chunk;
 
+import io.natrium.shared.log.encryption.DataKey;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a reader must know of a chunk, apart from where it is.
  *
@@ -29,6 +33,15 @@ public record ChunkDescriptor(
 
   /** Max messages of a chunk. A message is addressed by its ordinal, which is below this. */
   public static final int MAX_COUNT = 1 << 16;
+
+  /** With the top bit set, its stored length does not vary, so a simulation repeats exactly. */
+  static int newId() {
+    return ThreadLocalRandom.current().nextInt() | Integer.MIN_VALUE;
+  }
+
+  static long idOf(@Nullable DataKey key) {
+    return key == null ? NO_KEY : Integer.toUnsignedLong(key.id());
+  }
 
   /** Reads what {@link #write} wrote. */
   public static ChunkDescriptor read(Bytes from) {

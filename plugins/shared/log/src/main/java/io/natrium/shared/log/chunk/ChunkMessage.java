@@ -9,6 +9,13 @@ public final class ChunkMessage {
   long sequence;
   long time;
 
+  /** Sets the sequence and the time, and returns the message to point at the rest. */
+  public Message set(long newSequence, long nanos) {
+    sequence = newSequence;
+    time = nanos;
+    return message;
+  }
+
   public long sequence() {
     return sequence;
   }

@@ -24,6 +24,7 @@ public final class ChunkReader {
   private final Input input;
   private final @Nullable DataKey key;
   private final Frames frames;
+  private final @Nullable RecordBlocks records;
   private byte[] scratch = {};
   private boolean isFooterDamaged;
 
@@ -33,6 +34,17 @@ public final class ChunkReader {
    * @param key of an encrypted chunk; {@link #table} and {@link #damaged} do without it
    */
   public ChunkReader(ChunkDescriptor chunk, Input input, @Nullable DataKey key, Frames frames) {
+    this(chunk, input, key, frames, null);
+  }
+
+  /** Makes a reader likewise; with {@code records}, one of an adopted chunk. */
+  public ChunkReader(
+      ChunkDescriptor chunk,
+      Input input,
+      @Nullable DataKey key,
+      Frames frames,
+      @Nullable RecordBlocks records) {
+    this.records = records;
     this.chunk = chunk;
     this.input = input;
     this.key = key;
@@ -83,7 +95,10 @@ public final class ChunkReader {
   public BlockTable table() throws IOException {
     Bytes stored = footer(0, chunk.tableLength());
     if (stored != null) {
-      return BlockTable.read(stored);
+      return BlockTable.read(stored, records != null);
+    }
+    if (records != null) {
+      return rebuildTable(records);
     }
     BlockTable table = findBlocks();
     return isWhole(table) ? table : findBlocks();
@@ -120,6 +135,32 @@ public final class ChunkReader {
     return table;
   }
 
+  private BlockTable rebuildTable(RecordBlocks parser) throws IOException {
+    byte[] all = new byte[chunk.blocksLength()];
+    int[] offsets = readRecords(parser, 0, all, all.length, 0, chunk.count());
+    BlockTable table = new BlockTable();
+    for (int ordinal = 0; ordinal < offsets.length; ordinal++) {
+      if (offsets[ordinal] != RecordBlocks.MISSING) {
+        addGap(table, ordinal);
+        table.addRecord(offsets[ordinal], parser.length(all, offsets[ordinal]));
+      }
+    }
+    addGap(table, chunk.count());
+    return table;
+  }
+
+  private int[] readRecords(
+      RecordBlocks parser, int offset, byte[] into, int length, int first, int count)
+      throws IOException {
+    int[] offsets = parser.find(into, input.read(offset, into, length), first, count);
+    for (int each : offsets) {
+      if (each == RecordBlocks.MISSING) {
+        return parser.find(into, input.read(offset, into, length), first, count);
+      }
+    }
+    return offsets;
+  }
+
   private static void addGap(BlockTable table, int until) {
     int missing = until - table.first(table.size());
     if (missing > 0) {
@@ -137,23 +178,28 @@ public final class ChunkReader {
     int length = table.length(block);
     int first = table.first(block);
     int count = table.count(block);
+    if (records != null) {
+      byte[] bytes = arrays.apply(length);
+      return records.decode(
+          bytes, first, readRecords(records, table.offset(block), bytes, length, first, count));
+    }
     byte[] frame = chunk.isPlain() ? arrays.apply(length) : frames.stored(length);
     if (length == 0 || !readIntact(table.offset(block), frame, length)) {
       return length > 0 && chunk.isPlain()
-          ? MessageBlock.salvage(frame, length, first, count, frames)
-          : MessageBlock.lost(chunk.isPlain() ? frame : new byte[0], first, count);
+          ? FramedBlock.salvage(frame, length, first, count, frames)
+          : FramedBlock.lost(chunk.isPlain() ? frame : new byte[0], first, count);
     }
     if (chunk.isPlain()) {
-      return new MessageBlock(frame, length, first, count, true, null);
+      return new FramedBlock(frame, length, first, count, true, null);
     }
     int decodedLength = Frames.decodedLength(frame);
     byte[] decoded = arrays.apply(decodedLength);
     try {
       frames.decode(frame, key, chunk.id(), decoded);
     } catch (CorruptChunkException e) {
-      return MessageBlock.lost(decoded, first, count); // its readers report the loss
+      return FramedBlock.lost(decoded, first, count); // its readers report the loss
     }
-    return new MessageBlock(decoded, decodedLength, first, count, false, null);
+    return new FramedBlock(decoded, decodedLength, first, count, false, null);
   }
 
   /** Reads the subjects alone; null if they are damaged, and only {@link #index} has them. */
@@ -196,7 +242,15 @@ public final class ChunkReader {
     BlockTable table = table();
     for (int number = 0; number < table.size(); number++) {
       int length = table.length(number);
-      if (chunk.isPlain()) {
+      if (records != null) {
+        int first = table.first(number);
+        int[] offsets =
+            readRecords(
+                records, table.offset(number), scratch(length), length, first, table.count(number));
+        for (int index = 0; index < offsets.length; index++) {
+          damaged.set(first + index, offsets[index] == RecordBlocks.MISSING);
+        }
+      } else if (chunk.isPlain()) {
         MessageBlock block = block(table, number, this::scratch);
         for (int ordinal = block.first(); ordinal < block.limit(); ordinal++) {
           damaged.set(ordinal, !block.read(ordinal, found));

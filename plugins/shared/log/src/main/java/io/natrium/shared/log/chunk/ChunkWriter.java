@@ -4,7 +4,6 @@ import io.natrium.shared.log.chunk.Frames.Kind;
 import io.natrium.shared.log.encryption.DataKey;
 import io.natrium.spi.session.Message;
 import java.io.IOException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +18,9 @@ public final class ChunkWriter {
   /** Max bytes that a message takes in a block beside its subject, headers and payload. */
   private static final int MAX_FRAMING = 36;
 
-  /** Long subjects and kept headers end a chunk early, since an index is read as a whole. */
-  private static final int MAX_INDEX_BYTES = 1 << 20;
-
   private final long stream;
 
-  /** With the top bit set, its stored length does not vary, so a simulation repeats exactly. */
-  private final int id = ThreadLocalRandom.current().nextInt() | Integer.MIN_VALUE;
-
+  private final int id = ChunkDescriptor.newId();
   private final Codec codec;
   private final @Nullable DataKey key;
   private final Frames frames;
@@ -63,10 +57,7 @@ public final class ChunkWriter {
 
   /** Whether a message may be the next one. */
   public boolean takes(long sequence, @Nullable DataKey itsKey) {
-    return count < ChunkDescriptor.MAX_COUNT
-        && index.bytes() < MAX_INDEX_BYTES
-        && sequence > last
-        && itsKey == key;
+    return index.hasRoom() && sequence > last && itsKey == key;
   }
 
   /** Adds a message that the chunk {@link #takes}. */
@@ -76,14 +67,14 @@ public final class ChunkWriter {
       endBlock();
     }
     if (inBlock() == 0) {
-      Frames.begin(block).skip(MessageBlock.MESSAGES - Frames.HEADER);
-      Bytes.longAt(block.array(), MessageBlock.SEQUENCE, sequence);
-      Bytes.longAt(block.array(), MessageBlock.TIME, time);
+      Frames.begin(block).skip(FramedBlock.MESSAGES - Frames.HEADER);
+      Bytes.longAt(block.array(), FramedBlock.SEQUENCE, sequence);
+      Bytes.longAt(block.array(), FramedBlock.TIME, time);
     }
     byte[] head = block.reserve(length).array();
     int start = block.position();
-    block.put(sequence - Bytes.longAt(head, MessageBlock.SEQUENCE) - inBlock());
-    block.putSigned(time - Bytes.longAt(head, MessageBlock.TIME));
+    block.put(sequence - Bytes.longAt(head, FramedBlock.SEQUENCE) - inBlock());
+    block.putSigned(time - Bytes.longAt(head, FramedBlock.TIME));
     block.put(message.subjectLength()).put(message.headerLength());
     block.put(message.buffer(), message.subjectOffset(), message.subjectLength());
     if (message.headerLength() > 0) {
@@ -115,7 +106,7 @@ public final class ChunkWriter {
     block.put(offsets.array(), 0, offsets.position());
     Frames.describeBlock(block.array(), ordinal, messages);
     if (isPlain()) {
-      new MessageBlock(block.array(), block.position(), ordinal, messages, true, null)
+      new FramedBlock(block.array(), block.position(), ordinal, messages, true, null)
           .writeChecksums(frames);
     }
     int length = write(block, Kind.BLOCK, codec, key);
@@ -140,11 +131,10 @@ public final class ChunkWriter {
     int subjectsLength = write(block, Kind.SUBJECTS, Codec.S2, key);
     int messagesLength = write(index.messages(), Kind.MESSAGES, Codec.S2, key);
     frames.blocks().give(block);
-    long keyId = key == null ? ChunkDescriptor.NO_KEY : Integer.toUnsignedLong(key.id());
     return new ChunkDescriptor(
         stream,
         id,
-        keyId,
+        ChunkDescriptor.idOf(key),
         codec,
         first,
         last,

@@ -8,6 +8,9 @@ import java.util.function.Predicate;
 
 /** Builds a {@link ChunkIndex} from messages in order. Belongs to one thread. */
 final class IndexBuilder {
+  /** Long subjects and kept headers end a chunk early, since an index is read as a whole. */
+  private static final int MAX_BYTES = 1 << 20;
+
   private final Predicate<Message> keepsHeaders;
   private final ChunkSubjects subjects = new ChunkSubjects();
   private final Bytes messages = Frames.begin(new Bytes());
@@ -125,9 +128,13 @@ final class IndexBuilder {
     return value * odd ^ Math.multiplyHigh(value, odd);
   }
 
-  /** Bytes of the subjects and the entries so far. */
-  int bytes() {
-    return subjectBytes + messages.position();
+  /** Whether a chunk with this index may get another message. */
+  boolean hasRoom() {
+    return count < ChunkDescriptor.MAX_COUNT && subjectBytes + messages.position() < MAX_BYTES;
+  }
+
+  long heapBytes() {
+    return subjects.heapBytes() + messages.array().length + (long) Long.BYTES * table.length;
   }
 
   ChunkSubjects subjects() {

@@ -108,7 +108,7 @@ public final class Spans {
         frames.decode(frame, key, chunk.id(), decoded);
       }
       int count = Frames.count(frame, 0);
-      blocks.add(new MessageBlock(decoded, decodedLength, ordinal, count, chunk.isPlain(), null));
+      blocks.add(new FramedBlock(decoded, decodedLength, ordinal, count, chunk.isPlain(), null));
       ordinal += count;
       at += length;
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ final class BackgroundJobs {
 
   private enum Kind {
     ERASE,
+    CLEAR,
     SEARCH,
     DELETE,
     RESERVE,
@@ -194,7 +196,7 @@ final class BackgroundJobs {
       whenPaused = null;
       worker.pause();
       paused.run();
-    } else if (!startErasure() && !startSegmentDeletion() && !startInTurn()) {
+    } else if (!startErasure() && !startSegmentDeletion() && !startClearing() && !startInTurn()) {
       served.clear();
       if (!startSealing()) {
         startInTurn();
@@ -270,6 +272,25 @@ final class BackgroundJobs {
     unused.remove(segment);
     reads.forget(segment);
     segments.deleted(segment);
+  }
+
+  /** Overwrites what an adopted file has beside its messages, or else has it rewritten. */
+  private boolean startClearing() {
+    ChunkFile file = chunks.takeUncleared();
+    if (file == null) {
+      return false;
+    }
+    AtomicBoolean isCleared = new AtomicBoolean();
+    Runnable end =
+        () -> {
+          if (isCleared.get()) {
+            chunks.cleared(file);
+          } else {
+            chunks.notCleared(file);
+          }
+        };
+    start(Kind.CLEAR, new Job(() -> isCleared.set(files.clear(file)), end, end));
+    return true;
   }
 
   private boolean startFileDeletion() {

@@ -14,6 +14,7 @@ import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.seal.Sealer;
 import io.natrium.shared.log.task.Lifecycle;
 import io.natrium.shared.log.task.PendingReleases;
+import io.natrium.shared.log.wal.Batch;
 import io.natrium.shared.log.wal.BatchGroup;
 import io.natrium.shared.log.wal.Checkpoint;
 import io.natrium.shared.log.wal.GroupCommit;
@@ -280,13 +281,29 @@ final class Checkpoints implements GroupCommit.Checkpointer {
 
   private void append(BatchGroup records) throws IOException {
     long begin = writer.written();
+    if (!chunks.adopted().isEmpty()) {
+      writer.allowAdoptedSegments();
+    }
     writer.roll();
-    writer.append(records, BatchHeader.CHECKPOINT);
-    writer.append(records, BatchHeader.CHECKPOINT);
+    appendCopy(records);
+    appendCopy(records);
     segment = writer.current();
     end = writer.written();
     endBatch = writer.last();
     size = end - begin;
+  }
+
+  private void appendCopy(BatchGroup records) throws IOException {
+    writer.append(records, BatchHeader.CHECKPOINT);
+    for (Batch batch : records.batches()) {
+      sealer
+          .observer()
+          .checkpoint(
+              batch.segment(),
+              batch.number(),
+              batch.offset() + BatchHeader.LENGTH,
+              batch.end() - BatchHeader.LENGTH);
+    }
   }
 
   /**

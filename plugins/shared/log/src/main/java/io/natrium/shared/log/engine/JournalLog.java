@@ -22,6 +22,7 @@ import io.natrium.shared.log.read.ChunkIndexes;
 import io.natrium.shared.log.read.Loads;
 import io.natrium.shared.log.read.RecordReads;
 import io.natrium.shared.log.read.SegmentReads;
+import io.natrium.shared.log.seal.Candidates;
 import io.natrium.shared.log.seal.SealPlanner;
 import io.natrium.shared.log.seal.Sealer;
 import io.natrium.shared.log.task.Lifecycle;
@@ -221,6 +222,9 @@ public final class JournalLog implements RecordLog {
     writer.begin(secret, recovery.highest(), recovery.last());
     assemble(applier, secret);
     new Replay(files, chunks, indexes, this::release, applier, shredding).run(recovery, segments);
+    if (!chunks.adopted().isEmpty()) {
+      writer.allowAdoptedSegments(); // in case the identity of the store was lost
+    }
     if (files.keys().isRotated()) {
       LOG.info("The store has its new key; prev_key is not needed any more");
     }
@@ -240,14 +244,30 @@ public final class JournalLog implements RecordLog {
         new ChunkIndexes(
             files, chunks, cache, loads, applier.keptHeaders(), () -> checkpoints.request());
 
+    Candidates candidates = new Candidates(files.keys(), applier, segmentSize, heap);
     SealPlanner planner =
         new SealPlanner(
-            segments, chunks, files.reserve(), segmentSize, settings.keptSegments(), timers::now);
+            segments,
+            chunks,
+            candidates,
+            files.reserve(),
+            segmentSize,
+            settings.keptSegments(),
+            timers::now);
     Consumer<Chunk> onSealed = chunk -> applier.sealed(indexes.handle(chunk));
     releases = new PendingReleases(timers, () -> scheduler.reviewSoon());
     sealer =
         new Sealer(
-            files, segments, chunks, planner, releases, applier, onSealed, segmentSize, heap);
+            files,
+            segments,
+            chunks,
+            planner,
+            candidates,
+            releases,
+            applier,
+            onSealed,
+            segmentSize,
+            heap);
     formerCopies = new FormerCopies(files, segments, chunks, sealer);
     jobs =
         new BackgroundJobs(
@@ -268,7 +288,7 @@ public final class JournalLog implements RecordLog {
             files,
             writer,
             new BatchGroup(pool, RecordFormat.key(secret)),
-            new StoredBatches(applier, shredding::deleted),
+            new StoredBatches(applier, shredding::deleted, sealer.observer()),
             checkpoints,
             batch ->
                 segmentReads.appended(batch.segment(), batch.offset(), batch.bytes(), batch.end()),

@@ -172,7 +172,8 @@ public final class StoreRewrite {
       chunks.drop(file);
       for (NewFile written : sealing.written()) {
         ChunkFile copy = chunks.beginMoveIn(written.number, written.size);
-        written.chunks.forEach(each -> chunks.add(copy, each.offset, each.descriptor, each.weight));
+        written.chunks.forEach(
+            each -> chunks.add(copy, each.offset, each.footerOffset, each.descriptor, each.weight));
         chunks.endMove(copy);
       }
     }

@@ -18,6 +18,10 @@ public final class Chunk {
 
   public final ChunkFile file;
   final long offset;
+
+  /** Where its footer is in the file: behind its blocks, unless the file is adopted. */
+  final long footerOffset;
+
   public final ChunkDescriptor descriptor;
 
   /** Null unless it is encrypted and the key is there. */
@@ -53,17 +57,26 @@ public final class Chunk {
       int slot,
       ChunkFile file,
       long offset,
+      long footerOffset,
       ChunkDescriptor descriptor,
       @Nullable DataKey key,
       long weight) {
     this.slot = slot;
     this.file = file;
     this.offset = offset;
+    this.footerOffset = footerOffset;
     this.descriptor = descriptor;
     this.key = key;
     this.weight = weight;
     liveWeight = weight;
     live = descriptor.count();
+  }
+
+  /** Where a byte of the chunk is in the file. */
+  long inFile(int at) {
+    return at < descriptor.blocksLength()
+        ? offset + at
+        : footerOffset + at - descriptor.blocksLength();
   }
 
   public long stream() {
@@ -140,7 +153,11 @@ public final class Chunk {
   /** Writes what a checkpoint says of a chunk with live messages. */
   void write(Bytes to) {
     descriptor.write(to);
-    to.put(offset).put(weight).put(weight - liveWeight);
+    to.put(offset);
+    if (file.isAdopted()) {
+      to.put(footerOffset);
+    }
+    to.put(weight).put(weight - liveWeight);
     if (encoded == null) {
       encoded = Deletions.encode(released == null ? new BitSet(0) : released);
     }

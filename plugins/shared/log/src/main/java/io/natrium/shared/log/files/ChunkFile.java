@@ -5,6 +5,7 @@ import io.natrium.shared.log.task.Lifecycle;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** A file with chunks of one large stream, or of many small ones. Owner: the log's thread. */
 @NullMarked
@@ -72,6 +73,9 @@ public final class ChunkFile {
   /** Whether it may hold copies of messages that have moved, which an erasure must reach. */
   boolean hasCopies;
 
+  /** Null unless it was a segment. Reader threads look at it too. */
+  volatile @Nullable Adoption adoption;
+
   private State state;
   private Erasing erasing;
 
@@ -95,6 +99,16 @@ public final class ChunkFile {
   void become(Erasing next) {
     assert state != State.DROPPED && state != State.DELETED : this + " is " + state;
     erasing = erasing.to(next);
+  }
+
+  public boolean isAdopted() {
+    return adoption != null;
+  }
+
+  /** Bytes that a rewrite would free beside the {@link #garbage}. */
+  public long overhead() {
+    Adoption known = adoption;
+    return known == null ? 0 : known.overhead();
   }
 
   public Erasing erasing() {

@@ -10,15 +10,19 @@ import io.natrium.shared.log.format.Position;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The sealed chunks of a log, by position, by file and by stream. Owner: the log's thread. */
 public final class Chunks {
@@ -33,6 +37,7 @@ public final class Chunks {
   private static final int DAMAGED = 1;
   private static final int HAS_COPIES = 2;
   private static final int DAMAGED_FOOTER = 4;
+  private static final int ADOPTED = 8;
 
   private final KeyRing keys;
   private final NavigableMap<Integer, ChunkFile> files = new TreeMap<>();
@@ -42,10 +47,15 @@ public final class Chunks {
   private final Set<ChunkFile> withGarbage = new LinkedHashSet<>();
   private final Set<ChunkFile> withCopies = new LinkedHashSet<>();
 
-  /** Files that are being erased or have a damaged footer. */
+  /** Files that are being erased, have a damaged footer, or could not be cleared in place. */
   private final Set<ChunkFile> flagged = new LinkedHashSet<>();
 
   private final Set<ChunkFile> moving = new LinkedHashSet<>();
+
+  private final Set<ChunkFile> adopted = new LinkedHashSet<>();
+
+  /** Adopted files with foreign records, each with its segment unless a start has deleted that. */
+  private final Map<ChunkFile, Optional<Segment>> uncleared = new LinkedHashMap<>();
 
   private boolean hasNewFiles;
   private long bytes;
@@ -71,6 +81,11 @@ public final class Chunks {
 
   public Set<ChunkFile> flagged() {
     return flagged;
+  }
+
+  /** The files that were segments, oldest first. */
+  public Set<ChunkFile> adopted() {
+    return adopted;
   }
 
   /** Bytes of all files that are not deleted yet. */
@@ -121,14 +136,57 @@ public final class Chunks {
     return file;
   }
 
+  /** Notes that a new file is also the file of a segment. */
+  public void adopt(ChunkFile file, Adoption adoption, Segment segment) {
+    addAdopted(file, adoption, Optional.of(segment));
+  }
+
+  private void addAdopted(ChunkFile file, Adoption adoption, Optional<Segment> segment) {
+    file.adoption = adoption;
+    adopted.add(file);
+    if (!adoption.foreign().isEmpty()) {
+      uncleared.put(file, segment);
+    }
+  }
+
+  /**
+   * Takes an adopted file whose foreign records no recovery needs any more; null if there is none.
+   */
+  public @Nullable ChunkFile takeUncleared() {
+    for (Map.Entry<ChunkFile, Optional<Segment>> each : uncleared.entrySet()) {
+      Optional<Segment> segment = each.getValue();
+      if (segment.isEmpty() || segment.get().state() == Segment.State.DELETED) {
+        ChunkFile file = each.getKey();
+        uncleared.remove(file);
+        return file;
+      }
+    }
+    return null;
+  }
+
+  /** Notes that the foreign records of an adopted file are overwritten. */
+  public void cleared(ChunkFile file) {
+    file.adoption = Objects.requireNonNull(file.adoption).cleared();
+  }
+
+  /** Has an adopted file rewritten, whose foreign records could not be overwritten. */
+  public void notCleared(ChunkFile file) {
+    if (adopted.contains(file)) {
+      markCopies(file);
+      flagged.add(file);
+    }
+  }
+
   /** Adds a chunk whose messages are all live. */
-  public Chunk add(ChunkFile file, long offset, ChunkDescriptor descriptor, long weight) {
+  public Chunk add(
+      ChunkFile file, long offset, long footerOffset, ChunkDescriptor descriptor, long weight) {
     if (freeSlots.isEmpty()) {
       freeSlots.add(slots.size());
       slots.add(null);
     }
     DataKey key = descriptor.isEncrypted() ? keys.find((int) descriptor.keyId()) : null;
-    Chunk chunk = new Chunk(freeSlots.remove(), file, offset, descriptor, key, weight);
+    Chunk chunk =
+        new Chunk(freeSlots.remove(), file, offset, footerOffset, descriptor, key, weight);
     slots.set(chunk.slot, chunk);
     file.chunks.add(chunk);
     deadBytes -= file.liveChunks++ == 0 ? file.size : 0;
@@ -255,9 +313,14 @@ public final class Chunks {
   }
 
   private static void write(ChunkFile file, Bytes to) {
+    Adoption adoption = file.adoption;
     int damage = (file.isDamaged ? DAMAGED : 0) | (file.hasDamagedFooter ? DAMAGED_FOOTER : 0);
-    to.put(damage | (file.hasCopies ? HAS_COPIES : 0));
-    to.put(file.erasing().ordinal()).put(file.liveChunks);
+    to.put(damage | (file.hasCopies ? HAS_COPIES : 0) | (adoption == null ? 0 : ADOPTED));
+    to.put(file.erasing().ordinal());
+    if (adoption != null) {
+      adoption.write(to);
+    }
+    to.put(file.liveChunks);
     for (Chunk chunk : file.chunks) {
       if (chunk.live() > 0) {
         chunk.write(to);
@@ -270,6 +333,9 @@ public final class Chunks {
     int flags = from.getInt();
     ChunkFile file = addFile(number, size, State.SEALED, Erasing.values()[from.getInt()]);
     file.isDamaged = (flags & DAMAGED) != 0;
+    if ((flags & ADOPTED) != 0) {
+      addAdopted(file, Adoption.read(from), Optional.empty());
+    }
     if ((flags & HAS_COPIES) != 0) {
       markCopies(file);
     }
@@ -282,7 +348,9 @@ public final class Chunks {
     }
     for (int left = from.getInt(); left > 0; left--) {
       ChunkDescriptor descriptor = ChunkDescriptor.read(from);
-      add(file, from.get(), descriptor, from.get()).readReleased(from);
+      long offset = from.get();
+      long footerOffset = file.isAdopted() ? from.get() : offset + descriptor.blocksLength();
+      add(file, offset, footerOffset, descriptor, from.get()).readReleased(from);
     }
     file.changed();
     if (file.garbage() > 0) {
@@ -296,6 +364,8 @@ public final class Chunks {
     freeDeadChunks(file);
     files.remove(file.number);
     withGarbage.remove(file);
+    adopted.remove(file);
+    uncleared.remove(file);
     withCopies.remove(file);
     flagged.remove(file);
     deadBytes -= file.size;

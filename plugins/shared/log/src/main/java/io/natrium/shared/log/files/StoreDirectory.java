@@ -40,6 +40,9 @@ public final class StoreDirectory implements AutoCloseable {
   /** And this one from its first record of a ledger on. */
   private static final int WITH_LEDGERS = 5;
 
+  /** And this one from its first checkpoint with an adopted segment on. */
+  private static final int WITH_ADOPTED_SEGMENTS = 6;
+
   private static final int NOTE_MAGIC = 0x014c_524e; // "NRL", 1
 
   private final Path path;
@@ -126,7 +129,7 @@ public final class StoreDirectory implements AutoCloseable {
       return 0;
     }
     version = bytes[3] & 0xff;
-    if (version > WITH_LEDGERS) {
+    if (version > WITH_ADOPTED_SEGMENTS) {
       throw new IOException("A newer version of Natrium has written the store " + path);
     }
     cipher = RecordFormat.getInt(bytes, 4);
@@ -200,6 +203,15 @@ public final class StoreDirectory implements AutoCloseable {
           case ARCHIVE_LEDGER -> WITH_LEDGERS;
           default -> 0;
         };
+    raiseTo(needed);
+  }
+
+  /** Raises the version, so that no release opens the store that cannot read adopted segments. */
+  public void allowAdoptedSegments() throws IOException {
+    raiseTo(WITH_ADOPTED_SEGMENTS);
+  }
+
+  private void raiseTo(int needed) throws IOException {
     if (version < needed) {
       writeIdentity(secret, cipher, needed);
     }

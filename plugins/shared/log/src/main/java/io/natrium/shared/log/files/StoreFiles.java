@@ -2,8 +2,11 @@ package io.natrium.shared.log.files;
 
 import io.natrium.shared.log.chunk.ChunkReader;
 import io.natrium.shared.log.chunk.Frames;
+import io.natrium.shared.log.chunk.RecordBlocks;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.encryption.KeyRing;
+import io.natrium.shared.log.format.AdoptedRecords;
+import io.natrium.shared.log.journal.AdoptingJournal;
 import io.natrium.shared.log.journal.ReadOnlyJournals;
 import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
@@ -15,6 +18,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
@@ -166,12 +170,31 @@ public final class StoreFiles implements AutoCloseable {
   public ChunkReader reader(Chunk chunk, Frames frames) {
     ChunkReader.Input input =
         (offset, into, length) -> {
-          long position = Journal.position(chunk.file.number, chunk.offset + offset);
+          long position = Journal.position(chunk.file.number, chunk.inFile(offset));
           return chunks == null
               ? 0
               : Math.max(0, read(() -> chunks, position, ByteBuffer.wrap(into, 0, length)));
         };
-    return new ChunkReader(chunk.descriptor, input, chunk.key, frames);
+    Adoption adoption = chunk.file.adoption;
+    RecordBlocks records =
+        adoption == null
+            ? null
+            : new AdoptedRecords(chunk.descriptor, adoption.checksumKey(), chunk.key);
+    return new ChunkReader(chunk.descriptor, input, chunk.key, frames, records);
+  }
+
+  /** See {@link AdoptingJournal#adopt}. */
+  public boolean adopt(Segment segment) throws IOException {
+    Path folder = directory.path().resolve(folder(segment.isCompacted));
+    return chunks() instanceof AdoptingJournal adopting
+        && adopting.adopt(
+            provider.kind(), folder, new Journal.Segment(segment.number, segment.size()));
+  }
+
+  /** Overwrites the foreign records of an adopted file; false if they have to stay. */
+  public boolean clear(ChunkFile file) throws IOException {
+    return chunks() instanceof AdoptingJournal adopting
+        && adopting.clear(file.number, Objects.requireNonNull(file.adoption).foreign());
   }
 
   /** Overwrites a chunk file with zeros, if it is there. */

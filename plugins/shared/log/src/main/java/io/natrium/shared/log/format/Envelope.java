@@ -55,6 +55,10 @@ public final class Envelope {
     return stored.isEnveloped() ? stored.message().buffer()[stored.message().headerOffset()] : 0;
   }
 
+  public static boolean isCompressed(Record stored) {
+    return (flags(stored) & COMPRESSED) != 0;
+  }
+
   public static boolean isEncrypted(Record stored) {
     return (flags(stored) & ENCRYPTED) != 0;
   }

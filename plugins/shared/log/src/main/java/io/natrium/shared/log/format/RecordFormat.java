@@ -193,8 +193,19 @@ public final class RecordFormat {
     return HEADER + subject + ((bytes[at + 9] & HAS_HEADERS) == 0 ? 0 : 4 + getInt(bytes, at + 32));
   }
 
-  /** Points a flyweight at an intact record. */
-  public static Record read(byte[] bytes, int at, int length, Record into) {
+  static long stream(byte[] bytes, int at) {
+    return getInt(bytes, at + 12) & 0xffffffffL;
+  }
+
+  static long sequence(byte[] bytes, int at) {
+    return getLong(bytes, at + 16);
+  }
+
+  static long time(byte[] bytes, int at) {
+    return getLong(bytes, at + 24);
+  }
+
+  static void readMessage(byte[] bytes, int at, int length, Message into) {
     int subject = (short) SHORT.get(bytes, at + 10) & 0xffff;
     int from = at + HEADER;
     int headers = 0;
@@ -202,16 +213,16 @@ public final class RecordFormat {
       headers = getInt(bytes, from);
       from += 4;
     }
-    into.message()
-        .wrap(bytes)
+    into.wrap(bytes)
         .subject(from, subject)
         .headers(from + subject, headers)
         .payload(from + subject + headers, at + length - from - subject - headers);
-    return into.set(
-            TYPES[bytes[at + 8]],
-            getInt(bytes, at + 12) & 0xffffffffL,
-            getLong(bytes, at + 16),
-            getLong(bytes, at + 24))
+  }
+
+  /** Points a flyweight at an intact record. */
+  public static Record read(byte[] bytes, int at, int length, Record into) {
+    readMessage(bytes, at, length, into.message());
+    return into.set(TYPES[bytes[at + 8]], stream(bytes, at), sequence(bytes, at), time(bytes, at))
         .enveloped(isEnveloped(bytes, at));
   }
 }

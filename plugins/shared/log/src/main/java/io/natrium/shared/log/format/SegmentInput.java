@@ -29,10 +29,15 @@ public final class SegmentInput {
   private boolean isReread;
 
   public SegmentInput(Journal journal, int segment, long size) {
+    this(journal, segment, size, WINDOW);
+  }
+
+  /** Reads so many bytes at a time, unless a record has more. */
+  public SegmentInput(Journal journal, int segment, long size, int window) {
     this.journal = journal;
     this.segment = segment;
     this.size = size;
-    bytes = new byte[(int) Math.min(WINDOW, size)];
+    bytes = new byte[(int) Math.min(window, size)];
   }
 
   /** What the window holds. */

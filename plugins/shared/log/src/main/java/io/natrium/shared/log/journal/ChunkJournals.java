@@ -4,13 +4,25 @@ import io.natrium.spi.store.Journal;
 import io.natrium.spi.store.JournalProvider;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 
 /**
  * Opens the folder of chunk files as a journal, so that the counters, health checks and spare file
- * descriptors of journals cover it. Chunks are plain files whatever the kind of the write-ahead
- * log, since each has to lie in one piece.
+ * descriptors of journals cover it. Copied chunks are plain files whatever the kind of the
+ * write-ahead log, since each has to lie in one piece.
  */
 public final class ChunkJournals implements JournalProvider {
+  private final BooleanSupplier mayAdopt;
+
+  /** For a server outside a cluster. */
+  public ChunkJournals() {
+    this(() -> true);
+  }
+
+  /** Adopts segments only while a condition holds, which any thread may ask. */
+  public ChunkJournals(BooleanSupplier mayAdopt) {
+    this.mayAdopt = mayAdopt;
+  }
 
   @Override
   public String kind() {
@@ -19,6 +31,8 @@ public final class ChunkJournals implements JournalProvider {
 
   @Override
   public Journal open(Path directory, long segmentSize) throws IOException {
-    return new FileJournal(directory, 0, "chunk"); // no zeros ahead: its writes are large
+    FileJournal files =
+        new FileJournal(directory, 0, "chunk"); // no zeros ahead: its writes are large
+    return new ChunkFolder(directory, files, mayAdopt);
   }
 }

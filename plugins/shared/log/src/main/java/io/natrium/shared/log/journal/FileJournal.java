@@ -95,12 +95,24 @@ final class FileJournal implements Journal {
   }
 
   private void begin() throws IOException {
-    Path file = directory.resolve(SegmentFiles.name(number + 1, extension));
-    current = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    Path file = nextFile(extension);
+    begin(file, FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), 0);
+  }
+
+  /** The name that the next segment would have with an extension. */
+  Path nextFile(String itsExtension) {
+    return directory.resolve(SegmentFiles.name(number + 1, itsExtension));
+  }
+
+  /** Goes on in the {@link #nextFile}, behind the bytes that it has. */
+  void begin(Path file, FileChannel channel, long size) {
+    assert current == null : "the former segment has not ended";
+    current = channel;
     number++;
-    end = 0;
-    filled = 0;
+    end = size;
+    filled = size;
     files.begin(number, file, current);
+    files.size(number, size);
   }
 
   @Override

@@ -3,10 +3,11 @@ package io.natrium.shared.log.journal;
 import io.natrium.spi.store.Journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 
 /** Passes every call on to another journal. Threads: as {@link Journal} says. */
-public class ForwardingJournal implements Journal {
+public class ForwardingJournal implements AdoptingJournal {
 
   private final Journal journal;
 
@@ -47,6 +48,16 @@ public class ForwardingJournal implements Journal {
   @Override
   public void delete(int segment) throws IOException {
     journal.delete(segment);
+  }
+
+  @Override
+  public boolean adopt(String kind, Path folder, Journal.Segment segment) throws IOException {
+    return journal instanceof AdoptingJournal adopting && adopting.adopt(kind, folder, segment);
+  }
+
+  @Override
+  public boolean clear(int number, List<AdoptingJournal.Range> ranges) throws IOException {
+    return journal instanceof AdoptingJournal adopting && adopting.clear(number, ranges);
   }
 
   @Override

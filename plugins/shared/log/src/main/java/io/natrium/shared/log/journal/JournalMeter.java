@@ -28,6 +28,7 @@ public final class JournalMeter implements HealthCheck {
   private final LongAdder forces = new LongAdder();
   private final LongAdder forceNanos = new LongAdder();
   private final LongAccumulator longestForce = new LongAccumulator(Math::max, 0);
+  private final LongAdder adopted = new LongAdder();
   private final LongAdder errors = new LongAdder();
   private final FailedReads failedReads = new FailedReads();
   private volatile Optional<Problem> failure = Optional.empty();
@@ -59,6 +60,7 @@ public final class JournalMeter implements HealthCheck {
     out.beginObject().name("batches").value(batches.sum()).name("bytes").value(bytes.sum());
     out.name("forces").value(forces.sum()).name("force_time").value(forceNanos.sum());
     out.name("longest_force").value(longestForce.get());
+    out.name("adopted_segments").value(adopted.sum());
     out.name("errors").value(errors.sum()).endObject();
   }
 
@@ -167,6 +169,13 @@ public final class JournalMeter implements HealthCheck {
         errors.increment();
         throw failedReads.add(journal, directory, position, length, e);
       }
+    }
+
+    @Override
+    public boolean adopt(String kind, Path folder, Journal.Segment segment) throws IOException {
+      boolean isAdopted = super.adopt(kind, folder, segment);
+      adopted.add(isAdopted ? 1 : 0);
+      return isAdopted;
     }
 
     @Override

@@ -7,7 +7,9 @@ import io.natrium.shared.log.chunk.ChunkWriter;
 import io.natrium.shared.log.chunk.Codec;
 import io.natrium.shared.log.chunk.Frames;
 import io.natrium.shared.log.encryption.DataKey;
+import io.natrium.shared.log.files.Adoption;
 import io.natrium.shared.log.files.StoreFiles;
+import io.natrium.shared.log.format.OffsetSet;
 import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.format.RecordFormat;
 import io.natrium.spi.session.Message;
@@ -36,6 +38,9 @@ public final class ChunkFileWriter {
     public final List<NewChunk> chunks = new ArrayList<>();
     public int number;
     public long size;
+
+    /** Null unless it is the file of a segment. */
+    @Nullable Adoption adoption;
   }
 
   /** A chunk that is written, and where its messages came from. */
@@ -46,6 +51,7 @@ public final class ChunkFileWriter {
 
     public ChunkDescriptor descriptor;
     public long offset;
+    public long footerOffset;
     public long weight;
 
     /** Whether it had to end although its stream went on. */
@@ -53,6 +59,33 @@ public final class ChunkFileWriter {
 
     private long sequence;
     private long from;
+
+    /**
+     * Notes a message and its former position. Returns the bytes of its subject, headers and
+     * payload.
+     */
+    int add(Record record, long position) {
+      Message message = record.message();
+      int length = message.subjectLength() + message.headerLength() + message.payloadLength();
+      moves.put(record.sequence() - sequence).putSigned(position - from).put(length);
+      sequence = record.sequence();
+      from = position;
+      weight += Position.size(Position.inChunk(0, 0, length));
+      return length;
+    }
+
+    /** The sum of {@link Position#size} over the messages that came from some offsets. */
+    long weightOf(OffsetSet offsets) {
+      long sum = 0;
+      long position = 0;
+      for (Bytes at = new Bytes(moves.array(), 0); at.position() < moves.position(); ) {
+        at.get(); // the sequence
+        position += at.getSigned();
+        at.get(); // the length
+        sum += offsets.contains(Position.offset(position)) ? Position.size(position) : 0;
+      }
+      return sum;
+    }
   }
 
   private static final int PAGE = 256 << 10;
@@ -112,6 +145,18 @@ public final class ChunkFileWriter {
     lastKept = kept.isEmpty() ? 0 : kept.get(kept.size() - 1).number();
     hasLeftovers = true;
     staging = staging.length > 0 ? staging : new byte[(int) Math.min(PAGE, maxFileSize)];
+  }
+
+  /** Makes the file of a segment the next file; false if that is not possible. */
+  boolean adopt(Candidate candidate, int checksumKey) throws IOException {
+    flush();
+    if (!files.adopt(candidate.segment)) {
+      return false;
+    }
+    file.size = candidate.segment.size();
+    candidate.finish(file, checksumKey, frames, (bytes, length) -> write(bytes, 0, length));
+    endFile();
+    return true;
   }
 
   /** Adds a message. One that does not ascend begins another chunk. */
@@ -279,14 +324,8 @@ public final class ChunkFileWriter {
         chunk.offset = size;
         chunks.add(chunk);
       }
-      Message message = record.message();
-      writer.add(record.sequence(), record.time(), message);
-      int length = message.subjectLength() + message.headerLength() + message.payloadLength();
-      chunk.moves.put(record.sequence() - chunk.sequence).putSigned(from - chunk.from).put(length);
-      chunk.sequence = record.sequence();
-      chunk.from = from;
-      chunk.weight += Position.size(Position.inChunk(0, 0, length));
-      return RecordFormat.HEADER + length;
+      writer.add(record.sequence(), record.time(), record.message());
+      return RecordFormat.HEADER + chunk.add(record, from);
     }
 
     void endChunk() throws IOException {
@@ -329,7 +368,10 @@ public final class ChunkFileWriter {
 
     /** Notes that its bytes begin at an offset of the current file. */
     void place(long offset) {
-      chunks.forEach(each -> each.offset += offset);
+      for (NewChunk each : chunks) {
+        each.offset += offset;
+        each.footerOffset = each.offset + each.descriptor.blocksLength();
+      }
       file.chunks.addAll(chunks);
     }
   }

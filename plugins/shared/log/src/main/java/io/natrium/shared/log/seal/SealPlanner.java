@@ -30,6 +30,7 @@ public final class SealPlanner {
 
   private final Segments segments;
   private final Chunks chunks;
+  private final Candidates candidates;
   private final Reserve reserve;
   private final LongSupplier clock;
   private final long segmentSize;
@@ -45,6 +46,7 @@ public final class SealPlanner {
   public SealPlanner(
       Segments segments,
       Chunks chunks,
+      Candidates candidates,
       Reserve reserve,
       long segmentSize,
       int keptSegments,
@@ -52,6 +54,7 @@ public final class SealPlanner {
     this.clock = clock;
     this.segments = segments;
     this.chunks = chunks;
+    this.candidates = candidates;
     this.reserve = reserve;
     this.segmentSize = segmentSize;
     this.keptSegments = keptSegments;
@@ -85,6 +88,7 @@ public final class SealPlanner {
     plan = plan == null ? oldSegments() : plan;
     plan = plan == null && level == Level.ROOMY ? smallChunks() : plan;
     plan = plan == null ? sparseFiles() : plan;
+    plan = plan == null && level == Level.FULL ? adoptedFile() : plan;
     return plan == null && level == Level.TIGHT ? smallChunks() : plan;
   }
 
@@ -131,7 +135,7 @@ public final class SealPlanner {
         continue;
       }
       boolean isDue = isAllDue || segment.isCompacted || newer >= keptSegments * segmentSize;
-      boolean isAlone = segment.backoff.hasFailed();
+      boolean isAlone = segment.backoff.hasFailed() || mayAdopt(segment);
       if (!isDue
           || !segment.backoff.isDue(clock.getAsLong())
           || live > 0 && (isAlone || live + segment.live() > segmentSize)) {
@@ -143,6 +147,11 @@ public final class SealPlanner {
       }
     }
     return chosen.isEmpty() ? null : new SealPlan(chosen, List.of(), List.of());
+  }
+
+  /** A copy is a little smaller, which counts once the store is nearly full. */
+  boolean mayAdopt(Segment segment) {
+    return level == Level.ROOMY && candidates.has(segment);
   }
 
   private static boolean isSealable(Segment segment) {
@@ -171,6 +180,17 @@ public final class SealPlanner {
       chosen.add(file);
     }
     return chosen.isEmpty() ? null : SealPlan.rewrite(chosen, chunks);
+  }
+
+  /** The limits of streams do not count the overhead of adopted files, so it has to make way. */
+  private @Nullable SealPlan adoptedFile() {
+    return chunks.adopted().stream()
+        .filter(file -> file.liveChunks > 0 && !file.isDamaged && file.erasing() == Erasing.NO)
+        .filter(file -> file.backoff.isDue(clock.getAsLong()))
+        .max(Comparator.comparingDouble(file -> (double) file.overhead() / file.size))
+        .filter(file -> isAffordable(file.size, file.size))
+        .map(file -> SealPlan.rewrite(List.of(file), chunks))
+        .orElse(null);
   }
 
   private boolean isSparse(ChunkFile file) {

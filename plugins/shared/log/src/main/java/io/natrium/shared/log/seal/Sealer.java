@@ -8,6 +8,7 @@ import io.natrium.shared.log.files.Chunk;
 import io.natrium.shared.log.files.ChunkFile;
 import io.natrium.shared.log.files.Chunks;
 import io.natrium.shared.log.files.Segment;
+import io.natrium.shared.log.files.SegmentObserver;
 import io.natrium.shared.log.files.Segments;
 import io.natrium.shared.log.files.StoreFiles;
 import io.natrium.shared.log.format.Position;
@@ -68,6 +69,7 @@ public final class Sealer {
   private final Segments segments;
   private final Chunks chunks;
   private final SealPlanner planner;
+  private final Candidates candidates;
   private final PendingReleases releases;
   private final RecordLog.Applier applier;
   private final ChunkFileWriter output;
@@ -98,6 +100,7 @@ public final class Sealer {
       Segments segments,
       Chunks chunks,
       SealPlanner planner,
+      Candidates candidates,
       PendingReleases releases,
       RecordLog.Applier applier,
       Consumer<Chunk> onSealed,
@@ -108,9 +111,15 @@ public final class Sealer {
     this.segments = segments;
     this.chunks = chunks;
     this.planner = planner;
+    this.candidates = candidates;
     this.releases = releases;
     this.applier = applier;
     output = new ChunkFileWriter(files, segmentSize, heap, applier.keptHeaders());
+  }
+
+  /** Has to see all that is stored, for segments to be adopted. */
+  public SegmentObserver observer() {
+    return candidates;
   }
 
   public boolean isBusy() {
@@ -148,6 +157,15 @@ public final class Sealer {
           return codec == former.codec() ? former : new Encoding(codec, former.key());
         };
     sealing = new Sealing(files, secret, plan, output, encodings);
+    for (Segment segment : plan.segments()) {
+      boolean isWanted = plan.segments().size() == 1 && planner.mayAdopt(segment);
+      Candidate candidate = candidates.take(segment);
+      if (isWanted
+          && candidate != null
+          && codecs.getOrDefault(candidate.stream(), Codec.NONE) == Codec.NONE) {
+        sealing.offer(candidate);
+      }
+    }
     return sealing;
   }
 
@@ -156,6 +174,9 @@ public final class Sealer {
   }
 
   public void erased(long position) {
+    if (!Position.isInChunk(position)) {
+      candidates.take(segments.at(Position.slot(position))); // its footer may have the subject
+    }
     if (isBusy()) {
       erased.add(position);
     }
@@ -163,6 +184,7 @@ public final class Sealer {
 
   /** Has a file that is being written erased in turn, if it gets a copy of a released message. */
   public void erasedCopies(long stream, long erasedSequence) {
+    candidates.erased(stream);
     if (state == State.COPYING) {
       erasedCopies.add(new MessageId(stream, erasedSequence));
     }
@@ -175,9 +197,13 @@ public final class Sealer {
       ChunkFile file = chunks.beginMoveIn(written.number, written.size);
 
       newFiles.add(file);
+      if (written.adoption != null) {
+        chunks.adopt(file, written.adoption, current().plan().segments().get(0));
+      }
 
       for (NewChunk each : written.chunks) {
-        Chunk chunk = chunks.add(file, each.offset, each.descriptor, each.weight);
+        Chunk chunk =
+            chunks.add(file, each.offset, each.footerOffset, each.descriptor, each.weight);
         targets.add(new Target(chunk, each.moves.position(0)));
         chunk.isFull = each.wasCut;
         planner.grown(chunk.stream());

@@ -19,6 +19,7 @@ import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.format.RecordDecoder;
 import io.natrium.shared.log.format.RecordFormat;
 import io.natrium.shared.log.format.RecordScanner;
+import io.natrium.shared.log.format.SegmentInput;
 import io.natrium.shared.log.seal.ChunkFileWriter.Encoding;
 import io.natrium.shared.log.seal.ChunkFileWriter.NewFile;
 import io.natrium.spi.session.Message;
@@ -31,8 +32,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the live messages of a {@link SealPlan} into new chunk files. Made by the owner of the
- * log, run on a thread that may block, and then read by the owner again.
+ * Copies the live messages of a {@link SealPlan} into new chunk files, or adopts a segment as one.
+ * Made by the owner of the log, run on a thread that may block, and then read by the owner again.
  */
 public final class Sealing {
 
@@ -41,6 +42,9 @@ public final class Sealing {
     /** Chooses, given how the message is stored now. */
     Encoding of(long stream, Encoding former);
   }
+
+  /** Bytes that are read at a time for messages that lie far apart. */
+  private static final int SCATTERED_WINDOW = 4 << 10;
 
   private final StoreFiles files;
   private final long secret;
@@ -61,6 +65,7 @@ public final class Sealing {
   private final Map<Chunk, @Nullable ChunkIndex> indexes = new HashMap<>();
 
   private final Map<Chunk, BitSet> damagedMessages = new HashMap<>();
+  private @Nullable Candidate candidate;
   private @Nullable Segment damagedSegment;
   private List<NewFile> written = List.of();
   private long copiedBytes;
@@ -90,6 +95,11 @@ public final class Sealing {
         indexes.put(chunk, null);
       }
     }
+  }
+
+  /** Lets it adopt the only segment of its plan, if that is possible. */
+  void offer(Candidate ofSegment) {
+    candidate = ofSegment;
   }
 
   SealPlan plan() {
@@ -122,7 +132,7 @@ public final class Sealing {
     output.begin();
     try {
       for (Segment segment : plan.segments()) {
-        if (!copy(segment)) {
+        if (!adopt() && !copy(segment)) {
           // An erasure would not find the copies in a segment that has to stay.
           damagedSegment = segment;
           output.discard();
@@ -144,6 +154,42 @@ public final class Sealing {
       }
       throw e;
     }
+  }
+
+  /** Copies the other streams' messages and adopts the file. After false, nothing is written. */
+  private boolean adopt() throws IOException {
+    Candidate offered = candidate;
+    candidate = null;
+    if (offered == null || !offered.isAdoptable(deadOffsets.get(offered.segment))) {
+      return false;
+    }
+    if (copyOthers(offered) && output.adopt(offered, RecordFormat.key(secret))) {
+      return true;
+    }
+    output.begin();
+    return false;
+  }
+
+  /** Returns whether all live messages of the other streams were found. */
+  private boolean copyOthers(Candidate offered) throws IOException {
+    Segment segment = offered.segment;
+    OffsetSet dead = deadOffsets.get(segment);
+    SegmentInput input =
+        new SegmentInput(files.of(segment), segment.number, segment.size(), SCATTERED_WINDOW);
+    long expected = copiedBytes;
+    for (long position : offered.others()) {
+      long offset = Position.offset(position);
+      if (!dead.contains(offset)) {
+        int length = input.recordLength(offset, segment.size(), RecordFormat.key(secret));
+        if (length < 0) {
+          return false;
+        }
+        RecordFormat.read(input.bytes(), input.at(offset, length), length, record);
+        copyRecord(position);
+        expected += Position.size(position);
+      }
+    }
+    return copiedBytes == expected;
   }
 
   /** Returns whether all live messages were found. */

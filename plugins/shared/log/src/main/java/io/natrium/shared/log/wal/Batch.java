@@ -24,6 +24,7 @@ public final class Batch {
   private int count;
   private @Nullable Segment segment;
   private long offset;
+  private long number;
 
   /** Adds a record. Its type is one of {@link RecordType} or of checkpoints. */
   void add(Record record, int type, int length, int key) {
@@ -60,6 +61,7 @@ public final class Batch {
   void seal(BatchHeader header) {
     header.length = end - BatchHeader.LENGTH;
     header.count = count;
+    number = header.number;
     header.write(bytes, 0, crc);
   }
 
@@ -79,6 +81,11 @@ public final class Batch {
 
   int count() {
     return count;
+  }
+
+  /** The number under which it was written last. */
+  public long number() {
+    return number;
   }
 
   /** The segment that it was written to. */

@@ -3,6 +3,7 @@ package io.natrium.shared.log.wal;
 import io.natrium.shared.log.files.Reserve;
 import io.natrium.shared.log.files.Segment;
 import io.natrium.shared.log.files.Segments;
+import io.natrium.shared.log.files.StoreDirectory;
 import io.natrium.shared.log.files.StoreFiles;
 import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.task.Lifecycle;
@@ -110,6 +111,18 @@ public final class JournalWriter {
     if (!hasFailed()) {
       state = state.to(State.FAILED);
       failure = cause;
+    }
+  }
+
+  /** See {@link StoreDirectory#allowAdoptedSegments}. */
+  public void allowAdoptedSegments() throws IOException {
+    try {
+      files.directory().allowAdoptedSegments();
+    } catch (IOException e) {
+      if (!files.reserve().release(Reserve.Claim.CHECKPOINT)) {
+        throw e;
+      }
+      files.directory().allowAdoptedSegments();
     }
   }
 

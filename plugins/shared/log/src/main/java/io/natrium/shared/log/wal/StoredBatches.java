@@ -5,6 +5,7 @@ import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
 import io.natrium.shared.log.files.Segment;
+import io.natrium.shared.log.files.SegmentObserver;
 import io.natrium.shared.log.format.BatchHeader;
 import io.natrium.shared.log.format.Position;
 import io.natrium.shared.log.format.RecordFormat;
@@ -16,12 +17,16 @@ public final class StoredBatches {
 
   private final RecordLog.Applier applier;
   private final LongConsumer onStreamDeleted;
+  private final SegmentObserver observer;
   private final Record record = new Record();
+  private final Record enveloped = new Record();
 
   /** Bytes that were added to the log and are not applied yet. */
   private long waiting;
 
-  public StoredBatches(RecordLog.Applier applier, LongConsumer onStreamDeleted) {
+  public StoredBatches(
+      RecordLog.Applier applier, LongConsumer onStreamDeleted, SegmentObserver observer) {
+    this.observer = observer;
     this.applier = applier;
     this.onStreamDeleted = onStreamDeleted;
   }
@@ -60,11 +65,14 @@ public final class StoredBatches {
   private void apply(BatchGroup group, Batch batch) {
     byte[] bytes = batch.bytes();
     Segment segment = batch.segment();
+    observer.batch(segment, batch.number());
     int at = BatchHeader.LENGTH;
     while (at < batch.end()) {
       int length = RecordFormat.getInt(bytes, at);
       long position = Position.of(segment.slot, batch.offset() + at, length);
+      Record stored = record;
       if (RecordFormat.isEnveloped(bytes, at)) {
+        stored = RecordFormat.read(bytes, at, length, enveloped);
         waiting -= group.nextPlain(record);
       } else {
         waiting -= length;
@@ -75,6 +83,7 @@ public final class StoredBatches {
       } else if (record.type() == RecordType.STREAM_DELETED) {
         onStreamDeleted.accept(record.stream());
       }
+      observer.record(record, stored, position, length);
       applier.apply(record, position);
       at += RecordFormat.padded(length);
     }

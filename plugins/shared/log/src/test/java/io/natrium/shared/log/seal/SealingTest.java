@@ -42,8 +42,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Messages go from the write-ahead log into chunks, and the files shrink with them. */
+/**
+ * Messages go from the write-ahead log into chunks, and the files shrink with them. AdoptionTest
+ * has the segments that are not copied.
+ */
 class SealingTest {
 
   private static final int SEGMENT = SealedStore.SEGMENT;
@@ -54,6 +58,7 @@ class SealingTest {
   @BeforeEach
   void make(@TempDir Path directory) {
     store = new SealedStore(directory.resolve("store"));
+    store.resources = TestLogs.resources(new ChunkJournals(() -> false), Runnable::run);
   }
 
   @AfterEach
@@ -247,8 +252,10 @@ class SealingTest {
     store.assertOpensAs(streams.state());
   }
 
-  @Test
-  void overwritesTheFileOfAnErasedMessageBeforeItIsDeleted() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void overwritesTheFileOfAnErasedMessageBeforeItIsDeleted(boolean adopts) throws Exception {
+    store.resources = TestLogs.resources(new ChunkJournals(() -> adopts), Runnable::run);
     store.fill(1, 4000);
     store.workers = timers;
     ModelStreams streams = store.open();
