@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.consumer.Progress.Step;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.ReadResult;
+import io.natrium.jetstream.messages.SequenceQueue;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;

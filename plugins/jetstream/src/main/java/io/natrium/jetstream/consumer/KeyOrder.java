@@ -7,6 +7,7 @@ import io.natrium.jetstream.consumer.Progress.Step;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.ReadResult;
+import io.natrium.jetstream.messages.SequenceQueue;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;

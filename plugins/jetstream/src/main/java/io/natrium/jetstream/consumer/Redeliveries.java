@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.messages.SequenceQueue;
 import io.natrium.jetstream.messages.Timestamp;
 
 /**

@@ -4,6 +4,7 @@ import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
+import io.natrium.jetstream.messages.SequenceQueue;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
 import java.util.ArrayDeque;

@@ -3,6 +3,7 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.config.AckPolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.consumer.Progress.Step;
+import io.natrium.jetstream.messages.SequenceQueue;
 import io.natrium.jetstream.messages.Timestamp;
 
 /**

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.consumer;
 
+import io.natrium.jetstream.messages.SequenceQueue;
 import java.io.IOException;
 import java.util.function.IntConsumer;
 

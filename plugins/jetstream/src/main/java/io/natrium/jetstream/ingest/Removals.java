@@ -2,6 +2,7 @@ package io.natrium.jetstream.ingest;
 
 import io.natrium.jetstream.index.MessageIndex.Entry;
 import io.natrium.jetstream.messages.Removal;
+import io.natrium.jetstream.messages.SequenceQueue;
 import io.natrium.jetstream.messages.Settling;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
@@ -22,6 +23,12 @@ public final class Removals {
   private final Record record = new Record();
   private final Entry entry = new Entry();
 
+  /** Settled messages that stay in the stream until their records are applied, in that order. */
+  private final SequenceQueue leaving = new SequenceQueue();
+
+  /** Whether the log has rejected records of those. */
+  private boolean lacksRecords;
+
   public Removals(long stream, RecordLog log, StreamMessages messages, InFlight inFlight) {
     this.stream = stream;
     this.log = log;
@@ -40,7 +47,7 @@ public final class Removals {
    */
   public boolean settle(long sequence) {
     if (!messages.isDetachable(sequence)) {
-      writeDeletion(sequence, false, 0, messages.lastTime());
+      settleAtApply(sequence);
       return false;
     }
     long position = messages.detach(sequence);
@@ -50,11 +57,35 @@ public final class Removals {
     return position >= 0;
   }
 
+  /** Adds the record of a settled message, and again if the log rejects it. */
+  public void settleAtApply(long sequence) {
+    leaving.add(sequence);
+    writeDeletion(sequence, false, 0, messages.lastTime());
+  }
+
+  /**
+   * Notes that no record in flight is stored, and returns whether settled messages need new ones.
+   */
+  public boolean rejected() {
+    settling.unwrite();
+    lacksRecords = !leaving.isEmpty();
+    return settling.hasMore() || lacksRecords;
+  }
+
+  /** Whether the record of a settled message is not applied yet. */
+  public boolean isBusy() {
+    return !settling.isEmpty() || !leaving.isEmpty();
+  }
+
   /** Adds a record of the messages that were settled since the last one. */
   public void writeSettled(long now) {
     if (settling.hasMore()) {
       log.add(settling.write(removal, record, stream, now));
     }
+    for (int i = 0; lacksRecords && i < leaving.size(); i++) {
+      writeDeletion(leaving.get(i), false, 0, messages.lastTime());
+    }
+    lacksRecords = false;
   }
 
   /** Adds a record of a message that is deleted, whose result has the ticket. */
@@ -84,6 +115,9 @@ public final class Removals {
     removal.read(stored);
     while (removal.next()) {
       long from = removal.from();
+      while (!leaving.isEmpty() && from <= leaving.first() && leaving.first() <= removal.to()) {
+        leaving.removeFirst();
+      }
       if (from > messages.lastSequence()) {
         messages.skipTo(removal.to());
         inFlight.skipTo(removal.to());

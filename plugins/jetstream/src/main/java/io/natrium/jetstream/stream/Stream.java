@@ -246,7 +246,7 @@ public final class Stream implements PublishTarget {
   }
 
   public boolean isBusy() {
-    return inFlight.isBusy() || !removals.settling().isEmpty();
+    return inFlight.isBusy() || removals.isBusy();
   }
 
   void onSettled(Consumer<Stream> newListener) {
@@ -300,7 +300,7 @@ public final class Stream implements PublishTarget {
     }
     if (changes.displaces(config)) {
       // Gone ahead of its record, it would make room that a recovery does not have.
-      changes.deleteMessage(sequence, false, 0, messages.lastTime());
+      removals.settleAtApply(sequence);
       return;
     }
     if (removals.settle(sequence)) {
@@ -404,8 +404,7 @@ public final class Stream implements PublishTarget {
   public void rejected() {
     changes.reset(config);
     publishing.reset(applied.lastId());
-    removals.settling().unwrite();
-    if (removals.settling().hasMore()) {
+    if (removals.rejected()) {
       onSettled.accept(this);
     }
     expiry.rejected();

@@ -334,6 +334,21 @@ class ChangesInFlightTest {
     assertEquals(List.of("503"), ask("$JS.ACK.S.C.1.1.1.0.0", ""));
   }
 
+  /** With a limit that discards old messages, a job leaves the stream only with its record. */
+  @ParameterizedTest
+  @ValueSource(longs = {-1, 10})
+  void shouldRemoveAJobThatWasAcknowledgedWhileTheDiskWasFull(long maxMessages) {
+    found(1, SimulatedCluster.stream().retention(Retention.WORKQUEUE).maxMsgs(maxMessages));
+    await(createConsumer());
+    ask("s.a", "");
+    ask("s.a", "");
+    ask(PULL, "");
+    server.store.full(true);
+    ask("$JS.ACK.S.C.1.1.0.0.0", "");
+    server.store.full(false);
+    world.eventually(() -> assertEquals(Set.of(2L), server.messages().keySet()));
+  }
+
   @Test
   void shouldNotTakeNoRespondersForAnAcknowledgement() {
     found(1, SimulatedCluster.stream().retention(Retention.WORKQUEUE));

@@ -1,7 +1,7 @@
-package io.natrium.jetstream.consumer;
+package io.natrium.jetstream.messages;
 
 /** Sequences in the order in which they came. Takes nothing while it is empty. */
-final class SequenceQueue {
+public final class SequenceQueue {
 
   private static final int SMALLEST = 16;
   private static final int KEPT = 1 << 10;
@@ -10,15 +10,15 @@ final class SequenceQueue {
   private int head;
   private int size;
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return size == 0;
   }
 
-  int size() {
+  public int size() {
     return size;
   }
 
-  void add(long sequence) {
+  public void add(long sequence) {
     if (size == ring.length) {
       long[] larger = new long[Math.max(SMALLEST, size * 2)];
       for (int i = 0; i < size; i++) {
@@ -31,15 +31,15 @@ final class SequenceQueue {
   }
 
   /** The first sequence; there must be one. */
-  long first() {
+  public long first() {
     return ring[head];
   }
 
-  long get(int index) {
+  public long get(int index) {
     return ring[(head + index) & (ring.length - 1)];
   }
 
-  void removeFirst() {
+  public void removeFirst() {
     head = (head + 1) & (ring.length - 1);
     size--;
     if (size == 0) {
@@ -47,7 +47,7 @@ final class SequenceQueue {
     }
   }
 
-  void clear() {
+  public void clear() {
     head = 0;
     size = 0;
     if (ring.length > KEPT) {
