@@ -10,7 +10,6 @@ import io.natrium.shared.log.chunk.Spans;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -59,10 +58,7 @@ public final class Catalog {
   private final List<@Nullable ArchivedChunk> slots = new ArrayList<>(0);
   private final ArrayDeque<Integer> freeSlots = new ArrayDeque<>(0);
   private final NavigableMap<Long, ArchivedChunk> byId = new TreeMap<>();
-  private final NavigableSet<ArchivedChunk> ordered =
-      new TreeSet<>(
-          Comparator.<ArchivedChunk>comparingLong(chunk -> chunk.descriptor().first())
-              .thenComparingInt(chunk -> chunk.slot));
+  private final NavigableSet<ArchivedChunk> ordered = new TreeSet<>(Catalog::compare);
   private final Set<ArchivedChunk> withoutStoredFooter = new LinkedHashSet<>();
 
   /** What is wrong with the objects that are missing or damaged, as far as this server knows. */
@@ -504,5 +500,11 @@ public final class Catalog {
       throw new IOException(
           "Damage has taken the footer of an archived chunk, and " + Buckets.describe(e), e);
     }
+  }
+
+  /** The class cache cannot hold the lambdas of Comparator's factories, which are slow to link. */
+  private static int compare(ArchivedChunk a, ArchivedChunk b) {
+    int bySequence = Long.compare(a.descriptor().first(), b.descriptor().first());
+    return bySequence != 0 ? bySequence : Integer.compare(a.slot, b.slot);
   }
 }

@@ -7,10 +7,13 @@ package io.natrium.jetstream.index;
 abstract class Block implements SubjectSummary {
 
   static final int SEQUENCE = 0;
-  static final int POSITION = 1;
-  static final int SUBJECT = 2;
-  static final int SIZE = 3;
-  static final int TIME = 4;
+  static final int SUBJECT = 1;
+  static final int SIZE = 2;
+  static final int TIME = 3;
+
+  /** The last column, so that it can be packed again without the others. */
+  static final int POSITION = 4;
+
   static final int COLUMNS = 5;
 
   /** Most messages of a block. */

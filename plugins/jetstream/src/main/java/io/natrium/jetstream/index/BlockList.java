@@ -39,7 +39,7 @@ final class BlockList {
   private int found;
 
   /** The block whose messages are moving, null if there is none. */
-  private Block moved;
+  private PackedBlock moved;
 
   int start() {
     return start;
@@ -211,12 +211,12 @@ final class BlockList {
       all.addAll(blocks[with]);
       drop(with);
     }
-    repack(number, all);
+    repack(number, new PackedBlock(all));
   }
 
-  private void repack(int number, OpenBlock messages) {
+  private void repack(int number, PackedBlock messages) {
     count(blocks[number], -1);
-    put(number, new PackedBlock(messages));
+    put(number, messages);
   }
 
   private boolean isSparse(int one, int other) {
@@ -228,7 +228,7 @@ final class BlockList {
     Block block = get(number);
     if (block != moved) {
       packMoved();
-      moved = block == open ? null : block;
+      moved = block instanceof PackedBlock packed ? packed : null;
     }
     block.move(at, position);
   }
@@ -237,9 +237,7 @@ final class BlockList {
   private void packMoved() {
     int number = moved == null ? end : find(moved.sequence(0));
     if (number < end && blocks[number] == moved) {
-      OpenBlock all = new OpenBlock();
-      all.addAll(moved);
-      repack(number, all);
+      repack(number, moved.repacked());
     }
   }
 

@@ -60,6 +60,34 @@ final class PackedBlock extends Block {
     filter = filter(subjects, count, min == max);
   }
 
+  private PackedBlock(PackedBlock from, long[] positions) {
+    count = from.count;
+    filter = from.filter;
+    minSubject = from.minSubject;
+    maxSubject = from.maxSubject;
+    long[] head = new long[HEAD];
+    int width = fit(positions, count, head, 0);
+    int bit = (int) (from.words[HEAD * POSITION + 2] >>> WIDTH_BITS);
+    head[2] = (long) bit << WIDTH_BITS | width;
+    words = new long[(bit + width * count + Long.SIZE - 1) >>> 6];
+    System.arraycopy(from.words, 0, words, 0, bit >>> 6);
+    if ((bit & 63) != 0) {
+      words[bit >>> 6] = from.words[bit >>> 6] & ((1L << bit) - 1);
+    }
+    System.arraycopy(head, 0, words, HEAD * POSITION, HEAD);
+    write(POSITION, positions);
+  }
+
+  /** The live messages, packed again after some have moved. */
+  PackedBlock repacked() {
+    if (moving != null && live() == count) {
+      return new PackedBlock(this, moving);
+    }
+    OpenBlock all = new OpenBlock();
+    all.addAll(this);
+    return new PackedBlock(all);
+  }
+
   /** Finds a line below all values; gives the bits that the largest distance needs. */
   private static int fit(long[] values, int count, long[] heads, int at) {
     long rise = count == 1 ? 0 : values[count - 1] - values[0];

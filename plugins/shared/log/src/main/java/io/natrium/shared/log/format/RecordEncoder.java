@@ -12,8 +12,10 @@ import java.security.SecureRandom;
 /** Compresses and then encrypts records; see {@link Envelope}. Belongs to one thread. */
 public final class RecordEncoder {
 
-  /** A shorter payload seldom repeats itself. */
-  private static final int LEAST_COMPRESSED = 64;
+  /**
+   * A shorter payload seldom repeats itself. Sealing compresses it together with its neighbours.
+   */
+  private static final int LEAST_COMPRESSED = 512;
 
   /** Bytes that compression has to save: more than the envelope takes. */
   private static final int LEAST_SAVED = 16;

@@ -15,9 +15,11 @@ import io.natrium.shared.log.files.StoreFiles;
 import io.natrium.shared.log.format.Position;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,12 @@ final class ChunkReads {
 
   /** A reader thread does not keep the buffers of a larger block. */
   private static final int MAX_KEPT_BYTES = 1 << 20;
+
+  /**
+   * Max bytes of large messages that stay in the cache after they were read in order. The download
+   * of an object would otherwise evict everything else.
+   */
+  private static final int MAX_SCANNED_BYTES = 8 << 20;
 
   /** The table of a chunk and its cached blocks. It is touched after them, so it outlasts them. */
   static final class Cached extends BlockCache.Entry {
@@ -63,11 +71,14 @@ final class ChunkReads {
     }
   }
 
-  private static final class Block extends BlockCache.Entry {
+  private final class Block extends BlockCache.Entry {
     private final Cached of;
     private final int number;
     private final MessageBlock messages;
     private boolean wasRead;
+
+    /** Whether the block before it was read first. */
+    private boolean isInOrder;
 
     private Block(Cached of, int number, MessageBlock messages) {
       this.of = of;
@@ -78,6 +89,7 @@ final class ChunkReads {
     @Override
     protected void evicted() {
       of.blocks[number] = null;
+      scannedBytes -= scanned.remove(this) ? messages.bytes().length : 0;
     }
   }
 
@@ -85,8 +97,11 @@ final class ChunkReads {
   private final Chunks chunks;
   private final BlockCache cache;
   private final Loads loads;
+  private final Set<Block> scanned = new LinkedHashSet<>();
   private final ChunkMessage found = new ChunkMessage();
   private final Queue<Frames> spareFrames = new ConcurrentLinkedQueue<>();
+
+  private long scannedBytes;
 
   ChunkReads(StoreFiles files, Chunks chunks, BlockCache cache, Loads loads) {
     this.files = files;
@@ -129,6 +144,7 @@ final class ChunkReads {
     if (former == null || !former.wasRead) {
       return;
     }
+    cached.blocks[current].isInOrder = true;
     BlockTable table = cached.table;
     int first = current + 1;
     for (long ahead = 0; first < table.size() && isComing(cached, first); first++) {
@@ -215,5 +231,15 @@ final class ChunkReads {
       throw new CorruptRecordException("A block of the file " + chunk.file + " is damaged");
     }
     cache.copyOut(into.of(chunk.stream(), found).message());
+    if (block.isInOrder && found.message().payloadLength() >= BLOCK_BYTES) {
+      dropBehind(block);
+    }
+  }
+
+  private void dropBehind(Block block) {
+    scannedBytes += scanned.add(block) ? block.messages.bytes().length : 0;
+    while (scannedBytes > MAX_SCANNED_BYTES && scanned.size() > 2) {
+      cache.remove(scanned.iterator().next());
+    }
   }
 }
