@@ -28,8 +28,8 @@ final class Pace implements SelectStrategy {
   /** How long a loop looks again; longer than a round trip on one machine. */
   private static final long PATIENCE = TimeUnit.MICROSECONDS.toNanos(50);
 
-  /** How long a loop rests; a few times as long as a turn for one message. */
-  private static final long REST = TimeUnit.MICROSECONDS.toNanos(15);
+  /** How long a loop rests; long enough for a peer to write about ten messages. */
+  private static final long REST = TimeUnit.MICROSECONDS.toNanos(60);
 
   /** Longer pauses count as this long, so that a few short ones make the loop patient again. */
   private static final long LONGEST = 4 * PATIENCE;

@@ -127,7 +127,7 @@ class PaceTest {
 
   @Test
   void shouldRestWhereMoreIsThereAfterwards() throws Exception {
-    assertTrue(restsAmongTurns(100, 10));
+    assertTrue(restsAmongTurns(325, 10));
   }
 
   @Test
