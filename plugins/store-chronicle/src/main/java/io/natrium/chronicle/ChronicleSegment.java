@@ -56,8 +56,11 @@ final class ChronicleSegment {
   /** The mean size of batches from which zeros cost more than they save in a force. */
   private static final int BULK = 16 << 10;
 
-  /** So many of these share a document, since adding one costs more than writing a batch. */
-  private static final int BULK_BATCHES = 12;
+  /**
+   * So many batches share a document. Adding one costs more than writing a batch, and the gap at
+   * its end counts against the adoption of the segment.
+   */
+  private static final int BATCHES = 24;
 
   /** From this mean size on each has its own, which leaves no gap. */
   private static final int LARGE = 192 << 10;
@@ -65,8 +68,10 @@ final class ChronicleSegment {
   /** With less usable space, the disk is nearly full. */
   private static final long LOW_SPACE = 8L * AHEAD;
 
-  /** Bytes of a document for small batches. The first one that does not fit leaves a gap. */
+  /** Min bytes of a document for small batches. The first one that does not fit leaves a gap. */
   private static final int SHARED = 128 << 10;
+
+  private static final long MAX_SHARED = BLOCK / 4 - OWN;
 
   /** Bytes behind a document that the library may touch: padding and the next header. */
   private static final int TRAILER = 128;
@@ -238,9 +243,13 @@ final class ChronicleSegment {
 
   /** Adds a document that has room for a batch. */
   private void makeRoom(int batch) throws IOException {
-    int length = meanBatch < LARGE ? Math.max(batch, BULK_BATCHES * meanBatch & -PAGE) : batch;
+    int shared = (int) Math.min(MAX_SHARED, (long) BATCHES * Math.max(batch, meanBatch)) & -PAGE;
+    int length = meanBatch < LARGE ? Math.max(batch, shared) : batch;
     if (meanBatch < BULK || !hasRoomForBulk(length)) {
-      length = usableSpace() < LOW_SPACE ? batch : Math.max(batch, SHARED);
+      length =
+          usableSpace() < LOW_SPACE
+              ? batch
+              : Math.max(batch, Math.max(SHARED, BATCHES * Math.min(BULK, meanBatch) & -PAGE));
       fill(documentEnd + length + OWN, batch);
     }
     try {
