@@ -63,19 +63,29 @@ func (s *set) adder(client int, js nats.JetStreamContext) func() error {
 
 // upload adds large values, which fill more than three segments.
 func (s *set) upload(round int) {
-	for count := range 220 {
-		id := fmt.Sprint("upload-", round, "-", count)
-		value := element + id + strings.Repeat(".", 240_000)
-		await("a large value is acknowledged", func() error {
-			ack, err := s.js.Publish("SET", []byte(value), nats.MsgId(id))
-			if err == nil {
-				s.Lock()
-				defer s.Unlock()
-				s.acknowledged[value] = ack.Sequence
+	const window = 20
+	for first := 0; first < 220; first += window {
+		await("large values are acknowledged", func() error {
+			var writers sync.WaitGroup
+			var failures [window]error
+			for i := range window {
+				writers.Go(func() { failures[i] = s.addLarge(fmt.Sprint("upload-", round, "-", first+i)) })
 			}
-			return err
+			writers.Wait()
+			return errors.Join(failures[:]...)
 		})
 	}
+}
+
+func (s *set) addLarge(id string) error {
+	value := element + id + strings.Repeat(".", 240_000)
+	ack, err := s.js.Publish("SET", []byte(value), nats.MsgId(id))
+	if err == nil {
+		s.Lock()
+		defer s.Unlock()
+		s.acknowledged[value] = ack.Sequence
+	}
+	return err
 }
 
 func (s *set) awaitAcknowledgement() {

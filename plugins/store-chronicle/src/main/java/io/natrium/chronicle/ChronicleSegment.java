@@ -246,10 +246,7 @@ final class ChronicleSegment {
     int shared = (int) Math.min(MAX_SHARED, (long) BATCHES * Math.max(batch, meanBatch)) & -PAGE;
     int length = meanBatch < LARGE ? Math.max(batch, shared) : batch;
     if (meanBatch < BULK || !hasRoomForBulk(length)) {
-      length =
-          usableSpace() < LOW_SPACE
-              ? batch
-              : Math.max(batch, Math.max(SHARED, BATCHES * Math.min(BULK, meanBatch) & -PAGE));
+      length = usableSpace() < LOW_SPACE ? batch : Math.max(length, SHARED);
       fill(documentEnd + length + OWN, batch);
     }
     try {

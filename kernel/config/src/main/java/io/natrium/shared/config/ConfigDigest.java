@@ -16,7 +16,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -80,8 +79,10 @@ public final class ConfigDigest {
     List<ConfigMap.Entry> sorted =
         map.entries().stream()
             .sorted(
-                Comparator.comparing(
-                    entry -> entry.key().getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned))
+                (a, b) ->
+                    Arrays.compareUnsigned(
+                        a.key().getBytes(StandardCharsets.UTF_8),
+                        b.key().getBytes(StandardCharsets.UTF_8)))
             .toList();
     json.append('{');
     for (int i = 0; i < sorted.size(); i++) {

@@ -33,8 +33,13 @@ final class Candidate {
   /** Each gap in the sequences begins a chunk, and each chunk stands in every checkpoint. */
   private static final int MAX_CHUNKS = 16;
 
-  /** To overwrite a range writes at least a page. */
-  private static final int MAX_FOREIGN_RANGES = 1024;
+  /** Each stands in a checkpoint until it is overwritten. */
+  private static final int MAX_FOREIGN_RANGES = 8192;
+
+  /** To overwrite a range writes at least a page, so with more the adoption saves little. */
+  private static final int MAX_FOREIGN_PAGES = 1024;
+
+  private static final int PAGE = 4096;
 
   /** Zeros before the footers, at which a reader of Chronicle Queue stops. */
   private static final int END_MARK = 64;
@@ -61,6 +66,9 @@ final class Candidate {
 
   /** Where the foreign records begin that reach to {@link #end}, if there are any. */
   private long foreignFrom;
+
+  private long lastForeignPage;
+  private int foreignPages;
 
   /** Bytes of the stream's messages as they are stored. */
   private long bytes;
@@ -130,6 +138,8 @@ final class Candidate {
 
   private void skipTo(long offset) {
     if (foreignFrom < end) {
+      foreignPages += foreignFrom / PAGE == lastForeignPage ? 0 : 1;
+      lastForeignPage = end / PAGE;
       foreign.add(new Range(foreignFrom, (int) (end - foreignFrom)));
     }
     foreignFrom = offset;
@@ -140,7 +150,8 @@ final class Candidate {
   boolean isPromising(long size) {
     long released = weight - segment.live();
     return Math.max(end - bytes, released) <= (1 - MIN_SHARE) * Math.max(size, end)
-        && foreign.size() <= MAX_FOREIGN_RANGES;
+        && foreign.size() <= MAX_FOREIGN_RANGES
+        && foreignPages <= MAX_FOREIGN_PAGES;
   }
 
   long heapBytes() {
