@@ -13,7 +13,7 @@
   <description>A Maven project for a new plugin</description>
   <build>
     <plugins>
-      <!-- The archetype is the example hello-plugin, which the build tests, with variables for its names. -->
+      <!-- Each kind is an example, which the build tests, with variables for its names. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
@@ -25,20 +25,48 @@
             </goals>
             <configuration>
               <target>
-                <copy todir="${project.build.outputDirectory}/archetype-resources" encoding="UTF-8" overwrite="true">
-                  <fileset dir="../examples/hello-plugin" includes="pom.xml src/**/*.java"/>
-                  <filtermapper>
-                    <replaceregex pattern="com.example.hello." replace=""/>
-                  </filtermapper>
-                  <filterchain>
-                    <replacestring from="com.example.hello" to="$!{package}"/>
-                    <replacestring from="com.example" to="$!{groupId}"/>
-                    <replacestring from="&gt;1.0.0&lt;" to="&gt;$!{version}&lt;"/>
-                    <replaceregex pattern="&gt;(hello|hello-plugin|Natrium example.*)&lt;" replace="&gt;@ID@&lt;"/>
-                    <replacestring from="@ID@" to="$!{artifactId}"/>
-                    <replacestring from='"hello"' to='"$!{artifactId}"'/>
-                  </filterchain>
-                </copy>
+                <property name="kinds" value="${project.build.outputDirectory}/archetype-resources/natrium-kinds"/>
+                <macrodef name="kind">
+                  <attribute name="name"/>
+                  <attribute name="example"/>
+                  <attribute name="package"/>
+                  <!-- Matches the plugin's ID, and no variable or word of that name. -->
+                  <attribute name="id"/>
+                  <sequential>
+                    <copy todir="${kinds}/@{name}" encoding="UTF-8">
+                      <fileset dir="../examples/@{example}" includes="pom.xml README.md server.conf users.txt src/**/*.java"/>
+                      <filtermapper>
+                        <replaceregex pattern="com.example.@{package}." replace=""/>
+                      </filtermapper>
+                      <filterchain>
+                        <replacestring from="com.example.@{package}" to="$!{package}"/>
+                        <replacestring from="com.example" to="$!{groupId}"/>
+                        <replaceregex pattern="(?&lt;=version[&gt;=]|-)1\.0\.0" replace="%VERSION%"/>
+                        <replaceregex pattern="(?&lt;=artifactId[&gt;=]|target/|^cd |^# )@{example}|Natrium example[^&lt;]*" replace="%ARTIFACT%"/>
+                        <replaceregex pattern="@{id}" replace="%ID%" flags="g"/>
+                        <replacestring from="%VERSION%" to="$!{version}"/>
+                        <replacestring from="%ARTIFACT%" to="$!{artifactId}"/>
+                        <replacestring from="%ID%" to="$!{artifactId.replace('.', '-')}"/>
+                      </filterchain>
+                    </copy>
+                  </sequential>
+                </macrodef>
+                <delete dir="${kinds}"/>
+                <kind name="service" example="hello-plugin" package="hello" id="\bhello\b"/>
+                <kind name="authenticator" example="file-auth" package="fileauth" id="file-auth"/>
+                <kind name="transport" example="extra-port" package="extraport" id="extra-port"/>
+                <kind name="interceptor" example="stamp-interceptor" package="stamp" id="stamp(?=[&quot;&lt;]| \{)"/>
+                <concat destfile="${kinds}/../pom.xml" encoding="UTF-8">
+                  <string value="#if($kind == 'authenticator')"/>
+                  <file file="${kinds}/authenticator/pom.xml"/>
+                  <string value="#elseif($kind == 'transport')"/>
+                  <file file="${kinds}/transport/pom.xml"/>
+                  <string value="#elseif($kind == 'interceptor')"/>
+                  <file file="${kinds}/interceptor/pom.xml"/>
+                  <string value="#{else}"/>
+                  <file file="${kinds}/service/pom.xml"/>
+                  <string value="#end"/>
+                </concat>
               </target>
             </configuration>
           </execution>

@@ -18,6 +18,7 @@
     <module>time-service</module>
     <module>stamp-interceptor</module>
     <module>file-auth</module>
+    <module>extra-port</module>
     <module>unix-socket</module>
     <module>own-build</module>
     <module>embedded</module>

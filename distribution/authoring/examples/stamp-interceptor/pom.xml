@@ -9,6 +9,7 @@
 
   <properties>
     <natrium.version>0.4.0</natrium.version>
+    <natrium.config>server.conf</natrium.config>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -59,6 +60,16 @@
   </dependencies>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <!-- For mvn natrium:run. -->
+        <plugin>
+          <groupId>io.natrium</groupId>
+          <artifactId>natrium-maven-plugin</artifactId>
+          <version>${natrium.version}</version>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <artifactId>maven-clean-plugin</artifactId>

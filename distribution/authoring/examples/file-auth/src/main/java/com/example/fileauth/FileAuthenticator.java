@@ -5,6 +5,7 @@ import io.natrium.spi.auth.AuthRequest;
 import io.natrium.spi.auth.Authenticator;
 import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.auth.Grant;
+import io.natrium.spi.auth.Refusal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -47,7 +48,8 @@ final class FileAuthenticator implements Authenticator {
     try {
       return CompletableFuture.supplyAsync(() -> judge(shown), hashing);
     } catch (RejectedExecutionException stopped) {
-      return CompletableFuture.completedFuture(new AuthDecision.Deny("the plugin is stopped"));
+      return CompletableFuture.completedFuture(
+          new AuthDecision.Deny("the plugin is stopped", Refusal.UNAVAILABLE));
     }
   }
 
@@ -55,8 +57,11 @@ final class FileAuthenticator implements Authenticator {
     PasswordHash known = users.find(shown.user());
     // an unknown name takes as long as a wrong password, so that names cannot be found out
     boolean matches = (known == null ? nobody : known).matches(shown.password());
-    if (known == null || !matches) {
-      return new AuthDecision.Deny("no such user or a wrong password");
+    if (known == null) {
+      return new AuthDecision.Abstain(); // it may be a user of the configuration
+    }
+    if (!matches) {
+      return new AuthDecision.Deny("a wrong password");
     }
     return new AuthDecision.Admit(new Grant(options.get().account(), shown.user()));
   }

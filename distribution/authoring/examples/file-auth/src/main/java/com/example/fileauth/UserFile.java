@@ -64,7 +64,7 @@ final class UserFile {
     List<String> lines = Files.readAllLines(file, UTF_8);
     Map<String, PasswordHash> found = new HashMap<>();
     for (int i = 0; i < lines.size(); i++) {
-      String line = lines.get(i).strip();
+      String line = lines.get(i).replace("\uFEFF", "").strip(); // a byte order mark
       if (line.isEmpty() || line.startsWith("#")) {
         continue;
       }

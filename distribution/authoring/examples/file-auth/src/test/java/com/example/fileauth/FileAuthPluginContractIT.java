@@ -21,7 +21,7 @@ class FileAuthPluginContractIT extends PluginContractTest {
   }
 
   private static String block(String fields) {
-    return "plugins { file-auth { " + fields + " } }";
+    return "plugins { file-auth {\n  " + fields + " } }";
   }
 
   @Override
@@ -40,8 +40,8 @@ class FileAuthPluginContractIT extends PluginContractTest {
     return List.of(
         ConfigCase.accepted(block("file: users, account: \"$G\", refresh: \"5s\"")),
         ConfigCase.refused(
-            block("refresh: \"1ms\""), "1:22: looking more often than every 10ms is a waste"),
-        ConfigCase.refused(block("flie: users"), "1:22: unknown field \"flie\""));
+            block("refresh: \"1ms\""), "2:3: looking more often than every 10ms is a waste"),
+        ConfigCase.refused(block("flie: users"), "2:3: unknown field \"flie\""));
   }
 
   @Override

@@ -27,7 +27,7 @@ class FileAuthPluginTest {
 
   private final ServerUnderTest server =
       ServerUnderTest.with(
-              "authorization { timeout: 30 }\n"
+              "authorization { timeout: 30, user: admin, password: secret }\n"
                   + "plugins { file-auth { file: \"${SERVER_DIR}/users\", refresh: \"10ms\" } }")
           .plugin("file-auth", FileAuthPlugin::new)
           .withoutListener();
@@ -36,7 +36,7 @@ class FileAuthPluginTest {
   @BeforeEach
   void startWithAlice() throws IOException {
     users = server.directory().resolve("users");
-    replace("# who may come\nalice " + PasswordHash.of("wonder").text() + "\n");
+    replace("\uFEFF# who may come\r\nalice " + PasswordHash.of("wonder").text() + "\n");
     server.start();
   }
 
@@ -51,6 +51,7 @@ class FileAuthPluginTest {
     assertEquals(REFUSED, login("alice", "blunder"));
     assertEquals(REFUSED, login("bob", "wonder"));
     assertEquals(REFUSED, login("", ""));
+    assertEquals("PONG", login("admin", "secret"), "a user of the configuration");
   }
 
   @Test

@@ -36,6 +36,6 @@ class StampPluginContractIT extends PluginContractTest {
             "plugins {\n  stamp {\n    subjects: [\"a..b\"]\n    header: \"no name\"\n  }\n}",
             "3:5: \"a..b\" is no subject",
             "4:5: \"no name\" is no name of a header"),
-        ConfigCase.refused("plugins { stamp { rejct: a } }", "1:18: unknown field \"rejct\""));
+        ConfigCase.refused("plugins { stamp {\n  rejct: a } }", "2:3: unknown field \"rejct\""));
   }
 }
