@@ -23,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -43,6 +44,9 @@ public final class AuthCoordinator implements AuthenticatorSlots {
 
   /** No server has more changes than this while one client is authenticated. */
   private static final int MOST_ATTEMPTS = 16;
+
+  /** How much longer than its patience a session waits for a verdict. */
+  private static final Duration SLACK = Duration.ofMillis(500);
 
   /** In the order in which they are asked; changed under its own lock. */
   private final CopyOnWriteArrayList<AuthenticatorSlot> slots = new CopyOnWriteArrayList<>();
@@ -135,6 +139,15 @@ public final class AuthCoordinator implements AuthenticatorSlots {
         .filter(AuthenticatorSlot::isVacant)
         .map(AuthenticatorSlot::owner)
         .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  @Override
+  public Map<String, Duration> absences() {
+    return slots.stream()
+        .filter(AuthenticatorSlot::isVacant)
+        .collect(
+            Collectors.toMap(
+                AuthenticatorSlot::owner, AuthenticatorSlot::vacantFor, (first, second) -> first));
   }
 
   @Override
@@ -255,12 +268,13 @@ public final class AuthCoordinator implements AuthenticatorSlots {
     long asked = changes.get();
     long askedAccounts = accountChanges.get();
     boolean throttled = attempt == 1 && isThrottled(request);
-    (throttled ? throttle.decide(request, loop, this::decide) : decide(request))
+    (throttled ? throttle.decide(request, loop, this::login) : login(request))
         .whenComplete(
             (verdict, failure) -> {
               Runnable telling =
                   () -> {
-                    if (!isStale(verdict, asked, askedAccounts)) {
+                    if (verdict == AuthenticatorSlot.ABANDONED
+                        || !isStale(verdict, asked, askedAccounts)) {
                       then.accept(verdict);
                     } else if (attempt < MOST_ATTEMPTS) {
                       decide(request, loop, then, attempt + 1);
@@ -284,11 +298,24 @@ public final class AuthCoordinator implements AuthenticatorSlots {
         && required(request.peer());
   }
 
-  /** Admits or denies a client. The stage completes on any thread and never fails. */
+  /** Checks a connected client again. The stage completes on any thread and never fails. */
   public CompletionStage<AuthDecision> decide(AuthRequest request) {
+    return judge(request, () -> false);
+  }
+
+  private CompletionStage<AuthDecision> login(AuthRequest request) {
+    long began = System.nanoTime();
+    return judge(
+        request,
+        () ->
+            Duration.ofNanos(System.nanoTime() - began).minus(SLACK).compareTo(request.patience())
+                > 0);
+  }
+
+  private CompletionStage<AuthDecision> judge(AuthRequest request, BooleanSupplier timedOut) {
     boolean required = overrides(request.peer()).isPresent();
-    return ask(null, required, request)
-        .thenCompose(verdict -> review(null, request, verdict))
+    return ask(null, required, request, timedOut)
+        .thenCompose(verdict -> review(null, request, verdict, timedOut))
         .thenApply(verdict -> verdict instanceof AuthDecision.Abstain ? UNDECIDED : verdict)
         .thenApply(verdict -> namePostQuantumKey(request, verdict));
   }
@@ -324,25 +351,26 @@ public final class AuthCoordinator implements AuthenticatorSlots {
   }
 
   private CompletionStage<AuthDecision> review(
-      AuthenticatorSlot last, AuthRequest request, AuthDecision verdict) {
+      AuthenticatorSlot last, AuthRequest request, AuthDecision verdict, BooleanSupplier timedOut) {
     AuthenticatorSlot slot = next(last);
-    return slot == null
+    return slot == null || verdict == AuthenticatorSlot.ABANDONED
         ? CompletableFuture.completedFuture(verdict)
-        : slot.review(request, verdict).thenCompose(reviewed -> review(slot, request, reviewed));
+        : slot.review(request, verdict, timedOut)
+            .thenCompose(reviewed -> review(slot, request, reviewed, timedOut));
   }
 
   private CompletionStage<AuthDecision> ask(
-      AuthenticatorSlot last, boolean required, AuthRequest request) {
+      AuthenticatorSlot last, boolean required, AuthRequest request, BooleanSupplier timedOut) {
     AuthenticatorSlot slot = next(last);
     if (slot == null) {
       return CompletableFuture.completedFuture(
           required ? new AuthDecision.Deny(request.credentials().described()) : OPEN);
     }
-    return slot.decide(request)
+    return slot.decide(request, timedOut)
         .thenCompose(
             decision ->
                 decision instanceof AuthDecision.Abstain
-                    ? ask(slot, required || slot.required(), request)
+                    ? ask(slot, required || slot.required(), request, timedOut)
                     : CompletableFuture.completedFuture(decision));
   }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,10 @@ final class AuthenticatorSlot implements Authenticator {
   private static final AuthDecision UNANSWERED =
       new AuthDecision.Deny("the authenticator did not answer", Refusal.UNAVAILABLE);
 
+  /** The final verdict on a client that timed out while the authenticator was away. */
+  static final AuthDecision ABANDONED =
+      new AuthDecision.Deny("the authenticator was away for too long", Refusal.UNAVAILABLE);
+
   private final String owner;
   private final int order;
   private final long number;
@@ -46,6 +51,7 @@ final class AuthenticatorSlot implements Authenticator {
   private volatile Optional<Duration> lastTimeout = Optional.empty();
   private volatile boolean lastChallenges;
   private volatile int lastMaxConnectLine;
+  private volatile long vacantSince = System.nanoTime();
   private volatile boolean shut;
   private volatile boolean replaceable;
   private volatile boolean givenUp;
@@ -54,6 +60,7 @@ final class AuthenticatorSlot implements Authenticator {
   private record Question(
       Function<Authenticator, CompletionStage<AuthDecision>> asking,
       AuthDecision withoutAnswer,
+      BooleanSupplier timedOut,
       CompletableFuture<AuthDecision> verdict) {}
 
   /** Makes the slot of an authenticator. Numbers order those of the same {@code order()}. */
@@ -96,6 +103,10 @@ final class AuthenticatorSlot implements Authenticator {
     return occupant == null;
   }
 
+  Duration vacantFor() {
+    return Duration.ofNanos(System.nanoTime() - vacantSince);
+  }
+
   /** True if another authenticator may take the place of the one that left. */
   boolean isReplaceable() {
     return isVacant() && replaceable;
@@ -115,10 +126,20 @@ final class AuthenticatorSlot implements Authenticator {
 
   /** Takes an authenticator and asks it about all waiting clients. */
   void take(Authenticator authenticator) {
+    dropTimedOut();
     occupant = authenticator;
     shut = false;
     replaceable = false;
     open.values().forEach(this::put);
+  }
+
+  /** Checking all who tried during an outage would make those time out who try after it. */
+  private void dropTimedOut() {
+    for (Question question : open.values()) {
+      if (question.timedOut.getAsBoolean()) {
+        question.verdict.complete(ABANDONED);
+      }
+    }
   }
 
   /** Denies waiting clients, and those that come, until an authenticator takes the slot. */
@@ -145,6 +166,7 @@ final class AuthenticatorSlot implements Authenticator {
     lastTimeout = authenticator.timeout();
     lastChallenges = authenticator.challenges();
     lastMaxConnectLine = authenticator.maxConnectLine();
+    vacantSince = System.nanoTime();
     occupant = null;
     if (!kept) {
       giveUp();
@@ -157,6 +179,7 @@ final class AuthenticatorSlot implements Authenticator {
   /** Lets the other authenticators decide on waiting clients. */
   void giveUp() {
     givenUp = true;
+    dropTimedOut();
     open.values().forEach(question -> question.verdict.complete(question.withoutAnswer));
   }
 
@@ -203,21 +226,33 @@ final class AuthenticatorSlot implements Authenticator {
 
   @Override
   public CompletionStage<AuthDecision> decide(AuthRequest request) {
-    return ask(authenticator -> authenticator.decide(request), new AuthDecision.Abstain());
+    return decide(request, () -> false);
+  }
+
+  CompletionStage<AuthDecision> decide(AuthRequest request, BooleanSupplier timedOut) {
+    return ask(
+        authenticator -> authenticator.decide(request), new AuthDecision.Abstain(), timedOut);
   }
 
   @Override
   public CompletionStage<AuthDecision> review(AuthRequest request, AuthDecision verdict) {
-    return ask(authenticator -> authenticator.review(request, verdict), verdict);
+    return review(request, verdict, () -> false);
+  }
+
+  CompletionStage<AuthDecision> review(
+      AuthRequest request, AuthDecision verdict, BooleanSupplier timedOut) {
+    return ask(authenticator -> authenticator.review(request, verdict), verdict, timedOut);
   }
 
   private CompletionStage<AuthDecision> ask(
-      Function<Authenticator, CompletionStage<AuthDecision>> asking, AuthDecision withoutAnswer) {
+      Function<Authenticator, CompletionStage<AuthDecision>> asking,
+      AuthDecision withoutAnswer,
+      BooleanSupplier timedOut) {
     if (open.size() >= MOST_OPEN) {
       return CompletableFuture.completedFuture(
           new AuthDecision.Deny("too many peers wait for a verdict", Refusal.UNAVAILABLE));
     }
-    Question question = new Question(asking, withoutAnswer, new CompletableFuture<>());
+    Question question = new Question(asking, withoutAnswer, timedOut, new CompletableFuture<>());
     open.put(question.verdict, question);
     put(question);
     if (question.verdict.isDone()) {

@@ -1,6 +1,8 @@
 package io.natrium.kernel.auth;
 
 import io.natrium.spi.auth.AuthRegistry;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -11,6 +13,9 @@ public interface AuthenticatorSlots extends AuthRegistry {
 
   /** Owners of vacant slots. */
   Set<String> absent();
+
+  /** The same, each with how long its slot has been vacant. */
+  Map<String, Duration> absences();
 
   /** Has clients wait for an authenticator of the owner, until its slot is shut or freed. */
   void expect(String owner);

@@ -12,6 +12,7 @@ import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.transport.IoLoop;
 import io.natrium.spi.transport.PeerInfo;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +119,33 @@ class AbsentAuthenticatorTest {
     coordinator.register(says("a", DENY));
     assertEquals(DENY, waiting.join());
     assertEquals(DENY, ask().join());
+  }
+
+  @Test
+  void shouldNotAskAboutLoginsThatTimedOutWhileItWasAway() {
+    AuthRequest expired =
+        new AuthRequest(
+            "nats",
+            REQUEST.peer(),
+            Optional.empty(),
+            Credentials.NONE,
+            "",
+            false,
+            REQUEST.client(),
+            Duration.ofMinutes(-1));
+    for (String successor : List.of("a", "b")) {
+      AuthCoordinator own = new AuthCoordinator();
+      own.register(says("a", ADMIT)).close();
+      own.replaceable("a");
+      assertEquals(Set.of("a"), own.absences().keySet());
+      List<AuthDecision> told = new ArrayList<>();
+      own.decide(expired, new OwnLoop(), told::add);
+      CompletionStage<AuthDecision> connected = own.decide(expired);
+      own.register(says(successor, ADMIT));
+      assertEquals(List.of(AuthenticatorSlot.ABANDONED), told);
+      assertEquals(ADMIT, connected.toCompletableFuture().join());
+      assertEquals(Map.of(), own.absences());
+    }
   }
 
   @Test

@@ -25,11 +25,14 @@ import io.natrium.system.monitor.ServerHeader;
 import io.natrium.system.monitor.ServerStatsDocument;
 import io.natrium.system.monitor.SubscriptionsDocument;
 import io.natrium.system.monitor.VarzDocument;
+import io.natrium.system.operations.AuthenticatorHealth;
 import io.natrium.system.operations.PluginAccess;
 import io.natrium.system.operations.PluginsDocument;
+import io.natrium.system.operations.WatchReport;
 import io.natrium.system.service.AccountEvents;
 import io.natrium.system.service.SystemServices;
 import io.natrium.system.service.SystemThread;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +52,7 @@ final class SystemAccount implements ServerObserver {
   private final SystemThread thread;
   private final AccountEvents events;
   private final SystemServices services;
-  private @Nullable PluginAccess plugins;
+  private volatile @Nullable PluginAccess plugins;
 
   SystemAccount(SystemPort port, PluginContext context) {
     this.port = port;
@@ -92,7 +95,7 @@ final class SystemAccount implements ServerObserver {
     PluginsDocument ofPlugins = new PluginsDocument(port.plugins());
     documents.provide(
         "HEALTHZ", new HealthDocument(server::isReady, documents.healthChecks(), parts)::write);
-    documents.provide("PLUGINZ", ofPlugins::write);
+    documents.provide("PLUGINZ", (request, out) -> ofPlugins.write(watched(), out));
     documents.provide(
         "VARZ", new VarzDocument(header, server, parts, accounts, connections, stats)::write);
     documents.provide("CONNZ", new ConnectionsDocument(accounts, connections, id)::write);
@@ -102,7 +105,13 @@ final class SystemAccount implements ServerObserver {
     documents.provide("IPQUEUESZ", new QueuesDocument(parts)::write);
     AbsentParts.provide(documents, header.identity());
     monitoring.health("plugins", ofPlugins);
+    monitoring.health("authenticators", new AuthenticatorHealth(port.plugins()));
     monitoring.describe(Descriptions.QUEUES + "System sendQ", thread::describe);
+  }
+
+  private List<WatchReport> watched() {
+    PluginAccess access = plugins;
+    return access == null ? List.of() : access.reports();
   }
 
   @Override

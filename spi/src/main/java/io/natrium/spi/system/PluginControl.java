@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,6 +30,11 @@ public interface PluginControl {
   /** Publishes that were refused because a plugin was away whose interceptor fails closed. */
   long refusedMessages();
 
+  /**
+   * Plugins whose required authenticator is away, and for how long. Nobody is admitted meanwhile.
+   */
+  Map<String, Duration> absentAuthenticators();
+
   /** The plugins directories. */
   List<Path> directories();
 
@@ -43,6 +49,9 @@ public interface PluginControl {
 
   /** Replaces a plugin by what its jar holds now. */
   CompletableFuture<Result> reload(String id, Duration grace);
+
+  /** Reloads a plugin from another jar with the same id. */
+  CompletableFuture<Result> replace(String id, Path jar, Duration grace);
 
   /**
    * A plugin at one moment.

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -55,6 +56,16 @@ public record HostControl(PluginHost host, List<Path> directories, boolean watch
   @Override
   public CompletableFuture<Result> reload(String id, Duration grace) {
     return host.reload(id, grace).thenApply(HostControl::result);
+  }
+
+  @Override
+  public CompletableFuture<Result> replace(String id, Path jar, Duration grace) {
+    return host.replace(id, jar, grace).thenApply(HostControl::result);
+  }
+
+  @Override
+  public Map<String, Duration> absentAuthenticators() {
+    return host.absentAuthenticators();
   }
 
   private static Result result(PluginResult result) {

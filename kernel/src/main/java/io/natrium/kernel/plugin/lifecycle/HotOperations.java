@@ -66,8 +66,11 @@ final class HotOperations {
     if (known.isPresent()) {
       unit.discard();
       String from = known.get().unit().source();
-      return refused(
-          id, "the id is taken by a plugin from " + from + "; unload or reload that one");
+      String why = "the id is taken by a plugin from " + from + "; unload or reload that one";
+      if (!from.equals(unit.source())) {
+        table.refusals().add(new PluginSource.Refusal(id, unit.source(), why));
+      }
+      return refused(id, why);
     }
     HostedPlugin plugin = new HostedPlugin(unit, environment);
     plugin.readOptionsFrom(Source.FILE);
@@ -128,7 +131,7 @@ final class HotOperations {
     return PluginResult.done(id, stopped);
   }
 
-  PluginResult reload(String id, Duration grace) {
+  PluginResult reload(String id, Optional<Path> otherJar, Duration grace) {
     Optional<HostedPlugin> known = table.find(id);
     if (known.isEmpty()) {
       return refused(id, "there is no plugin " + id);
@@ -138,10 +141,13 @@ final class HotOperations {
       return refused(id, BUILTIN);
     }
     PluginUnit unit = null;
-    if (old.unit().jar().isPresent()) {
+    Optional<Path> jar = otherJar.or(old.unit()::jar);
+    if (jar.isPresent()) {
       try {
-        unit = inspectAgain(old);
+        unit = inspectAgain(old, jar.get());
+        table.refusals().forget(unit.source());
       } catch (PluginRefused e) {
+        table.refusals().add(PluginSource.Refusal.of(jar.get(), e));
         return refused(id, e.getMessage());
       }
     }
@@ -185,8 +191,8 @@ final class HotOperations {
     phases.bringUp(candidates, one -> one == plugin);
   }
 
-  private PluginUnit inspectAgain(HostedPlugin old) throws PluginRefused {
-    PluginUnit unit = inspect(old.unit().jar().orElseThrow());
+  private PluginUnit inspectAgain(HostedPlugin old, Path jar) throws PluginRefused {
+    PluginUnit unit = inspect(jar);
     if (!unit.manifest().id().equals(old.id())) {
       unit.discard();
       throw new PluginRefused(

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -293,7 +294,15 @@ public final class PluginHost implements AutoCloseable {
 
   /** Replaces a plugin by what its jar holds now, with the same options. */
   public CompletableFuture<PluginResult> reload(String id, Duration grace) {
-    return submit(id, () -> table.relatedTo(id), () -> hot.reload(id, grace));
+    return submit(id, () -> table.relatedTo(id), () -> hot.reload(id, Optional.empty(), grace));
+  }
+
+  CompletableFuture<PluginResult> replace(String id, Path jar, Duration grace) {
+    return submit(id, () -> table.relatedTo(id), () -> hot.reload(id, Optional.of(jar), grace));
+  }
+
+  Map<String, Duration> absentAuthenticators() {
+    return phases.hasKernel() ? phases.authenticators().absences() : Map.of();
   }
 
   /** Takes a plugin out of service that misbehaved, such as one that held an IO loop. */

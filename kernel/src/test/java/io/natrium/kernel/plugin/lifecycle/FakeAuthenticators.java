@@ -4,10 +4,13 @@ import io.natrium.kernel.auth.AuthenticatorSlots;
 import io.natrium.kernel.auth.OwnedAuthenticator;
 import io.natrium.spi.Registration;
 import io.natrium.spi.auth.Authenticator;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 
 /** Slots of authenticators that ask nobody and note what becomes of them. */
 final class FakeAuthenticators implements AuthenticatorSlots {
@@ -34,6 +37,11 @@ final class FakeAuthenticators implements AuthenticatorSlots {
   @Override
   public Set<String> absent() {
     return Set.copyOf(absent);
+  }
+
+  @Override
+  public Map<String, Duration> absences() {
+    return absent.stream().collect(Collectors.toMap(owner -> owner, owner -> Duration.ZERO));
   }
 
   @Override

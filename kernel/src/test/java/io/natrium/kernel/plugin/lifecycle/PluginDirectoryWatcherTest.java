@@ -64,6 +64,41 @@ class PluginDirectoryWatcherTest {
   }
 
   @Test
+  void shouldFollowAPluginToAJarOfAnotherName() throws Exception {
+    Path first = SourceJar.of("alpha", "").write(directory, "a.jar");
+    settle();
+    Path renamed = Files.move(first, directory.resolve("b.jar"));
+    settle();
+    assertEquals(renamed.toString(), kit.plugin("alpha").source());
+    Path next =
+        SourceJar.of("alpha", "").manifest("Plugin-Version", "2.0.0").write(directory, "c.jar");
+    settle();
+    assertEquals(next.toString(), kit.host.refused().get(0).source());
+    Files.delete(renamed);
+    settle();
+    assertEquals("2.0.0", kit.plugin("alpha").version());
+    assertEquals(List.of(), kit.host.refused());
+  }
+
+  @Test
+  void shouldKeepTheFormerBuildAsLongAsItsFailedSuccessorIsThere() throws Exception {
+    Path first = SourceJar.of("alpha", "").write(directory, "a.jar");
+    settle();
+    Files.delete(first);
+    Path next =
+        SourceJar.of("alpha", "throw new Exception(\"no luck\");").write(directory, "b.jar");
+    settle();
+    var restored = kit.plugin("alpha").startedAt();
+    settle();
+    assertEquals(PluginState.ACTIVE, kit.state("alpha"));
+    assertEquals(restored, kit.plugin("alpha").startedAt());
+    assertTrue(watcher.report().jars().get(0).error().contains("no luck"));
+    Files.delete(next);
+    settle();
+    assertTrue(kit.host.plugin("alpha").isEmpty());
+  }
+
+  @Test
   void shouldLoadOthersWhileOneHangsInItsStart() throws Exception {
     SourceJar.of("stuck", "new CountDownLatch(1).await();").write(directory, "a.jar");
     SourceJar.of("beta", "").write(directory, "b.jar");

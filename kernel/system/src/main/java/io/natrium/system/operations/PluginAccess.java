@@ -36,6 +36,11 @@ public final class PluginAccess {
     }
   }
 
+  /** How far each watched directory has been followed. Thread: any. */
+  public List<WatchReport> reports() {
+    return watchers.stream().map(PluginDirectoryWatcher::report).toList();
+  }
+
   public void close() {
     service.close();
     watchers.forEach(PluginDirectoryWatcher::close);

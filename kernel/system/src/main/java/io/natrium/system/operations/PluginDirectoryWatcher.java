@@ -9,18 +9,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,8 +30,9 @@ import org.slf4j.LoggerFactory;
  * Follows a plugins directory: a new jar is loaded, a changed one reloaded, one that is gone
  * unloaded. It polls while files change, and otherwise waits for {@link DirectoryEvents}. A jar
  * counts only after it looked the same for several polls, so one that is still being copied is left
- * alone. What the host refuses is tried again when the file changes or when another plugin was
- * loaded.
+ * alone. A plugin whose jar is gone is reloaded from another jar with its id, if there is one, so a
+ * new build may have a new name. What the host refuses is tried again when the file changes or when
+ * another plugin was loaded.
  *
  * <p>Owner: its own thread. It waits for each operation of the host, but not long for a plugin that
  * hangs, so that other jars get their turn. Off until {@link #start}.
@@ -48,8 +50,10 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
   private final Duration grace;
   private final Map<Path, Seen> seen = new LinkedHashMap<>();
 
-  /** True if the last poll left out a jar with which the host was busy. */
-  private boolean passedOver;
+  /** The operations that took too long to wait for. The next change of their plugin has to. */
+  private final List<Operation> slow = new ArrayList<>();
+
+  private volatile WatchReport report;
 
   private @Nullable Thread thread;
   private volatile boolean closed;
@@ -57,17 +61,42 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
   /** What a file looked like; two equal stamps mean that it did not change in between. */
   private record Stamp(long size, long modified, @Nullable Object key) {}
 
+  private enum State {
+    /** The host works on the file. */
+    BUSY,
+    /** It was not taken in, and may be once other plugins have changed. */
+    REFUSED,
+    /** Only a change of the file is a reason to try it again. */
+    TRIED
+  }
+
   private static final class Seen {
 
     private @Nullable Stamp stamp;
     private int polls;
     private @Nullable Stamp handled;
-    private boolean refused;
-    private @Nullable CompletableFuture<Result> operation;
+    private State state = State.TRIED;
+    private String id = "";
+    private String error = "";
 
-    /** Whether the host is still busy with it, so that its next change has to wait. */
-    boolean isBusy() {
-      return operation != null && !operation.isDone();
+    boolean isSettled() {
+      return state != State.BUSY && stamp != null && stamp.equals(handled);
+    }
+  }
+
+  private record Operation(
+      String id, CompletableFuture<Result> result, Seen file, State ifRefused) {
+
+    /** Notes the result, if there is one yet. */
+    boolean finish() {
+      if (!result.isDone()) {
+        return false;
+      }
+      Result end = result.join();
+      LOG.debug("{}: {} {}", end.id(), end.outcome(), end.reason());
+      file.state = end.outcome() == Outcome.REFUSED ? ifRefused : State.TRIED;
+      file.error = end.reason();
+      return true;
     }
   }
 
@@ -77,6 +106,7 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
     this.host = Objects.requireNonNull(host, "host");
     this.interval = Objects.requireNonNull(interval, "interval");
     this.grace = Objects.requireNonNull(grace, "grace");
+    report = new WatchReport(this.directory, List.of(), List.of());
   }
 
   /** Takes what is there as known, and begins to watch. Thread: any, also the conductor. */
@@ -95,9 +125,11 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
               file.stamp = stamp;
               file.polls = SAME_POLLS;
               file.handled = stamp;
-              file.refused = idOf(jar).isEmpty();
+              file.id = idOf(jar).orElseGet(() -> idIn(jar));
+              file.state = idOf(jar).isEmpty() ? State.REFUSED : State.TRIED;
               seen.put(jar, file);
             });
+    publish();
   }
 
   private void watch() {
@@ -122,41 +154,76 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
       LOG.warn("Watching {} failed, it goes on: {}", directory, e.toString());
       return false;
     }
-    return !passedOver
+    return slow.isEmpty()
         && Files.isDirectory(directory)
-        && seen.values().stream().allMatch(file -> file.polls >= SAME_POLLS)
+        && seen.values().stream().allMatch(Seen::isSettled)
         && seen.keySet().stream().noneMatch(Files::isSymbolicLink);
   }
 
   /** Looks once, and acts on what has settled. */
   public void poll() throws InterruptedException {
-    Map<Path, Stamp> present = look();
-    Set<Path> all = new LinkedHashSet<>(seen.keySet());
-    all.addAll(present.keySet());
+    slow.removeIf(Operation::finish);
+    observe();
     boolean loaded = false;
-    passedOver = false;
-    for (Path jar : all) {
-      Seen file = seen.computeIfAbsent(jar, path -> new Seen());
-      if (file.isBusy()) {
-        passedOver = true;
-        continue;
+    for (Map.Entry<Path, Seen> entry : seen.entrySet()) {
+      Seen file = entry.getValue();
+      if (file.stamp != null && file.polls >= SAME_POLLS && !file.isSettled() && !isBusy(file)) {
+        loaded |= settle(entry.getKey(), file);
       }
-      Stamp stamp = present.get(jar);
-      if (Objects.equals(stamp, file.stamp)) {
-        file.polls++;
-      } else {
-        file.stamp = stamp;
-        file.polls = 1;
-      }
-      if (file.polls >= SAME_POLLS && !Objects.equals(stamp, file.handled)) {
-        loaded |= settle(jar, file);
-      } else if (stamp == null && file.handled == null && file.polls >= SAME_POLLS) {
-        seen.remove(jar);
+    }
+    for (PluginControl.Status plugin : host.plugins()) {
+      if (hasLostItsJar(plugin) && !isBusy(plugin.id())) {
+        replaceOrUnload(plugin.id());
       }
     }
     if (loaded) {
       retryRefused();
     }
+    publish();
+  }
+
+  /** Counts for how long each file has looked the same, and forgets those that stay away. */
+  private void observe() {
+    Map<Path, Stamp> present = look();
+    present.keySet().forEach(jar -> seen.computeIfAbsent(jar, path -> new Seen()));
+    seen.forEach(
+        (jar, file) -> {
+          Stamp stamp = present.get(jar);
+          if (Objects.equals(stamp, file.stamp)) {
+            file.polls++;
+          } else {
+            file.stamp = stamp;
+            file.polls = 1;
+            file.id = stamp == null ? file.id : idIn(jar);
+          }
+        });
+    seen.values().removeIf(file -> file.stamp == null && file.polls >= SAME_POLLS);
+  }
+
+  private boolean isBusy(Seen file) {
+    return file.state == State.BUSY || isBusy(file.id);
+  }
+
+  private boolean isBusy(String id) {
+    return slow.stream().anyMatch(operation -> operation.id().equals(id));
+  }
+
+  /** The state after the last poll. Thread: any. */
+  public WatchReport report() {
+    return report;
+  }
+
+  private void publish() {
+    List<WatchReport.Jar> jars = new ArrayList<>();
+    seen.forEach(
+        (jar, file) -> {
+          long modified = file.stamp == null ? 0 : file.stamp.modified();
+          jars.add(
+              new WatchReport.Jar(
+                  String.valueOf(jar.getFileName()), modified, file.isSettled(), file.error));
+        });
+    report =
+        new WatchReport(directory, List.copyOf(jars), slow.stream().map(Operation::id).toList());
   }
 
   private Map<Path, Stamp> look() {
@@ -192,45 +259,87 @@ public final class PluginDirectoryWatcher implements AutoCloseable {
 
   /** Acts on a file that changed and has settled; tells whether a plugin came. */
   private boolean settle(Path jar, Seen file) throws InterruptedException {
-    file.handled = file.stamp;
     Optional<String> id = idOf(jar);
-    if (file.stamp == null) {
-      if (id.isPresent()) {
-        outcome(jar, file, host.unload(id.get(), grace));
-      }
-      seen.remove(jar);
-      return false;
+    if (id.isPresent()) {
+      return await(id.get(), host.reload(id.get(), grace), file, State.TRIED);
     }
-    Result result =
-        outcome(jar, file, id.isPresent() ? host.reload(id.get(), grace) : host.load(jar));
-    file.refused = result.outcome() == Outcome.REFUSED && id.isEmpty();
-    return result.outcome() == Outcome.DONE;
+    if (host.plugins().stream()
+        .anyMatch(plugin -> plugin.id().equals(file.id) && isMissing(plugin.source()))) {
+      return await(file.id, host.replace(file.id, jar, grace), file, State.TRIED);
+    }
+    return await(file.id, host.load(jar), file, State.REFUSED);
+  }
+
+  private boolean isMissing(String source) {
+    Path jar = Path.of(source);
+    return directory.equals(jar.getParent()) && source.endsWith(".jar") && Files.notExists(jar);
+  }
+
+  private boolean hasLostItsJar(PluginControl.Status plugin) {
+    return !seen.containsKey(Path.of(plugin.source())) && isMissing(plugin.source());
+  }
+
+  /** A plugin whose successor fails runs on, as it does when a bad build overwrites its jar. */
+  private void replaceOrUnload(String id) throws InterruptedException {
+    List<Map.Entry<Path, Seen>> successors =
+        seen.entrySet().stream().filter(entry -> entry.getValue().id.equals(id)).toList();
+    if (successors.isEmpty()) {
+      await(id, host.unload(id, grace), new Seen(), State.TRIED);
+    }
+    for (Map.Entry<Path, Seen> successor : successors) {
+      Seen file = successor.getValue();
+      if (mayRetry(file) && settle(successor.getKey(), file)) {
+        return;
+      }
+    }
+  }
+
+  private boolean mayRetry(Seen file) {
+    return file.state == State.REFUSED && file.isSettled() && !isBusy(file);
   }
 
   private void retryRefused() throws InterruptedException {
-    for (Map.Entry<Path, Seen> entry : Map.copyOf(seen).entrySet()) {
-      Seen file = entry.getValue();
-      if (file.refused && file.stamp != null && Objects.equals(file.stamp, file.handled)) {
-        Result result = outcome(entry.getKey(), file, host.load(entry.getKey()));
-        file.refused = result.outcome() == Outcome.REFUSED;
+    for (Map.Entry<Path, Seen> entry : seen.entrySet()) {
+      if (mayRetry(entry.getValue()) && idOf(entry.getKey()).isEmpty()) {
+        settle(entry.getKey(), entry.getValue());
       }
     }
   }
 
-  private Result outcome(Path jar, Seen file, CompletableFuture<Result> operation)
+  /** Waits a while for an operation; tells whether it is done as asked. */
+  private boolean await(String id, CompletableFuture<Result> asked, Seen file, State ifRefused)
       throws InterruptedException {
-    file.operation = operation;
+    file.handled = file.stamp;
+    file.state = State.BUSY;
+    CompletableFuture<Result> result =
+        asked.exceptionally(
+            failure -> {
+              LOG.warn("Plugin {} in {}: {}", id, directory, failure.toString());
+              return new Result(id, Outcome.REFUSED, failure.toString(), List.of());
+            });
+    Operation operation = new Operation(id, result, file, ifRefused);
     try {
-      Result result = operation.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-      LOG.debug("{}: {} {}", jar, result.outcome(), result.reason());
-      return result;
-    } catch (TimeoutException slow) {
-      LOG.debug("{}: its plugin takes long; the others do not wait for it", jar);
-      return new Result(jar.toString(), Outcome.FAILED, "it takes long", List.of());
+      Outcome outcome = result.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS).outcome();
+      operation.finish();
+      return outcome == Outcome.DONE;
+    } catch (TimeoutException late) {
+      LOG.debug("Plugin {} takes long; the others do not wait for it", id);
+      slow.add(operation);
+      return false;
     } catch (ExecutionException e) {
-      String reason = String.valueOf(e.getCause());
-      LOG.warn("{}: {}", jar, reason);
-      return new Result(jar.toString(), Outcome.REFUSED, reason, List.of());
+      throw new IllegalStateException("a failure was not turned into a result", e);
+    }
+  }
+
+  /** The plugin that a jar says it holds; empty if it cannot be read, which the host reports. */
+  private static String idIn(Path jar) {
+    try (JarFile file = new JarFile(jar.toFile(), false)) {
+      Manifest manifest = file.getManifest();
+      String id = manifest == null ? null : manifest.getMainAttributes().getValue("Plugin-Id");
+      return id == null ? "" : id.strip();
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.debug("{} does not say which plugin it holds: {}", jar, e.toString());
+      return "";
     }
   }
 

@@ -5,6 +5,7 @@ import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
 import io.natrium.spi.system.PluginControl;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /** Which plugins there are and how they do ({@code PLUGINZ}). Thread: any. */
@@ -23,19 +24,29 @@ public record PluginsDocument(PluginControl host) implements HealthCheck {
         .map(problem -> problem.remedy("mend what it says and reload the plugin"));
   }
 
-  public void write(MonitorRequest request, JsonOut out) {
-    write(out);
+  /** Writes it with the reports, which are therefore no newer than the states of the plugins. */
+  public void write(List<WatchReport> watched, JsonOut out) {
+    writeFields(out.beginObject());
+    out.name("watched").beginArray();
+    watched.forEach(report -> report.write(out));
+    out.endArray().endObject();
   }
 
   void write(JsonOut out) {
-    out.beginObject().name("plugins").beginArray();
+    writeFields(out.beginObject());
+    out.endObject();
+  }
+
+  private void writeFields(JsonOut out) {
+    out.name("plugins").beginArray();
     host.plugins().stream()
         .sorted(Comparator.comparing(PluginControl.Status::id))
         .forEach(plugin -> write(plugin, host.checksum(plugin.id()), out));
     out.endArray().name("refused").beginArray();
     host.refused().forEach(refusal -> write(refusal, out));
-    out.endArray().name("uncollected").value(host.uncollected());
-    out.name("refused_messages").value(host.refusedMessages()).endObject();
+    out.endArray().name("missing_authenticators").values(new AuthenticatorHealth(host).gone());
+    out.name("uncollected").value(host.uncollected());
+    out.name("refused_messages").value(host.refusedMessages());
   }
 
   private static void write(PluginControl.Status plugin, Optional<String> checksum, JsonOut out) {
