@@ -1,6 +1,7 @@
 package io.natrium.launcher;
 
 import io.natrium.kernel.plugin.pf4j.JarPluginSource;
+import io.natrium.launcher.plugins.BuiltInPlugins;
 import io.natrium.launcher.plugins.MonitoredServer;
 import io.natrium.launcher.plugins.PluginCatalog;
 import io.natrium.launcher.plugins.PluginChanges;
@@ -63,11 +64,7 @@ final class PluginCommand {
         out.println(change(verb, names));
         return 0;
       }
-      List<Path> jars = jars(names, verify);
-      Path directory = jars.isEmpty() ? Path.of("") : jars.get(0).toAbsolutePath().getParent();
-      try (PluginCatalog catalog = new PluginCatalog(directory)) {
-        return print(catalog.read(jars, verify));
-      }
+      return print(inspect(names, verify));
     } catch (AccessDeniedException denied) {
       err.println("natrium plugin: permission denied: " + denied.getFile());
     } catch (IOException failure) {
@@ -85,12 +82,34 @@ final class PluginCommand {
     PluginChanges changes =
         new PluginChanges(
             standard,
+            BuiltInPlugins.beside(standard),
             arguments.size() > 1 ? new MonitoredServer(arguments.get(2)) : PluginChanges.UNSEEN);
     return switch (verb) {
       case "install" -> changes.install(arguments.get(0));
       case "reload" -> changes.reload(arguments.get(0));
       default -> changes.remove(arguments.get(0));
     };
+  }
+
+  private List<PluginCatalog.Entry> inspect(List<String> names, boolean verify) throws IOException {
+    boolean installed = standard != null && Files.isDirectory(standard);
+    BuiltInPlugins builtIn = BuiltInPlugins.beside(standard);
+    List<Path> named =
+        names.isEmpty() && !installed && !builtIn.isEmpty() ? List.of() : jars(names, verify);
+    List<Path> all = new ArrayList<>();
+    if (installed && !names.isEmpty() && !Files.isDirectory(Path.of(names.get(0)))) {
+      // As install does: beside the installed plugins, and in place of its former builds.
+      List<String> ids = named.stream().map(PluginCatalog::idOf).toList();
+      all.addAll(JarPluginSource.jars(standard));
+      all.removeIf(jar -> ids.contains(PluginCatalog.idOf(jar)));
+    }
+    all.addAll(named);
+    try (PluginCatalog catalog = new PluginCatalog(Path.of(""), builtIn)) {
+      List<PluginCatalog.Entry> entries = catalog.read(all, verify);
+      return names.isEmpty()
+          ? entries
+          : entries.subList(entries.size() - named.size(), entries.size());
+    }
   }
 
   private List<Path> jars(List<String> names, boolean verify) throws IOException {

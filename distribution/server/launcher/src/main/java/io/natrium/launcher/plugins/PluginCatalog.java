@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.stream.Stream;
 
 /**
  * Looks at plugin jars without a server: what they say of themselves, and whether this build would
@@ -27,8 +28,15 @@ import java.util.jar.JarFile;
 public final class PluginCatalog implements AutoCloseable {
 
   private final JarPluginSource source;
+  private final BuiltInPlugins builtIn;
 
   public PluginCatalog(Path directory) {
+    this(directory, BuiltInPlugins.NONE);
+  }
+
+  /** Makes one whose results begin with the built-in plugins. */
+  public PluginCatalog(Path directory, BuiltInPlugins builtIn) {
+    this.builtIn = builtIn;
     source = new JarPluginSource(directory);
   }
 
@@ -46,7 +54,12 @@ public final class PluginCatalog implements AutoCloseable {
   public List<Entry> read(List<Path> jars, boolean verify) {
     List<Entry> entries = new ArrayList<>();
     Map<String, Entry> byId = new LinkedHashMap<>();
-    for (Path jar : jars) {
+    for (PluginUnit library : builtIn.libraries()) {
+      Entry entry = new Entry(library);
+      entries.add(entry);
+      byId.put(entry.id(), entry);
+    }
+    for (Path jar : Stream.concat(builtIn.jars().stream(), jars.stream()).toList()) {
       Entry entry = new Entry(jar);
       entries.add(entry);
       entry.look(verify);
@@ -98,6 +111,13 @@ public final class PluginCatalog implements AutoCloseable {
 
     private Entry(Path jar) {
       this.jar = jar;
+    }
+
+    private Entry(PluginUnit library) {
+      this(Path.of(library.source()));
+      unit = library;
+      manifest.putValue("Plugin-Id", id());
+      manifest.putValue("Plugin-Version", library.manifest().version());
     }
 
     public Path jar() {

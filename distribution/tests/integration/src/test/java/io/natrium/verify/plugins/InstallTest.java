@@ -6,19 +6,27 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.plugin.PluginState;
+import io.natrium.kernel.plugin.classpath.ClassPathSource;
 import io.natrium.kernel.plugin.lifecycle.HostControl;
 import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.kernel.plugin.pf4j.JarSigners;
+import io.natrium.launcher.plugins.BuiltInPlugins;
 import io.natrium.launcher.plugins.MonitoredServer;
 import io.natrium.launcher.plugins.PluginChanges;
 import io.natrium.monitoring.MonitoringPlugin;
+import io.natrium.spi.json.JsonOut;
 import io.natrium.system.operations.PluginDirectoryWatcher;
+import io.natrium.system.operations.PluginsDocument;
 import io.natrium.testkit.EmbeddedServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigInteger;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,10 +55,26 @@ class InstallTest {
 
   @TempDir private Path home;
   private Path plugins;
+  private HttpServer monitor;
+  private PluginDirectoryWatcher watcher;
 
   @BeforeEach
   void makeDirectory() throws IOException {
     plugins = Files.createDirectory(home.resolve("plugins"));
+  }
+
+  @BeforeEach
+  void openMonitor() throws IOException {
+    monitor = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    monitor.start();
+  }
+
+  @AfterEach
+  void stopFollowing() {
+    monitor.stop(0);
+    if (watcher != null) {
+      watcher.close();
+    }
   }
 
   @AfterEach
@@ -69,38 +93,144 @@ class InstallTest {
 
   @Test
   void reportsWhatTheServerDoesAndTakesAFailedBuildBack() throws IOException {
-    try (EmbeddedServer server =
-            EmbeddedServer.start(
-                "port: -1, http: \"127.0.0.1:-1\"",
-                builder ->
-                    builder
-                        .plugin("monitoring", new MonitoringPlugin())
-                        .pluginsDirectory(plugins));
-        var watcher =
-            new PluginDirectoryWatcher(
-                plugins,
-                new HostControl(server.server().pluginHost(), List.of(plugins), true),
-                Duration.ofMillis(10),
-                Duration.ofSeconds(5))) {
-      watcher.start(Thread::new);
-      assertTrue(changes(server).install(write(SourceJar.of("a", ""))).endsWith("as active"));
+    try (EmbeddedServer server = start()) {
+      assertTrue(changes().install(write(SourceJar.of("a", ""))).endsWith("as active"));
       var started = server.server().pluginHost().plugin("a").orElseThrow().startedAt();
-      assertTrue(changes(server).reload("a").endsWith("as active"));
+      assertTrue(changes().reload("a").endsWith("as active"));
       assertNotEquals(started, server.server().pluginHost().plugin("a").orElseThrow().startedAt());
 
       byte[] good = Files.readAllBytes(plugins.resolve("a.jar"));
       String bad = write(SourceJar.of("a", "throw new IllegalStateException(\"no luck\");"));
-      assertRefused("no luck", () -> changes(server).install(bad));
+      assertRefused("no luck", () -> changes().install(bad));
       assertArrayEquals(good, Files.readAllBytes(plugins.resolve("a.jar")));
       Files.writeString(plugins.resolve("a.jvmargs"), "-Da=b");
-      assertTrue(changes(server).remove("a").contains("unloaded"));
+      assertTrue(changes().remove("a").contains("unloaded"));
       assertEquals(0, plugins.toFile().list().length);
     }
   }
 
-  private PluginChanges changes(EmbeddedServer server) throws IOException {
+  /** Follows the directory as a server does, but without its pauses of a second. */
+  private EmbeddedServer start() {
+    EmbeddedServer server =
+        EmbeddedServer.start(
+            "port: -1, http: \"127.0.0.1:-1\"",
+            builder ->
+                builder.plugin("monitoring", new MonitoringPlugin()).pluginsDirectory(plugins));
+    var host = new HostControl(server.server().pluginHost(), List.of(plugins), true);
+    watcher =
+        new PluginDirectoryWatcher(plugins, host, Duration.ofMillis(10), Duration.ofSeconds(5));
+    watcher.start(Thread::new);
+    monitor.createContext(
+        "/pluginz",
+        exchange -> {
+          JsonOut out = new JsonOut();
+          new PluginsDocument(host).write(List.of(watcher.report()), out);
+          exchange.sendResponseHeaders(200, 0);
+          try (OutputStream body = exchange.getResponseBody()) {
+            body.write(out.bytes());
+          }
+        });
+    return server;
+  }
+
+  private PluginChanges changes() throws IOException {
     return new PluginChanges(
-        plugins, new MonitoredServer(server.server().ports().of("monitoring").get(0)));
+        plugins, new MonitoredServer("127.0.0.1:" + monitor.getAddress().getPort()));
+  }
+
+  private static String url(EmbeddedServer server) {
+    return server.server().ports().of("monitoring").get(0);
+  }
+
+  private static int status(EmbeddedServer server, String path) throws IOException {
+    var http = (HttpURLConnection) URI.create(url(server) + path).toURL().openConnection();
+    try {
+      return http.getResponseCode();
+    } finally {
+      http.disconnect();
+    }
+  }
+
+  @Test
+  void isNotReadyWithoutItsAuthenticator() throws IOException {
+    String door =
+        write(
+            SourceJar.of(
+                "door",
+                """
+        context.auth().register(new Authenticator() {
+          public boolean required() { return true; }
+          public CompletionStage<AuthDecision> decide(AuthRequest request) {
+            return CompletableFuture.completedStage(new AuthDecision.Admit(new Grant("$G", "a")));
+          }
+        });
+        """));
+    try (EmbeddedServer server = start()) {
+      changes().install(door);
+      assertEquals(200, status(server, "/readyz"));
+      assertTrue(changes().remove("door").contains("no client can log in"));
+      assertEquals(503, status(server, "/readyz"));
+      assertEquals(503, status(server, "/healthz?js-server-only=true"));
+      assertEquals(200, status(server, "/healthz?js-enabled-only=true"));
+      assertEquals(200, status(server, "/livez"));
+      changes().install(door);
+      assertEquals(200, status(server, "/readyz"));
+      server.connect().close();
+    }
+  }
+
+  @Test
+  void dealsWithAllJarsOfAPlugin() throws IOException {
+    SourceJar jar = SourceJar.of("a", "");
+    Path used = jar.write(plugins, "used.jar");
+    try (EmbeddedServer server = start()) {
+      jar.write(plugins, "a-2.jar");
+      assertRefused("a is in used.jar, a-2.jar", () -> changes().reload("a"));
+      changes().install(write(jar.manifest("Plugin-Version", "3.0.0")));
+      assertArrayEquals(new String[] {"used.jar"}, plugins.toFile().list());
+      assertEquals("3.0.0", server.server().pluginHost().plugin("a").orElseThrow().version());
+      jar.write(plugins, "a-2.jar");
+      Files.writeString(used, "damaged");
+      assertTrue(changes().remove("a").contains("unloaded"));
+      assertTrue(server.server().pluginHost().plugin("a").isEmpty());
+      assertEquals(0, plugins.toFile().list().length);
+    }
+  }
+
+  @Test
+  void claimsNothingThatItCannotKnow() throws IOException {
+    PluginChanges changes = new PluginChanges(plugins, PluginChanges.UNSEEN);
+    SourceJar.of("a", "").write(plugins, "a-2.jar");
+    Files.writeString(plugins.resolve("a.jar"), "damaged");
+    assertRefused("may still run a", () -> changes.remove("a"));
+    SourceJar.of("a", "").write(plugins, "a.jar");
+    assertTrue(changes.remove("a").contains("(a.jar, a-2.jar); no server was asked"));
+    assertEquals(0, plugins.toFile().list().length);
+  }
+
+  @Test
+  void changesNothingThatTheServerWouldNotFollow() throws IOException {
+    try (EmbeddedServer server = start()) {
+      assertRefused(
+          "does not watch", () -> new PluginChanges(plugins, new MonitoredServer(url(server))));
+      String taken = write(SourceJar.of("monitoring", ""));
+      assertRefused("from class path", () -> changes().install(taken));
+      assertEquals(0, plugins.toFile().list().length);
+    }
+  }
+
+  @Test
+  void countsBuiltInPluginsAndLeavesThemAlone() throws IOException {
+    var builtIn =
+        new BuiltInPlugins(
+            new ClassPathSource().add("library", context -> {}).discover().units(),
+            List.of(SourceJar.of("a", "").write(home, "a.jar")),
+            List.of());
+    PluginChanges changes = new PluginChanges(plugins, builtIn, PluginChanges.UNSEEN);
+    changes.install(write(SourceJar.of("b", "").manifest("Plugin-Dependencies", "a, library")));
+    assertRefused("is built in", () -> changes.install(write(SourceJar.of("a", ""))));
+    assertRefused("is built in", () -> changes.remove("library"));
+    assertArrayEquals(new String[] {"b.jar"}, plugins.toFile().list());
   }
 
   @Test
