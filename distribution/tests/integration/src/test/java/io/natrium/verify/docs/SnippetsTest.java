@@ -24,6 +24,8 @@ import io.natrium.websocket.WebsocketPlugin;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,7 +39,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java of the documentation compiles, and its configurations pass {@code -t}. */
+/** The Java of the documentation compiles and runs, and its configurations pass {@code -t}. */
 class SnippetsTest {
   private static final Pattern MEMBER =
       Pattern.compile("\\s*(@|public |class |record |interface )");
@@ -70,6 +72,14 @@ class SnippetsTest {
   private static final String CLIENT =
       "import io.nats.client.Connection; import io.nats.client.Nats; import io.nats.client.api.*;";
 
+  private static final String CONNECT =
+      """
+      static Connection connect(String url) throws Exception {
+        return Nats.connect(io.nats.client.Options.builder().server(url)
+            .connectionTimeout(Duration.ofSeconds(30)).build());
+      }
+      """;
+
   /** What a page leaves to its reader. */
   private static final Map<String, String> PLACEHOLDERS =
       Map.of(
@@ -86,21 +96,31 @@ class SnippetsTest {
           "$JS_KEY",
           "secret");
 
-  /** An excerpt of an example is compiled there, with the libraries that it needs. */
+  /** An excerpt of an example is compiled and tested there, with the libraries that it needs. */
   @Test
-  void shouldCompileTheJava(@TempDir Path folder) throws IOException {
+  void shouldCompileAndRunTheJava(@TempDir Path folder) throws IOException {
     StringBuilder examples = new StringBuilder();
     for (Path file : Repository.files("**/src/**.java", "distribution/authoring/examples")) {
       examples.append(tokens(Files.readString(file)));
     }
     String imports = imports();
     List<Path> sources = new ArrayList<>();
+    List<String> programs = new ArrayList<>();
+    String data = folder.resolve("data").toString().replace('\\', '/');
     for (Snippet snippet : Snippet.fenced("java")) {
       if (examples.indexOf(tokens(snippet.text())) < 0) {
         String name = snippet.place().replaceAll("\\W", "_");
+        String text =
+            snippet
+                .text()
+                // The client gives up after two seconds, which a busy machine may need.
+                .replace("Nats.connect(", "connect(")
+                .replace("Path.of(\"data\")", "Path.of(\"" + data + "\")");
+        if (!snippet.place().startsWith("plugin-examples.md")) { // GuidePluginsTest runs those
+          programs.add(name);
+        }
         sources.add(
-            Files.writeString(
-                folder.resolve(name + ".java"), imports + asClass(name, snippet.text())));
+            Files.writeString(folder.resolve(name + ".java"), imports + asClass(name, text)));
       }
     }
 
@@ -110,6 +130,14 @@ class SnippetsTest {
       List<String> options = List.of("-proc:none", "-sourcepath", SOURCES, "-d", folder.toString());
       var units = files.getJavaFileObjectsFromPaths(sources);
       assertTrue(javac.getTask(errors, files, null, options, null, units).call(), errors::toString);
+    }
+    try (var loader =
+        new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
+      assertAll(
+          programs.stream()
+              .map(
+                  name ->
+                      () -> assertDoesNotThrow(() -> SnippetRun.of(loader.loadClass(name)), name)));
     }
   }
 
@@ -161,6 +189,13 @@ class SnippetsTest {
   private static String asClass(String name, String java) {
     String members =
         MEMBER.matcher(java).lookingAt() ? java : "void run() throws Exception {" + java + "}";
-    return (java.contains("Nats.") ? CLIENT : "") + "\nclass " + name + " {" + members + "}";
+    boolean client = java.contains("Connection ");
+    return (client ? CLIENT : "")
+        + "\nclass "
+        + name
+        + " {"
+        + members
+        + (client ? CONNECT : "")
+        + "}";
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.auth.basic.BasicAuthPlugin;
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.NatsServer;
 import io.natrium.kernel.ServerStartException;
@@ -12,6 +13,7 @@ import io.natrium.kernel.plugin.lifecycle.SourceJar;
 import io.natrium.monitoring.MonitoringPlugin;
 import io.natrium.spi.intercept.PublishLimiter;
 import io.natrium.spi.intercept.TraceObserver;
+import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.Metric;
 import io.natrium.spi.monitor.MonitorEndpoint;
@@ -25,6 +27,8 @@ import io.natrium.testkit.Await;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -36,6 +40,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class GuidePluginsTest {
 
+  private static final Path GUIDE = Path.of("../../docs/guides/plugin-examples.md");
   private static final Pattern IMPORTS = Pattern.compile("(?s)```text\n(.*?)```");
   private static final Pattern PLUGIN =
       Pattern.compile("(?s)```java\n(public final class (\\w+).*?)```");
@@ -58,13 +64,14 @@ class GuidePluginsTest {
 
   @AfterEach
   void stop() {
-    server.close();
+    if (server != null) {
+      server.close();
+    }
   }
 
   /** Each jar has all classes, so that they are compiled once. */
   private static SourceJar jar(String name) throws IOException {
-    String guide =
-        Files.readString(Path.of("../../docs/guides/plugin-examples.md")).replaceAll("700\\d", "0");
+    String guide = Files.readString(GUIDE).replaceAll("700\\d", "0");
     String head = "package guide;" + IMPORTS.matcher(guide).results().toList().get(0).group(1);
     SourceJar jar = SourceJar.of(name.toLowerCase(Locale.ROOT));
     PLUGIN
@@ -86,7 +93,11 @@ class GuidePluginsTest {
 
   private void start(String config, String... names) throws IOException {
     for (String name : names) {
-      jar(name).manifest("Plugin-Dependencies", "tcp").write(plugins, name + ".jar");
+      SourceJar jar = jar(name);
+      if (name.equals("Lines") || name.equals("Bridge")) { // only their sections ask for it
+        jar.manifest("Plugin-Dependencies", "tcp");
+      }
+      jar.write(plugins, name + ".jar");
     }
     server = builder.configFile(configure(config)).pluginsDirectory(plugins).build();
     server.start();
@@ -98,7 +109,7 @@ class GuidePluginsTest {
 
   private RawClient subscriber(String subject) throws IOException {
     RawClient client = open(server.ports().nats());
-    client.handshake("{\"verbose\":false,\"headers\":true,\"user\":\"guest\"}");
+    client.handshake("{\"verbose\":false,\"headers\":true,\"user\":\"visitor\"}");
     client.subscribe(subject, "1");
     client.flush();
     return client;
@@ -120,15 +131,138 @@ class GuidePluginsTest {
     return start + ' ' + block.length() + ' ' + block.length() + "\r\n" + block + "\r\n";
   }
 
+  /** The one plugin of the guide that a test installs. */
+  @Retention(RetentionPolicy.RUNTIME)
+  private @interface Alone {
+    String value();
+  }
+
   @Test
-  void servesRelaysAndIntercepts() throws IOException {
-    start("plugins { greeter { text: Hi } }", "Greeter", "Relay", "Stamper", "Shout");
+  void triesEachPluginOfTheGuideAlone() throws IOException {
+    String guide = Files.readString(GUIDE);
+    List<String> tried =
+        Stream.of(getClass().getDeclaredMethods())
+            .flatMap(test -> Stream.ofNullable(test.getAnnotation(Alone.class)))
+            .map(Alone::value)
+            .sorted()
+            .toList();
+    assertEquals(PLUGIN.matcher(guide).results().map(one -> one.group(2)).sorted().toList(), tried);
+    assertEquals(guide.lines().filter("```java"::equals).count(), tried.size());
+  }
+
+  @Test
+  @Alone("Greeter")
+  void greetsAsConfigured() throws Exception {
+    start("plugins { greeter { text: Hi } }", "Greeter");
     assertEquals("Hi", ask("greet", ""));
-    try (RawClient client = subscriber("*.out")) {
+    configure("");
+    server.reload();
+    assertEquals("Hello", ask("greet", ""));
+  }
+
+  @Test
+  @Alone("Relay")
+  void relays() throws IOException {
+    start("", "Relay");
+    try (RawClient client = subscriber("relay.out")) {
       client.publish("relay.in", "one");
       assertEquals("one", client.message().text());
-      client.publish("orders.out", "");
+    }
+  }
+
+  @Test
+  @Alone("Stamper")
+  void intercepts() throws IOException {
+    start("", "Stamper");
+    try (RawClient client = subscriber("orders.new")) {
+      client.publish("orders.new", "");
       assertHas("Seen: yes", client.message().text());
+    }
+  }
+
+  @Test
+  @Alone("Shout")
+  void addsACommand() throws Exception {
+    jar("Shout").manifest("Natrium-Command", "shout guide.Shout").write(plugins, "shout.jar");
+    start("");
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    Process natrium =
+        new ProcessBuilder(
+                java,
+                "-cp",
+                System.getProperty("java.class.path"),
+                "-Dnatrium.program=natrium",
+                "-Dnatrium.plugins=" + plugins,
+                "io.natrium.launcher.Main",
+                "shout",
+                "hello")
+            .redirectErrorStream(true)
+            .start();
+    assertHas("HELLO", new String(natrium.getInputStream().readAllBytes(), UTF_8));
+    assertEquals(0, natrium.waitFor());
+  }
+
+  private String login(String user, String password) throws IOException {
+    try (RawClient client = open(server.ports().nats())) {
+      assertHas("\"auth_required\":true", client.frame().line());
+      client.sendLines(
+          "CONNECT {\"verbose\":false,\"user\":\"" + user + "\",\"pass\":\"" + password + "\"}",
+          "PING");
+      return client.frame().line();
+    }
+  }
+
+  @Test
+  @Alone("Guests")
+  void admitsAGuestAndConfiguredUsers() throws Exception {
+    builder.plugin("auth-basic", new BasicAuthPlugin());
+    start("authorization { timeout: 30 }", "Guests");
+    assertEquals("PONG", login("guest", "welcome"));
+    assertHas("Authorization Violation", login("guest", "other"));
+    assertHas("Authorization Violation", login("admin", "secret"));
+    configure("authorization { timeout: 30, user: admin, password: secret }");
+    server.reload();
+    assertEquals("PONG", login("admin", "secret"));
+    assertEquals("PONG", login("guest", "welcome"));
+  }
+
+  @Test
+  @Alone("Lobby")
+  void admitsAVisitor() throws IOException {
+    start("", "Lobby");
+    assertEquals("PONG", login("visitor", ""));
+    assertHas("Authorization Violation", login("other", ""));
+  }
+
+  @Test
+  @Alone("WhoAmI")
+  void namesTheAccount() throws IOException {
+    start("", "WhoAmI");
+    assertEquals("$G", ask("whoami", ""));
+  }
+
+  @Test
+  @Alone("Local")
+  void carriesAClient() throws IOException {
+    start("", "Local");
+    try (RawClient client = subscriber("news");
+        RawClient local = open(server.ports().of("local"))) {
+      local.handshake("{\"verbose\":false}");
+      local.publish("news", "one");
+      assertEquals("one", client.message().text());
+    }
+  }
+
+  @Test
+  @Alone("Lines")
+  void speaksItsOwnProtocol() throws IOException {
+    start("", "Lines");
+    try (RawClient client = subscriber("news");
+        RawClient lines = open(server.ports().of("lines"))) {
+      lines.send("in a b\n");
+      assertEquals("ADMITTED", lines.frame().line());
+      lines.send("pub news one\n");
+      assertEquals("one", client.message().text());
     }
   }
 
@@ -194,6 +328,7 @@ class GuidePluginsTest {
   }
 
   @Test
+  @Alone("Brake")
   void asksEachLimiterUntilItLeaves() throws IOException {
     builder.plugin("neighbour", new Neighbour());
     start("", "Brake");
@@ -211,6 +346,7 @@ class GuidePluginsTest {
   }
 
   @Test
+  @Alone("Tracer")
   void givesASampledTraceOnlyToItsObserver() throws IOException {
     Neighbour neighbour = new Neighbour();
     builder.plugin("neighbour", neighbour);
@@ -228,10 +364,14 @@ class GuidePluginsTest {
   }
 
   @Test
+  @Alone("Rooms")
   void showsLabelledMetricsBesideAPluginWhoseMetricsFail() throws IOException {
     builder.plugin("neighbour", new Neighbour()).plugin("monitoring", new MonitoringPlugin());
     start("http: \"127.0.0.1:-1\"", "Rooms");
     URI page = URI.create(server.ports().of("monitoring").get(0) + "/metrics");
+    try (InputStream text = page.resolve("roomz").toURL().openStream()) {
+      assertEquals(3, JsonObject.read(new String(text.readAllBytes(), UTF_8)).number("hall"));
+    }
     try (InputStream text = page.toURL().openStream()) {
       assertHas(
           "\nnatrium_room_guests{room=\"hall\",server_id=\"N",
@@ -264,6 +404,7 @@ class GuidePluginsTest {
   }
 
   @Test
+  @Alone("Bridge")
   void carriesInterestAndMessagesOverALink() throws IOException {
     start("", "Bridge");
     try (RawClient client = subscriber("here group");
@@ -280,6 +421,7 @@ class GuidePluginsTest {
   }
 
   @Test
+  @Alone("Plain")
   void writesWithTheJournalThatTheOptionsName() throws Exception {
     builder.plugin("jetstream", new JetStreamPlugin());
     start("jetstream { journal: plain }", "Plain");
