@@ -53,6 +53,9 @@ final class UserFile {
   }
 
   private static Stamp stamp(Path file) throws IOException {
+    if (!Files.isReadable(file)) {
+      throw new IOException(file.toAbsolutePath() + " is missing or cannot be read");
+    }
     BasicFileAttributes facts = Files.readAttributes(file, BasicFileAttributes.class);
     return new Stamp(file, facts.size(), facts.lastModifiedTime().toMillis(), facts.fileKey());
   }

@@ -3,7 +3,6 @@ package io.natrium.verify.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.platform.commons.support.ReflectionSupport.invokeMethod;
 
 import io.natrium.junit.NatsServerTest;
@@ -11,7 +10,7 @@ import io.natrium.junit.ServerUnderTest;
 import io.natrium.kernel.NatsServer;
 import io.natrium.spi.auth.Credentials;
 import io.natrium.spi.session.InternalClient;
-import io.nats.client.AuthenticationException;
+import io.natrium.testkit.RawClient;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.lang.reflect.Constructor;
@@ -54,9 +53,11 @@ final class SnippetRun {
               .server(server.ports().nats().get(0))
               .connectionTimeout(Duration.ofSeconds(30));
       Nats.connect(options.userInfo("acme", "secret").build()).close();
-      assertThrows(
-          AuthenticationException.class,
-          () -> Nats.connect(options.userInfo("other", "secret").build()));
+      // When it is refused, the Java client may wait for its whole timeout.
+      try (RawClient other = RawClient.greeted(server)) {
+        other.sendLines("CONNECT {\"verbose\":false,\"user\":\"other\"}", "PING");
+        assertEquals("-ERR 'Authorization Violation'", other.frame().line());
+      }
     }
   }
 
