@@ -26,8 +26,10 @@ public final class HealthDocument {
 
   /** A failing store also makes streams lose their leaders, and the first problem is the answer. */
   private static final Comparator<String> CAUSES_FIRST =
-      Comparator.<String, Boolean>comparing(part -> !part.equals("disk") && !part.equals("journal"))
-          .thenComparing(Comparator.naturalOrder());
+      (one, other) -> { // the factories of Comparator would add to the start time
+        int causeFirst = Boolean.compare(isCause(other), isCause(one));
+        return causeFirst != 0 ? causeFirst : one.compareTo(other);
+      };
 
   private final BooleanSupplier ready;
   private final Map<String, HealthCheck> checks;
@@ -94,6 +96,10 @@ public final class HealthDocument {
       problems.keySet().forEach(this::troubledSince);
     }
     return problems;
+  }
+
+  private static boolean isCause(String part) {
+    return part.equals("disk") || part.equals("journal");
   }
 
   private static boolean isAboutAll(MonitorRequest request) {
