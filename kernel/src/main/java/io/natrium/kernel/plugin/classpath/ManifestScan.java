@@ -1,6 +1,7 @@
 package io.natrium.kernel.plugin.classpath;
 
 import io.natrium.kernel.ServerStartException;
+import io.natrium.kernel.plugin.source.JdkModules;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PreparedJars;
 import io.natrium.spi.plugin.ServerPlugin;
@@ -86,7 +87,12 @@ public final class ManifestScan {
           .newInstance();
     } catch (ReflectiveOperationException | ClassCastException | LinkageError failure) {
       throw new ServerStartException(
-          "plugin class " + entry + ", named by " + where + ", cannot be used: " + failure,
+          "plugin class "
+              + entry
+              + ", named by "
+              + where
+              + ", cannot be used: "
+              + JdkModules.explain(failure).orElse(failure.toString()),
           failure);
     }
   }

@@ -1,5 +1,7 @@
 package io.natrium.kernel.plugin.execution;
 
+import io.natrium.kernel.plugin.source.JdkModules;
+
 /**
  * Puts what went wrong into text at once, because a kept throwable pins the classes of its stack.
  */
@@ -26,7 +28,9 @@ public final class Failures {
     }
     String text = plain ? message : failure.getClass().getSimpleName() + ": " + message;
     String shown = text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "..." : text;
-    return plain ? shown : shown + place(failure);
+    return plain
+        ? shown
+        : shown + place(failure) + JdkModules.explain(failure).map("; "::concat).orElse("");
   }
 
   /** The message, null if there is none or if finding it fails too. */

@@ -1,6 +1,7 @@
 package io.natrium.kernel.plugin.pf4j;
 
 import io.natrium.kernel.Version;
+import io.natrium.kernel.plugin.source.JdkModules;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import java.io.FileNotFoundException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.HexFormat;
 import java.util.List;
@@ -65,7 +67,9 @@ final class JarInspection {
   JarDescriptor inspect(Path jar, String name, boolean deep) throws PluginRefused {
     try (JarFile file = new JarFile(jar.toFile(), false, ZipFile.OPEN_READ)) {
       checkEntries(file, name, deep);
-      return descriptor(manifest(file));
+      JarDescriptor descriptor = descriptor(manifest(file));
+      checkModules(file);
+      return descriptor;
     } catch (AccessDeniedException | FileNotFoundException e) {
       throw new PluginRefused("the server cannot read the jar: " + e.getMessage());
     } catch (IOException e) {
@@ -226,6 +230,18 @@ final class JarInspection {
     }
     if (needed > present) {
       throw new PluginRefused("it needs Java " + needed + " or later, this is Java " + present);
+    }
+  }
+
+  private static void checkModules(JarFile file) throws IOException, PluginRefused {
+    List<String> missing = new ArrayList<>();
+    for (String module : ModuleUse.of(file)) {
+      if (JdkModules.isMissing(module)) {
+        missing.add(module);
+      }
+    }
+    if (!missing.isEmpty()) {
+      throw new PluginRefused(JdkModules.advice(missing));
     }
   }
 
