@@ -12,8 +12,12 @@
   <name>Natrium distribution: edge</name>
   <packaging>pom</packaging>
 
-  <!-- No PF4J: the plugins are among the libraries, found by their manifests. -->
+  <!-- The plugins are among the libraries, found by their manifests. PF4J is for those that users add. -->
   <dependencies>
+    <dependency>
+      <groupId>org.pf4j</groupId>
+      <artifactId>pf4j</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
       <artifactId>natrium-launcher</artifactId>

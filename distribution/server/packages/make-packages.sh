@@ -6,6 +6,7 @@
 #
 #   linux     an archive, a deb and an rpm with a Java runtime inside
 #   edge      the archive of the edge build with a Java runtime inside
+#   files     the full and the edge build as one executable file each
 #   windows   a zip with the service wrapper
 #
 # NATRIUM_JDK and NATRIUM_JMODS choose the runtime and its processor; see bin/make-runtime.
@@ -61,7 +62,19 @@ archive_jdk_classes() {
   fi
 }
 
-# make_archive BUILD FOLDER [MODULE]. Sets architecture and processor.
+# make_file BUILD FOLDER
+make_file() {
+  tar -C "$work" -xzf "$built/$1/target/$2.tar.gz"
+  jdk=${NATRIUM_JDK:-${JAVA_HOME:-}}
+  "$work/$2/bin/natrium" bundle --format file ${jdk:+--jdk "$jdk"} --output "$work/file"
+  case $(sed -n '/^processor=/{p;q}' "$work/file") in
+    *x86_64*) mv "$work/file" "$out/$2-linux-amd64" ;;
+    *aarch_64*) mv "$work/file" "$out/$2-linux-arm64" ;;
+    *) fail 'the runtime is neither for x86-64 nor for arm64' ;;
+  esac
+}
+
+# make_archive BUILD FOLDER [MODULE,...]. Sets architecture and processor.
 make_archive() {
   unpack "$1" "$2"
   "$work/$2/bin/make-runtime" ${3:+"$3"}
@@ -139,19 +152,23 @@ make_zip() {
   mv "$work/windows.zip" "$out/$name-windows-amd64.zip"
 }
 
-[ $# -gt 0 ] || set -- linux edge windows
+[ $# -gt 0 ] || set -- linux edge files windows
 mkdir -p "$out"
 for part; do
   case $part in
     linux)
-      make_archive full "$name" jdk.jfr
+      make_archive full "$name" java.net.http,java.sql,java.xml,jdk.jfr
       lay_out_files
       make_deb
       make_rpm
       ;;
     edge) make_archive edge "natrium-edge-${name#natrium-}" ;;
+    files)
+      make_file full "$name"
+      make_file edge "natrium-edge-${name#natrium-}"
+      ;;
     windows) make_zip ;;
-    *) fail "$part is none of linux, edge and windows" ;;
+    *) fail "$part is none of linux, edge, files and windows" ;;
   esac
   rm -rf "${work:?}"/*
 done

@@ -49,6 +49,11 @@
       <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-websocket</artifactId>
     </dependency>
+    <!-- Streams, and the commands "store" and "import-store". -->
+    <dependency>
+      <groupId>io.natrium</groupId>
+      <artifactId>natrium-plugin-jetstream</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.example</groupId>
       <artifactId>time-service</artifactId>

@@ -90,10 +90,11 @@
       <scope>runtime</scope>
       <includes>
         <include>io.natrium:natrium-launcher</include>
+        <include>org.pf4j:pf4j</include>
       </includes>
       <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}${dashClassifier?}.${artifact.extension}</outputFileNameMapping>
     </dependencySet>
-    <!-- Leaf nodes, with the libraries of links. -->
+    <!-- Leaf nodes, and the compression that they share with the kernel. -->
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
@@ -101,10 +102,20 @@
       <scope>runtime</scope>
       <includes>
         <include>io.natrium:natrium-plugin-leafnode</include>
-        <include>io.natrium:natrium-link</include>
         <include>io.natrium:natrium-s2</include>
       </includes>
       <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}.${artifact.extension}</outputFileNameMapping>
+    </dependencySet>
+    <!-- Named after its plugin, so that "natrium bundle" leaves it out with that. -->
+    <dependencySet>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <includes>
+        <include>io.natrium:natrium-link</include>
+      </includes>
+      <outputFileNameMapping>natrium-plugin-leafnode-${artifact.artifactId}-${artifact.baseVersion}.${artifact.extension}</outputFileNameMapping>
     </dependencySet>
     <!-- Who wants streams moves these jars into lib. -->
     <dependencySet>

@@ -6,12 +6,14 @@ import io.natrium.kernel.ServerStartException;
 import io.natrium.kernel.config.ConfigCheck;
 import io.natrium.kernel.config.ConfigException;
 import io.natrium.kernel.config.ConfigRejectedException;
+import io.natrium.launcher.bundle.BundleCommand;
 import io.natrium.launcher.cache.ClassCache;
 import io.natrium.launcher.cache.Preloading;
 import io.natrium.launcher.cache.Training;
 import io.natrium.launcher.cli.CommandLine;
 import io.natrium.launcher.cli.HelpText;
 import io.natrium.launcher.cli.SignalCommand;
+import io.natrium.launcher.cli.Subcommand;
 import io.natrium.launcher.cli.UsageException;
 import io.natrium.launcher.logging.ServerLog;
 import io.natrium.launcher.logging.ServerLogProvider;
@@ -24,6 +26,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,10 +56,6 @@ final class Launcher {
    * @return the exit status
    */
   int run(String[] arguments) {
-    if (arguments.length > 0 && arguments[0].equals("plugin")) {
-      List<String> rest = List.of(arguments).subList(1, arguments.length);
-      return new PluginCommand(plugins(), out, err).run(rest);
-    }
     // Under any other name it stands in for nats-server, whose one line tools parse.
     if (program.equals("natrium") && List.of(arguments).equals(List.of("version"))) {
       return print(VersionText.level() + VersionText.build());
@@ -64,14 +63,13 @@ final class Launcher {
     if (arguments.length == 1 && arguments[0].equals("cache")) {
       return makeClassCache();
     }
-    if (arguments.length > 0 && !arguments[0].startsWith("-")) {
-      List<String> rest = List.of(arguments).subList(1, arguments.length);
-      OptionalInt status = new OfflineCommands(plugins(), out, err).run(arguments[0], rest);
-      if (status.isPresent()) {
-        return status.getAsInt();
-      }
-    }
     try {
+      if (arguments.length > 0 && !arguments[0].startsWith("-")) {
+        OptionalInt status = run(Subcommand.parse(arguments));
+        if (status.isPresent()) {
+          return status.getAsInt();
+        }
+      }
       CommandLine commandLine = CommandLine.parse(arguments);
       return switch (commandLine.request()) {
         case VERSION -> print(VersionText.level());
@@ -84,12 +82,32 @@ final class Launcher {
         case TEST_CONFIGURATION -> check(commandLine);
         case SERVE ->
             Training.wanted()
-                ? serve(null, Training.overlay())
-                : serve(commandLine.configFile(), commandLine.overlay());
+                ? serve(null, Training.overlay(), plugins(commandLine))
+                : serve(commandLine.configFile(), commandLine.overlay(), plugins(commandLine));
       };
     } catch (UsageException e) {
       return misused(e);
     }
+  }
+
+  /** Gives the exit status; empty if there is no such command. */
+  private OptionalInt run(Subcommand command) throws UsageException {
+    PluginDirectories plugins = PluginDirectories.of(command.pluginsDirectory(), this::warn);
+    Path home = Optional.ofNullable(System.getProperty("natrium.home")).map(Path::of).orElse(null);
+    List<String> arguments = command.arguments();
+    return switch (command.name()) {
+      case "plugin" ->
+          OptionalInt.of(
+              plugins.isIgnoring()
+                  ? FAILED
+                  : new PluginCommand(plugins.changeable(), out, err).run(arguments));
+      case "bundle" ->
+          OptionalInt.of(new BundleCommand(home, plugins.all(), out, err).run(arguments));
+      default ->
+          new OfflineCommands(
+                  plugins.all(), home == null ? null : home.resolve("optional"), out, err)
+              .run(command.name(), arguments);
+    };
   }
 
   private int makeClassCache() {
@@ -118,11 +136,12 @@ final class Launcher {
     return FAILED;
   }
 
-  private int check(CommandLine commandLine) {
+  private int check(CommandLine commandLine) throws UsageException {
     String configFile = commandLine.configFile();
     String next = commandLine.reloadFile();
     try {
-      NatsServer.Builder tested = servers.describe(configFile, commandLine.overlay(), plugins());
+      NatsServer.Builder tested =
+          servers.describe(configFile, commandLine.overlay(), plugins(commandLine));
       ConfigCheck found = next == null ? tested.test() : tested.testReload(Path.of(next));
       found.advice().forEach(one -> err.println(program + ": " + one));
       err.println(
@@ -144,7 +163,7 @@ final class Launcher {
     return FAILED;
   }
 
-  private int serve(String configFile, Map<String, Object> overlay) {
+  private int serve(String configFile, Map<String, Object> overlay, List<Path> plugins) {
     ServerProcess process = new ServerProcess(program);
     boolean allSignals = OsSignals.install(process);
     ServerLog log = ServerLog.bind();
@@ -152,7 +171,7 @@ final class Launcher {
     Preloading.begin();
     NatsServer server;
     try {
-      server = servers.describe(configFile, overlay, plugins()).build().configure();
+      server = servers.describe(configFile, overlay, plugins).build().configure();
       log.configure(server.options().logging());
     } catch (ConfigException | ConfigRejectedException | ServerStartException | IOException e) {
       return failed(e);
@@ -175,7 +194,7 @@ final class Launcher {
     HeapKeeper.begin(process::activity);
     ClassCache.ofInstallation().ifPresent(ClassCache::refreshInBackground);
     if (Training.wanted()) {
-      return train(server, logger);
+      return train(server, plugins, logger);
     }
     try {
       Systemd.reportReady();
@@ -190,22 +209,21 @@ final class Launcher {
    * Has the archive hold what clients and a configuration take. One without that is worth having
    * too, so a failure is only told.
    */
-  private int train(NatsServer server, Logger logger) {
+  private int train(NatsServer server, List<Path> plugins, Logger logger) {
     try {
       Training.run(
-          server, file -> servers.describe(file.toString(), Training.overlay(), plugins()).build());
+          server, file -> servers.describe(file.toString(), Training.overlay(), plugins).build());
     } catch (IOException | RuntimeException e) { // a plugin's too
       logger.warn("The class cache will be incomplete: {}", e.toString());
     }
     return 0;
   }
 
-  private static Path plugins() {
-    String folder = System.getProperty("natrium.plugins");
-    if (folder != null) {
-      return Path.of(folder);
-    }
-    String home = System.getProperty("natrium.home");
-    return home == null ? null : Path.of(home, "plugins");
+  private List<Path> plugins(CommandLine commandLine) throws UsageException {
+    return PluginDirectories.of(commandLine.pluginsDirectory(), this::warn).all();
+  }
+
+  private void warn(String text) {
+    err.println(program + ": " + text);
   }
 }

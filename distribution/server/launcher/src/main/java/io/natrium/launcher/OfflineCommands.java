@@ -1,35 +1,50 @@
 package io.natrium.launcher;
 
 import io.natrium.kernel.plugin.pf4j.JarSigners;
+import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginRefused;
+import io.natrium.kernel.plugin.source.PreparedJars;
 import io.natrium.spi.plugin.OfflineCommand;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
-/** Commands that plugins bring. Used once, by the main thread. */
+/** Commands that plugins bring, wherever the build keeps them. Used once, by the main thread. */
 final class OfflineCommands {
 
   private static final String ATTRIBUTE = "Natrium-Command";
   private static final String EXTENDS = "Natrium-Extends-Command";
+  private static final Set<String> OF_JETSTREAM = Set.of("store", "import-store");
   private static final int FAILED = 1;
 
-  private final Path plugins;
+  private final List<Path> directories;
+  private final Path optional;
   private final PrintStream out;
   private final PrintStream err;
 
-  OfflineCommands(Path plugins, PrintStream out, PrintStream err) {
-    this.plugins = plugins;
+  /**
+   * Makes the search.
+   *
+   * @param directories the plugins directories
+   * @param optional the jars that the edge build offers for its class path, or null
+   */
+  OfflineCommands(List<Path> directories, Path optional, PrintStream out, PrintStream err) {
+    this.directories = directories;
+    this.optional = optional;
     this.out = out;
     this.err = err;
   }
@@ -37,45 +52,82 @@ final class OfflineCommands {
   /**
    * Runs a command.
    *
-   * @return its exit status; empty if no plugin has it
+   * @return its exit status; empty if it is unknown
    */
   OptionalInt run(String name, List<String> arguments) {
-    if (plugins == null || !Files.isDirectory(plugins)) {
-      return OptionalInt.empty();
-    }
-    try (Stream<Path> all = Files.list(plugins)) {
-      List<Path> jars = all.filter(path -> path.toString().endsWith(".jar")).sorted().toList();
-      for (Path jar : jars) {
-        for (String each : values(jar, ATTRIBUTE)) {
-          String[] command = each.trim().split(" +");
-          if (command.length == 2 && command[0].equals(name)) {
-            return OptionalInt.of(run(classPath(jar, jars, name), command[1], arguments));
-          }
+    try {
+      Optional<String> type = onClassPath(name);
+      List<Path> jars = new ArrayList<>();
+      for (Path jar : jars(directories)) {
+        Attributes manifest = manifest(jar);
+        Optional<String> own = typeOf(name, manifest);
+        if (type.isEmpty() && own.isPresent()) {
+          type = own;
+          jars.add(0, jar);
+        } else if (PluginManifest.list(manifest.getValue(EXTENDS)).contains(name)) {
+          jars.add(jar);
         }
+      }
+      if (type.isEmpty() && optional != null) {
+        List<Path> offered = jars(List.of(optional)); // all: their libraries are separate jars
+        type = offered.stream().flatMap(jar -> typeOf(name, manifest(jar)).stream()).findFirst();
+        jars.addAll(0, offered);
+      }
+      if (type.isPresent()) {
+        return OptionalInt.of(run(jars, type.get(), arguments));
       }
     } catch (IOException | ReflectiveOperationException | PluginRefused e) {
       err.println("natrium " + name + ": " + e);
       return OptionalInt.of(FAILED);
     }
+    if (OF_JETSTREAM.contains(name)) {
+      err.println("natrium " + name + ": it needs the plugin jetstream, which this build lacks");
+      return OptionalInt.of(FAILED);
+    }
     return OptionalInt.empty();
   }
 
-  /** The jar of a command, and those that bring services for it. */
-  private static List<Path> classPath(Path own, List<Path> all, String name) throws IOException {
-    List<Path> jars = new ArrayList<>(List.of(own));
-    for (Path jar : all) {
-      if (Arrays.stream(values(jar, EXTENDS)).map(String::trim).anyMatch(name::equals)) {
-        jars.add(jar);
+  private Optional<String> onClassPath(String name) throws IOException {
+    for (URL url :
+        Collections.list(getClass().getClassLoader().getResources(JarFile.MANIFEST_NAME))) {
+      try (InputStream in = url.openStream()) {
+        Optional<String> type = typeOf(name, new Manifest(in).getMainAttributes());
+        if (type.isPresent() && !PreparedJars.hold(url)) {
+          return type;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<String> typeOf(String name, Attributes manifest) {
+    return PluginManifest.list(manifest.getValue(ATTRIBUTE)).stream()
+        .map(command -> command.split(" +"))
+        .filter(words -> words.length == 2 && words[0].equals(name))
+        .map(words -> words[1])
+        .findFirst();
+  }
+
+  private static List<Path> jars(List<Path> folders) throws IOException {
+    List<Path> jars = new ArrayList<>();
+    for (Path folder : folders) {
+      if (Files.isDirectory(folder)) {
+        try (Stream<Path> all = Files.list(folder)) {
+          all.filter(path -> path.toString().endsWith(".jar")).sorted().forEach(jars::add);
+        }
       }
     }
     return jars;
   }
 
-  private static String[] values(Path path, String attribute) throws IOException {
+  /** A failing disk may have damaged another plugin too, which must not stop a repair. */
+  private Attributes manifest(Path path) {
     try (JarFile jar = new JarFile(path.toFile())) {
       Manifest manifest = jar.getManifest();
-      String value = manifest == null ? null : manifest.getMainAttributes().getValue(attribute);
-      return value == null ? new String[0] : value.split(",");
+      return manifest == null ? new Attributes() : manifest.getMainAttributes();
+    } catch (IOException e) {
+      err.println("natrium: skipping " + path + ": " + e.getMessage());
+      return new Attributes();
     }
   }
 
@@ -89,10 +141,15 @@ final class OfflineCommands {
       }
       urls[at] = jars.get(at).toUri().toURL();
     }
+    Thread thread = Thread.currentThread();
+    ClassLoader former = thread.getContextClassLoader();
     try (URLClassLoader loader = new URLClassLoader(urls, getClass().getClassLoader())) {
+      thread.setContextClassLoader(loader); // how a command of the class path finds extensions
       OfflineCommand command =
           loader.loadClass(type).asSubclass(OfflineCommand.class).getConstructor().newInstance();
       return command.run(arguments, out, err);
+    } finally {
+      thread.setContextClassLoader(former);
     }
   }
 }

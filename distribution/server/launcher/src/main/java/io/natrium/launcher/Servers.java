@@ -3,6 +3,7 @@ package io.natrium.launcher;
 import io.natrium.kernel.NatsServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** Describes servers by the command line, the environment and the folders of the distribution. */
@@ -16,8 +17,9 @@ class Servers {
   /** Set to {@code false} so that a running server leaves its plugins directory alone. */
   private static final String WATCH = "natrium.plugins.watch";
 
-  /** The configuration file and the folder of plugins may be null. */
-  final NatsServer.Builder describe(String configFile, Map<String, Object> overlay, Path plugins) {
+  /** The configuration file may be null. */
+  final NatsServer.Builder describe(
+      String configFile, Map<String, Object> overlay, List<Path> plugins) {
     NatsServer.Builder builder = NatsServer.builder();
     String outbound = System.getenv(OUTBOUND_MIB);
     if (outbound != null && outbound.matches("[1-9][0-9]{0,8}")) {
@@ -26,9 +28,11 @@ class Servers {
     if (configFile != null) {
       builder.configFile(Path.of(configFile));
     }
-    if (plugins != null && Files.isDirectory(plugins)) {
-      builder.pluginsDirectory(plugins);
-      builder.watchPlugins(!"false".equals(System.getProperty(WATCH)));
+    for (Path directory : plugins) {
+      if (Files.isDirectory(directory)) {
+        builder.pluginsDirectory(directory);
+        builder.watchPlugins(!"false".equals(System.getProperty(WATCH)));
+      }
     }
     addPlugins(builder);
     return builder.overlay(KernelOverlay.of(overlay));

@@ -127,8 +127,7 @@ public final class StoreCommands implements OfflineCommand {
 
   private static ArchiveStore open(Map<String, String> options, ScheduledExecutorService workers)
       throws IOException {
-    for (ArchiveOpener opener :
-        ServiceLoader.load(ArchiveOpener.class, StoreCommands.class.getClassLoader())) {
+    for (ArchiveOpener opener : ServiceLoader.load(ArchiveOpener.class)) {
       Optional<ArchiveStore> store = opener.open(options, workers);
       if (store.isPresent()) {
         return store.get();

@@ -22,6 +22,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts the folder that was put together, as its user will. */
@@ -45,8 +47,23 @@ class OwnBuildIT {
               .sorted()
               .toList();
       assertEquals(
-          List.of("natrium-plugin-tcp", "natrium-plugin-websocket", "time-service"), plugins);
+          List.of(
+              "natrium-plugin-jetstream",
+              "natrium-plugin-tcp",
+              "natrium-plugin-websocket",
+              "time-service"),
+          plugins);
     }
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void hasTheStoreCommands() throws Exception {
+    Process command =
+        new ProcessBuilder("sh", SERVER.resolve("bin/my-server").toString(), "store").start();
+    String usage = new String(command.getErrorStream().readAllBytes(), US_ASCII);
+    assertEquals(2, command.waitFor());
+    assertTrue(usage.contains("usage: natrium store"), usage);
   }
 
   @Test

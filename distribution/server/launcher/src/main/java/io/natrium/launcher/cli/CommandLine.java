@@ -11,6 +11,7 @@ import java.util.Map;
  * @param configFile the configuration file as given, or null
  * @param reloadFile the operand of {@code --test_reload}, or null
  * @param signal the operand of {@code --signal}, or null
+ * @param pluginsDirectory the operand of {@code --plugins_dir}, or null
  * @param overlay values laid over the root map of the configuration file
  */
 public record CommandLine(
@@ -18,6 +19,7 @@ public record CommandLine(
     String configFile,
     String reloadFile,
     String signal,
+    String pluginsDirectory,
     Map<String, Object> overlay) {
 
   /** The things a command line can ask for. */
@@ -37,12 +39,12 @@ public record CommandLine(
     Map<Flag, Object> values = parser.values();
     Request request = request(values, parser.firstOperand());
     if (request == Request.VERSION || request == Request.HELP || request == Request.HELP_TLS) {
-      return new CommandLine(request, null, null, null, Map.of());
+      return new CommandLine(request, null, null, null, null, Map.of());
     }
     String configFile = emptyToNull((String) values.get(Flag.CONFIG));
     String signal = emptyToNull((String) values.get(Flag.SIGNAL));
     if (signal != null) {
-      return new CommandLine(Request.SIGNAL, configFile, null, signal, Map.of());
+      return new CommandLine(Request.SIGNAL, configFile, null, signal, null, Map.of());
     }
     String reloadFile = emptyToNull((String) values.get(Flag.TEST_RELOAD));
     if (request == Request.TEST_CONFIGURATION) {
@@ -55,7 +57,8 @@ public record CommandLine(
     }
     boolean plainTest = request == Request.TEST_CONFIGURATION && reloadFile == null;
     Map<String, Object> overlay = plainTest ? Map.of() : new Overlay(values).toMap();
-    return new CommandLine(request, configFile, reloadFile, null, overlay);
+    return new CommandLine(
+        request, configFile, reloadFile, null, (String) values.get(Flag.PLUGINS_DIR), overlay);
   }
 
   private static Request request(Map<Flag, Object> values, String operand) throws UsageException {

@@ -9,6 +9,7 @@ enum Flag {
   TEST(Kind.BOOLEAN, "t"),
   TEST_RELOAD(Kind.STRING, "test_reload"),
   SIGNAL(Kind.STRING, "sl", "signal"),
+  PLUGINS_DIR(Kind.STRING, "plugins_dir"),
 
   PORT(Kind.INTEGER, "p", "port"),
   HOST(Kind.STRING, "a", "addr", "net"),

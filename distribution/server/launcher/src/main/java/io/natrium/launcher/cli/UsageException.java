@@ -17,7 +17,7 @@ public final class UsageException extends Exception {
   }
 
   /** A well-formed command line that asks for something impossible. */
-  static UsageException ofRequest(String message) {
+  public static UsageException ofRequest(String message) {
     return new UsageException(message, false);
   }
 

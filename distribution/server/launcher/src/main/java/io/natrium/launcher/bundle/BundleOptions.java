@@ -1,0 +1,103 @@
+package io.natrium.launcher.bundle;
+
+import io.natrium.kernel.plugin.source.PluginManifest;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What the command line of {@code natrium bundle} asks for. Immutable. */
+record BundleOptions(
+    List<String> plugins,
+    Optional<Path> configuration,
+    Path output,
+    Format format,
+    Optional<Path> jdk,
+    List<String> modules,
+    Optional<Path> jvmOptions,
+    boolean nativeTls) {
+
+  static final String USAGE =
+      """
+      usage: natrium bundle --output PATH [OPTION...]
+          --plugins ID|JAR,...   these plugins and those that they require
+          --for FILE             the plugins that a configuration needs; with neither, all
+          --format FORMAT        directory (the default), tar, or file: one executable for Linux
+          --jdk DIRECTORY        link a runtime from this JDK; the default is the installation's
+          --modules NAME,...     further Java modules that the runtime must have
+          --jvm-options FILE     in place of the installation's conf/jvm.options
+          --native-tls           keep BoringSSL, for faster handshakes and OCSP stapling
+      """;
+
+  private static final Set<String> LISTS = Set.of("--plugins", "--modules");
+  private static final Set<String> VALUES =
+      Set.of("--for", "--output", "--format", "--jdk", "--jvm-options");
+
+  enum Format {
+    DIRECTORY,
+    TAR,
+    FILE
+  }
+
+  /**
+   * Reads the arguments.
+   *
+   * @throws IllegalArgumentException with a message for the user
+   */
+  static BundleOptions parse(List<String> arguments) {
+    Map<String, String> given = flags(arguments);
+    return new BundleOptions(
+        PluginManifest.list(given.get("--plugins")),
+        path(given, "--for"),
+        path(given, "--output")
+            .orElseThrow(() -> new IllegalArgumentException("--output is missing")),
+        switch (given.getOrDefault("--format", "directory")) {
+          case "directory" -> Format.DIRECTORY;
+          case "tar" -> Format.TAR;
+          case "file" -> Format.FILE;
+          default -> throw new IllegalArgumentException("--format is directory, tar or file");
+        },
+        path(given, "--jdk"),
+        PluginManifest.list(given.get("--modules")),
+        path(given, "--jvm-options"),
+        given.containsKey("--native-tls"));
+  }
+
+  private static Map<String, String> flags(List<String> arguments) {
+    Map<String, String> given = new HashMap<>();
+    for (Deque<String> rest = new ArrayDeque<>(arguments); !rest.isEmpty(); ) {
+      String word = rest.remove();
+      if (word.equals("--native-tls")) {
+        given.put(word, "");
+        continue;
+      }
+      String[] parts = word.split("=", 2);
+      String flag = parts[0];
+      if (!LISTS.contains(flag) && !VALUES.contains(flag)) {
+        throw new IllegalArgumentException("unknown option " + word);
+      }
+      String value = parts.length == 2 ? parts[1] : rest.poll();
+      if (value == null || value.startsWith("--") || PluginManifest.list(value).isEmpty()) {
+        throw new IllegalArgumentException(flag + " needs a value");
+      }
+      if (VALUES.contains(flag) && given.containsKey(flag)) {
+        throw new IllegalArgumentException(flag + " is given twice");
+      }
+      given.merge(flag, value, (first, second) -> first + "," + second);
+    }
+    return given;
+  }
+
+  private static Optional<Path> path(Map<String, String> given, String flag) {
+    return Optional.ofNullable(given.get(flag)).map(Path::of);
+  }
+
+  /** Whether the bundle has all plugins of the installation. */
+  boolean isWhole() {
+    return plugins.isEmpty() && configuration.isEmpty();
+  }
+}
