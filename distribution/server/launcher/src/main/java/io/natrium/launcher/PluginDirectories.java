@@ -67,7 +67,7 @@ record PluginDirectories(List<Path> all, @Nullable Path changeable) {
     if (Files.isDirectory(beside)) {
       Path real = beside.toRealPath();
       // The unpacked installation belongs to the user, which the file has checked.
-      Optional<String> doubt = doubt(beside, real, attribute(own, "uid"));
+      Optional<String> doubt = doubt(beside, real, attribute(own.resolveSibling("."), "uid"));
       if (doubt.isEmpty()) {
         return with(own, real);
       }

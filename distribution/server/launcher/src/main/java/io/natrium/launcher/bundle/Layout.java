@@ -24,8 +24,11 @@ record Layout(Installation installation, Selection selection, BundleOptions opti
 
   /** Writes the scripts and the options of the JVM. */
   void writeScripts() throws IOException {
-    for (String folder : List.of("", "bin", "conf", "lib", "plugins")) {
+    for (String folder : List.of("", "bin", "conf", "lib")) {
       FileTree.createDirectory(tree.resolve(folder));
+    }
+    if (options.format() != BundleOptions.Format.FILE) {
+      FileTree.createDirectory(tree.resolve("plugins"));
     }
     for (String name : COPIED) {
       copyIfPresent(installation.home().resolve(name), tree.resolve(name));
@@ -75,16 +78,28 @@ record Layout(Installation installation, Selection selection, BundleOptions opti
     }
   }
 
-  /** A single file is smaller with stored jars, since gzip then compresses across classes. */
+  /**
+   * A stored jar takes more disk, but packs smaller, since gzip then compresses across classes. For
+   * a tar that pays only with Caffeine, which has hundreds of nearly equal ones.
+   */
+  private boolean isStored(ZipFile jar) {
+    return switch (options.format()) {
+      case DIRECTORY -> false;
+      case TAR -> jar.stream().anyMatch(entry -> entry.getName().contains("/caffeine/"));
+      case FILE -> true;
+    };
+  }
+
   private void repack(Path from, Path to, Optional<Processor> processor) throws IOException {
     try (ZipFile in = new ZipFile(from.toFile());
         ZipOutputStream out =
             new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(to)))) {
+      boolean isStored = isStored(in);
       for (ZipEntry entry : Collections.list(in.entries())) {
         if (isUsed(entry.getName(), processor)) {
           ZipEntry copy = new ZipEntry(entry.getName());
           copy.setTimeLocal(ENTRY_TIME);
-          if (options.format() == BundleOptions.Format.FILE) {
+          if (isStored) {
             copy.setMethod(ZipEntry.STORED);
             copy.setSize(entry.getSize());
             copy.setCrc(entry.getCrc());

@@ -87,6 +87,19 @@ class EdgeBuildTest {
     }
   }
 
+  @Test
+  void hasTheStoreCommandsBeforeAndAfterJetStreamIsMoved() throws Exception {
+    Files.writeString(Files.createDirectory(home.resolve("plugins")).resolve("damaged.jar"), "PK");
+    for (Path installation : List.of(EDGE.toAbsolutePath(), home)) {
+      for (String name : List.of("store", "import-store")) {
+        try (ServerUnderTest command =
+            new ServerUnderTest(installation.resolve("bin/natrium"), home, "", List.of(name))) {
+          command.awaitLine("usage: natrium " + name);
+        }
+      }
+    }
+  }
+
   private ServerUnderTest run(String... arguments) throws IOException {
     return new ServerUnderTest(home.resolve("bin/nats-server"), home, "", List.of(arguments));
   }

@@ -1,0 +1,60 @@
+package io.natrium.launcher;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.natrium.launcher.cli.Subcommand;
+import io.natrium.launcher.cli.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+@DisabledOnOs(OS.WINDOWS)
+class PluginDirectoriesTest {
+
+  @TempDir Path folder;
+
+  private final List<String> warnings = new ArrayList<>();
+
+  @Test
+  void takesTheDirectoryBesideAFileOnlyIfOthersCannotChangeIt() throws IOException {
+    Path own = Files.createDirectory(folder.resolve("own"));
+    Path file = Files.createFile(folder.resolve("natrium"));
+    Path link = Files.createSymbolicLink(own.resolve("link"), file);
+    Path beside = Files.createDirectory(folder.resolve("plugins")).toRealPath();
+
+    for (String mode : List.of("rwxrwxr-x", "rwxr-xrwx")) {
+      Files.setPosixFilePermissions(beside, PosixFilePermissions.fromString(mode));
+      assertEquals(List.of(own), PluginDirectories.beside(file, own, warnings::add).all());
+      assertTrue(warnings.remove(0).contains("chmod go-w"));
+    }
+    Files.setPosixFilePermissions(beside, PosixFilePermissions.fromString("rwxr-xr-x"));
+    assertEquals(List.of(own, beside), PluginDirectories.beside(link, own, warnings::add).all());
+    assertEquals(List.of(), warnings);
+
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
+    assertTrue(PluginDirectories.beside(file, own, warnings::add).isIgnoring());
+  }
+
+  @Test
+  void refusesANamedDirectoryThatIsMissing() {
+    assertThrows(UsageException.class, () -> PluginDirectories.of(folder + "/typo", warnings::add));
+  }
+
+  @Test
+  void subcommandsTakeTheFlagAnywhere() throws UsageException {
+    Subcommand expected = new Subcommand("plugin", List.of("list"), "a=b");
+
+    assertEquals(expected, Subcommand.parse("plugin", "--plugins_dir", "a=b", "list"));
+    assertEquals(expected, Subcommand.parse("plugin", "list", "-plugins_dir=a=b"));
+    assertThrows(UsageException.class, () -> Subcommand.parse("plugin", "--plugins_dir"));
+  }
+}
