@@ -57,8 +57,13 @@ final class Installation {
   /** The plugins with these ids or in these jars. A jar replaces an installed plugin of its id. */
   List<PluginJar> take(List<String> names) throws IOException {
     Map<String, PluginJar> taken = new TreeMap<>();
+    List<String> ids = new ArrayList<>();
     for (String name : names) {
-      PluginJar plugin = named(name);
+      if (plugins.containsKey(name) || !Files.isRegularFile(Path.of(name))) {
+        ids.add(name);
+        continue;
+      }
+      PluginJar plugin = inJar(name);
       PluginJar other = taken.put(plugin.id(), plugin);
       if (other != null && !Files.isSameFile(other.path(), plugin.path())) {
         throw new IOException(
@@ -66,20 +71,15 @@ final class Installation {
       }
     }
     plugins.putAll(taken);
+    String unknown =
+        " is neither a file nor one of the plugins " + String.join(", ", plugins.keySet());
+    for (String id : ids) {
+      taken.put(id, find(id).orElseThrow(() -> new IOException(id + unknown)));
+    }
     return List.copyOf(taken.values());
   }
 
-  private PluginJar named(String name) throws IOException {
-    PluginJar installed = plugins.get(name);
-    if (installed != null) {
-      return installed;
-    }
-    if (!Files.isRegularFile(Path.of(name))) {
-      throw new IOException(
-          name
-              + " is neither a file nor one of the plugins "
-              + String.join(", ", plugins.keySet()));
-    }
+  private static PluginJar inJar(String name) throws IOException {
     return PluginJar.read(Path.of(name), Place.INSTALLED)
         .orElseThrow(
             () -> new IOException(name + " has no Plugin-Id or no Plugin-Class in its manifest"));
