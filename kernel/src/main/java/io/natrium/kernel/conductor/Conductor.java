@@ -288,8 +288,9 @@ public final class Conductor {
       isAdvertised.set(false); // the first INFO has it
       accountControl.joins(advertisements.current().cluster());
       if (setup.listening()) {
+        openness().refuseUncheckedUsers();
         listener.open(current.options(), plugins.faultOf(ClientListener.SCHEME));
-        reportOpenness();
+        openness().report(current.options().listener().host());
       }
       current.listensAt(listener.port());
       system.observer().opening();
@@ -304,19 +305,8 @@ public final class Conductor {
     }
   }
 
-  private void reportOpenness() {
-    if (auth.required()) {
-      return;
-    }
-    String host = current.options().listener().host();
-    if (host.equals("localhost") || host.equals("::1") || host.startsWith("127.")) {
-      LOG.info("Clients on this machine may connect without credentials");
-    } else {
-      LOG.warn(
-          "Everyone who reaches {} may connect without credentials; configure \"authorization\" or"
-              + " \"accounts\", or listen on 127.0.0.1",
-          host);
-    }
+  private Openness openness() {
+    return new Openness(auth, accountControl, plugins);
   }
 
   private void logBeginning() {
@@ -437,6 +427,7 @@ public final class Conductor {
     applied.kept().forEach(why -> LOG.warn("{}; its former options stay in force", why));
     Set<String> absent = auth.absent();
     plugins.startConfigured(); // first, since one of them may have a say in who stays
+    openness().reportUncheckedUsers();
     // An unloaded authenticator has no section left that could ask for its clients to be checked.
     if (applied.reauthenticate() || !auth.absent().containsAll(absent)) {
       await(thread.run(accountControl::reauthenticate));

@@ -3,7 +3,10 @@ package io.natrium.kernel.conductor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.kernel.NatsServer;
+import io.natrium.kernel.ServerStartException;
 import io.natrium.kernel.ServerState;
 import io.natrium.kernel.config.ConfigOrigin;
 import io.natrium.kernel.config.Overlay;
@@ -29,6 +32,15 @@ class StartFailureTest {
     @Override
     public void close() {
       // owns nothing
+    }
+  }
+
+  @Test
+  void shouldNotListenIfNoPluginChecksTheUsersOfAccounts() {
+    String text = "accounts { A { users: [{user: a, password: b}] } }";
+    try (NatsServer server = NatsServer.builder().configText(text).build()) {
+      String reason = assertThrows(ServerStartException.class, server::start).getMessage();
+      assertTrue(reason.endsWith("add the plugin auth-basic"), reason);
     }
   }
 
