@@ -81,8 +81,9 @@ final class RunningJetStream {
     EntitledAccounts entitled = new EntitledAccounts(context.accounts());
     ConsumerDirectory consumers = new ConsumerDirectory();
     FeatureFlags flags = kernel.flags();
+    String domain = options.get().domain();
     BiFunction<String, String, AckForm> ackForms =
-        (account, stream) -> kernel.ackForm(flags, account, stream);
+        (account, stream) -> kernel.ackForm(flags, domain, account, stream);
     streams =
         new StreamHost(
             options,

@@ -1,6 +1,7 @@
 package io.natrium.spi.link;
 
 import io.natrium.spi.Preview;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -16,6 +17,11 @@ public interface GatewayDomains {
    * they are unreachable. Does not allocate.
    */
   Set<String> foreignClusters();
+
+  /** The domains of those clusters, with {@code _} for an unnamed one. Does not allocate. */
+  default List<String> foreignDomains() {
+    return List.of();
+  }
 
   /**
    * Whether a cluster of another domain has, or has had, consumers on a stream of this name. Does

@@ -40,6 +40,7 @@ public final class Domains implements GatewayDomains {
   private final Set<Runnable> listeners = new HashSet<>();
   private volatile Set<String> own = Set.of();
   private volatile Set<String> foreign = Set.of();
+  private volatile List<String> foreignDomains = List.of();
   private volatile List<RemoteStreams> foreignStreams = List.of();
 
   /** Takes an executor with one thread. */
@@ -73,6 +74,11 @@ public final class Domains implements GatewayDomains {
   @Override
   public Set<String> foreignClusters() {
     return foreign;
+  }
+
+  @Override
+  public List<String> foreignDomains() {
+    return foreignDomains;
   }
 
   @Override
@@ -152,6 +158,11 @@ public final class Domains implements GatewayDomains {
             }
           }
         });
+    foreignDomains =
+        apart.stream()
+            .flatMap(cluster -> others.getOrDefault(cluster, Set.of()).stream())
+            .distinct()
+            .toList();
     foreignStreams = apart.stream().map(this::streamsOf).toList();
     foreign = Set.copyOf(apart);
     Set<String> named =

@@ -58,6 +58,12 @@ final class ShortAcks implements InterestListener {
     }
     int stream = start + (isAck ? DomainSubjects.ACK : DomainSubjects.FLOW_CONTROL).length;
     int length = Subjects.tokenEnd(buffer, stream, end) - stream;
+    int afterConsumer = Subjects.tokenEnd(buffer, stream + length + 1, end) + 1;
+    if (afterConsumer + 1 < end
+        && buffer[afterConsumer] == (isAck ? '0' : '_')
+        && buffer[afterConsumer + 1] != '.') {
+      return false; // it has the mark of a domain, which the stream checks
+    }
     if (probe.capacity() < length) {
       probe = ByteBuffer.allocate(length);
     }

@@ -167,13 +167,13 @@ class DomainsTest {
   }
 
   @Test
-  void shouldKeepShortAcknowledgementsUntilAnotherDomainHasTheName() throws Exception {
+  void shouldKeepPermissionsWorkingWhenAnotherDomainHasTheName() throws Exception {
     String users =
         """
 
         no_auth_user: admin
         authorization { users: [{user: admin, password: secret}, {user: worker, password: secret,
-          permissions: {publish: ['$JS.API.>', '$JS.ACK.JOBS.>']}}] }
+          permissions: {publish: ['$JS.API.>', '$JS.ACK.JOBS.work.>']}}] }
         """;
     EmbeddedServer west = start("west", "", domain("west") + users);
     EmbeddedServer east = start("east", to(west), domain("east"));
@@ -202,14 +202,46 @@ class DomainsTest {
     ask(east, twin.reply(), "+WPI");
     assertEquals(3, count(east, "$JS.API.", "JOBS"));
 
+    List.of("4", "5").forEach(job -> ask(west, "w", "w" + job));
+    List.of("4", "5").forEach(job -> ask(east, "e", "e" + job));
+    ask(east, "$JS.API." + PULL, "1");
+    try (RawClient worker = RawClient.login(west.server(), "worker", "secret")) {
+      worker.subscribe("inbox", "1");
+      worker.send("PUB $JS.API." + PULL + " inbox 0\r\n\r\n");
+      worker.send("PUB " + worker.message().reply() + " inbox 4\r\n+NXT\r\n");
+      Frame next = worker.message();
+      assertEquals("w5", next.text());
+      ask(east, next.reply(), "+ACK");
+    }
+    assertEquals(1, count(west, "$JS.API.", "JOBS"));
+    assertEquals("e5", ask(west, "$JS.east.API." + PULL, "1").text());
+    assertEquals(5, count(west, "$JS.east.API.", "JOBS"));
+
     east.close();
-    ask(west, "w", "w4");
-    assertTrue(ask(west, "$JS.API." + PULL, "1").reply().startsWith("$JS.ACK.west."));
+    ask(west, "w", "w6");
+    assertTrue(ask(west, "$JS.API." + PULL, "1").reply().startsWith("$JS.ACK.JOBS.work.0"));
   }
 
   @Test
   @Tag("long")
-  void shouldRepeatAnOpenFlowControlRequestInTheLongForm() throws Exception {
+  void shouldNameDomainsWhoseMarksAreEqual() {
+    EmbeddedServer west = start("west", "", domain("Aa"));
+    EmbeddedServer east = start("east", to(west), domain("BB"));
+    fill(west, "w");
+    fill(east, "e");
+    awaitLinks(east, west);
+
+    ask(east, "$JS.API." + PULL, "1");
+    Frame job = ask(east, "$JS.Aa.API." + PULL, "1");
+    assertTrue(job.reply().startsWith("$JS.ACK.Aa."), job.reply());
+    ask(east, job.reply(), "+ACK");
+    assertEquals(2, count(west, "$JS.API.", "JOBS"));
+    assertEquals(3, count(east, "$JS.API.", "JOBS"));
+  }
+
+  @Test
+  @Tag("long")
+  void shouldRepeatAnOpenFlowControlRequestWithTheMark() throws Exception {
     EmbeddedServer west = start("west", "", domain("west"));
     EmbeddedServer east = start("east", to(west), domain("east"));
     create(west, "STREAM.CREATE.JOBS", "{'name':'JOBS'}");
@@ -222,7 +254,7 @@ class DomainsTest {
           "{'stream_name':'JOBS','config':{'deliver_subject':'push','flow_control':true,'idle_heartbeat':200000000}}");
       assertTrue(nextFlowControl(worker).startsWith("$JS.FC.JOBS."));
       fill(east, "e");
-      assertTrue(nextFlowControl(worker).startsWith("$JS.FC.west."));
+      assertTrue(nextFlowControl(worker).matches("\\$JS\\.FC\\.JOBS\\.\\w+\\._\\d+_\\w+"));
     }
   }
 

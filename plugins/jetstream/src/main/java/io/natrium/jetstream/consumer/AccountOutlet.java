@@ -36,6 +36,10 @@ final class AccountOutlet implements Outlet {
     return (domain.isEmpty() ? "_" : domain) + '.' + AccountHash.of(account) + '.';
   }
 
+  int mark() {
+    return DomainMark.of(domain);
+  }
+
   /** What the shard has for the account. */
   Outbox outbox() {
     if (outbox == null) {

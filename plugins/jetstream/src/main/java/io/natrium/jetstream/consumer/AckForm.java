@@ -4,8 +4,19 @@ package io.natrium.jetstream.consumer;
 public enum AckForm {
   /** Consumers send the short form and accept both. */
   SHORT,
+  /** Consumers send the short form with their {@link DomainMark}, and ignore it without. */
+  MARKED,
   /** Consumers send the long form and accept both. */
   LONG,
   /** Consumers ignore the short form, which may be meant for another domain. */
-  LONG_ONLY
+  LONG_ONLY;
+
+  /** Whether a short subject with a mark, or none, is for a consumer whose mark is {@code own}. */
+  boolean acceptsShort(int mark, int own) {
+    return this != LONG_ONLY && (mark == own || (mark == DomainMark.NONE && this != MARKED));
+  }
+
+  boolean isShort() {
+    return this == SHORT || this == MARKED;
+  }
 }

@@ -9,7 +9,7 @@ import java.util.Arrays;
  */
 final class AckSubject {
 
-  private static final int NUMBERS = 5 * 20;
+  private static final int NUMBERS = 5 * (20 + DomainMark.MAX_ZEROS);
 
   /** The digits of all numbers below 100. */
   private static final byte[] PAIRS = new byte[200];
@@ -25,6 +25,7 @@ final class AckSubject {
   private static final int NANO_DIGITS = 9;
 
   private final int prefix;
+  private final int mark;
   private final byte[] bytes;
   private int length;
 
@@ -43,8 +44,10 @@ final class AckSubject {
    * Begins with what all subjects have in common.
    *
    * @param prefix with a dot at its end
+   * @param mark a {@link DomainMark}
    */
-  AckSubject(byte[] prefix) {
+  AckSubject(byte[] prefix, int mark) {
+    this.mark = mark;
     this.prefix = prefix.length;
     bytes = Arrays.copyOf(prefix, prefix.length + NUMBERS);
   }
@@ -65,15 +68,15 @@ final class AckSubject {
       bytes[length - 1]--;
       putNanos((int) (time - seconds * SECOND));
     } else {
-      int at = put(newDeliveries, prefix);
+      int at = put(newDeliveries, pad(0, prefix));
       bytes[at++] = '.';
-      sequenceEnd = put(newSequence, at);
+      sequenceEnd = put(newSequence, pad(1, at));
       bytes[sequenceEnd] = '.';
-      numberEnd = put(newNumber, sequenceEnd + 1);
+      numberEnd = put(newNumber, pad(2, sequenceEnd + 1));
       bytes[numberEnd] = '.';
       timeEnd = put(time, numberEnd + 1);
       bytes[timeEnd] = '.';
-      length = put(newPending, timeEnd + 1);
+      length = put(newPending, pad(3, timeEnd + 1));
     }
     deliveries = newDeliveries;
     sequence = newSequence;
@@ -88,6 +91,16 @@ final class AckSubject {
 
   int length() {
     return length;
+  }
+
+  int mark() {
+    return mark;
+  }
+
+  private int pad(int index, int at) {
+    int end = at + DomainMark.zeros(mark, index);
+    Arrays.fill(bytes, at, end, (byte) '0');
+    return end;
   }
 
   /** Writes what a time has beyond the second. */

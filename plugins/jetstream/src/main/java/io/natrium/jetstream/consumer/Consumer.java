@@ -72,7 +72,14 @@ final class Consumer {
         pull
             ? null
             : new PushSubscribers(
-                config, gate, state, () -> context.flowPrefix().get() + place, now);
+                config,
+                gate,
+                state,
+                () ->
+                    context.flowPrefix().get()
+                        + place
+                        + DomainMark.beforeQuestion(context.mark().getAsInt()),
+                now);
     receivers = pull ? requests : subscribers;
     dispatcher = new Dispatcher(parts, config, settlement, gate, receivers);
     configure(config, now);

@@ -92,7 +92,7 @@ final class ConsumerAddress {
 
   private long number(int token) {
     long value = 0;
-    int from = from(token);
+    int from = from(token) + DomainMark.leadingZeros(bytes, from(token), ends[token]);
     if (ends[token] - from > 19) {
       return 0;
     }

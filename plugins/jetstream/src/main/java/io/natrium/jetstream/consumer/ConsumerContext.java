@@ -3,6 +3,7 @@ package io.natrium.jetstream.consumer;
 import io.natrium.jetstream.ingest.HeapBudget;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.shared.log.Record;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  * @param ackPrefix what reply subjects of messages begin with, up to the dot before the stream; a
  *     reload may change it
  * @param flowPrefix what reply subjects of flow control begin with, likewise
+ * @param mark the {@link DomainMark} that both have at the moment
  * @param largest bytes of the largest message there may be
  * @param record what a consumer reads into during its run
  * @param added makes messages with one header more during a run
@@ -32,6 +34,7 @@ record ConsumerContext(
     Supplier<String> ids,
     Supplier<String> ackPrefix,
     Supplier<String> flowPrefix,
+    IntSupplier mark,
     long largest,
     Record record,
     AddedHeader added,

@@ -5,10 +5,13 @@ import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.session.MessageSink;
 import io.natrium.spi.session.Subscription;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * Subscribes to what clients send to the consumers of a stream, from its first consumer on. Owned
@@ -55,23 +58,47 @@ final class ConsumerSubscriptions {
       // Gateways know the streams of their own domain by the long form.
       subscribe("$JS.ACK." + outlet.origin() + stream + ".>", traffic::acknowledge);
       subscribe("$JS.FC." + outlet.origin() + stream + ".>", traffic::flowControl);
-      subscribe("$JS.ACK." + stream + ".>", unlessAmbiguous(traffic::acknowledge));
-      subscribe("$JS.FC." + stream + ".>", unlessAmbiguous(traffic::flowControl));
+      subscribeShort("$JS.ACK.", DomainMark::inAck, traffic::acknowledge);
+      subscribeShort("$JS.FC.", DomainMark::inFlowControl, traffic::flowControl);
     }
   }
 
-  private Receiver unlessAmbiguous(Receiver next) {
-    return (message, now) -> {
-      if (form.get() != AckForm.LONG_ONLY) {
-        next.receive(message, now);
-      }
-    };
+  /**
+   * Filters on the publisher's thread. A full or ending shard would answer "no responders" to what
+   * is meant for another domain.
+   */
+  private void subscribeShort(String prefix, ToIntFunction<Message> marks, Receiver receiver) {
+    MessageSink next = shard.sink(number, new Answered(receiver, traffic));
+    int own = outlet.mark();
+    MessageSink filter =
+        new Filtered(next, message -> form.get().acceptsShort(marks.applyAsInt(message), own));
+    subscriptions.add(outlet.outbox().client().subscribe(prefix + stream + ".>", null, filter));
   }
 
   private void subscribe(String subject, Receiver receiver) {
     InternalClient client = outlet.outbox().client();
     subscriptions.add(
         client.subscribe(subject, null, shard.sink(number, new Answered(receiver, traffic))));
+  }
+
+  private record Filtered(MessageSink next, Predicate<Message> accepts) implements MessageSink {
+
+    @Override
+    public void onMessage(Message message) {
+      if (accepts.test(message)) {
+        next.onMessage(message);
+      }
+    }
+
+    @Override
+    public boolean onBatchEnd() {
+      return next.onBatchEnd();
+    }
+
+    @Override
+    public boolean awaitRoom(Runnable resume) {
+      return next.awaitRoom(resume);
+    }
   }
 
   /** Answers what the consumers never get to see. */

@@ -184,9 +184,13 @@ final class DeadLetters {
     if (id != null) {
       header(block, "Natrium-Msg-Id", id);
     }
+    AckSubject reply =
+        new AckSubject(
+            (context.ackPrefix().get() + address).getBytes(UTF_8), context.mark().getAsInt());
+    reply.write(deliveries, sequence, 0, 0, 0);
     return Message.of(
         message.subject(),
-        context.ackPrefix().get() + address + deliveries + '.' + sequence + ".0.0.0",
+        new String(reply.bytes(), 0, reply.length(), UTF_8),
         block.append("\r\n").toString().getBytes(ISO_8859_1),
         message.payload());
   }

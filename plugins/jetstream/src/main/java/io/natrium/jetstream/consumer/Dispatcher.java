@@ -87,12 +87,13 @@ final class Dispatcher {
 
   private static AckSubject ackSubject(String prefix, ConsumerParts parts) {
     return new AckSubject(
-        (prefix + parts.context().stream() + '.' + parts.name() + '.').getBytes(UTF_8));
+        (prefix + parts.context().stream() + '.' + parts.name() + '.').getBytes(UTF_8),
+        parts.context().mark().getAsInt());
   }
 
   private void followAckPrefix() {
     String prefix = context.ackPrefix().get();
-    if (!prefix.equals(ackPrefix)) {
+    if (!prefix.equals(ackPrefix) || context.mark().getAsInt() != ackSubject.mark()) {
       ackPrefix = prefix;
       ackSubject = ackSubject(prefix, parts);
     }

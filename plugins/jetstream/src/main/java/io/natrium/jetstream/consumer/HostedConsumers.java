@@ -96,6 +96,7 @@ public final class HostedConsumers implements ShardConsumers {
             Advisories::id,
             prefix("$JS.ACK.", outlet, form),
             prefix("$JS.FC.", outlet, form),
+            () -> form.get() == AckForm.MARKED ? outlet.mark() : DomainMark.NONE,
             config.maxMsgSize() > 0 ? config.maxMsgSize() : 1 << 20,
             record,
             added,
@@ -122,7 +123,7 @@ public final class HostedConsumers implements ShardConsumers {
   private static Supplier<String> prefix(
       String shortForm, AccountOutlet outlet, Supplier<AckForm> form) {
     String longForm = shortForm + outlet.origin();
-    return () -> form.get() == AckForm.SHORT ? shortForm : longForm;
+    return () -> form.get().isShort() ? shortForm : longForm;
   }
 
   @Override

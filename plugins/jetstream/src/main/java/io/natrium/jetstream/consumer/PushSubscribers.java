@@ -58,7 +58,7 @@ final class PushSubscribers implements Receivers {
   /**
    * Begins with the subscribers there are.
    *
-   * @param answerPrefix where they answer flow control, with a dot at the end
+   * @param answerPrefix where they answer flow control, up to the question
    */
   PushSubscribers(
       ConsumerConfig config,

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 /** What is written into reply subjects is read from acknowledgements. */
 class AckSubjectTest {
 
-  private final AckSubject subject = new AckSubject("$JS.ACK.S.C.".getBytes(UTF_8));
+  private final AckSubject subject =
+      new AckSubject("$JS.ACK.S.C.".getBytes(UTF_8), DomainMark.NONE);
   private final ConsumerAddress address = new ConsumerAddress();
 
   private String write(int deliveries, long sequence, long number, long time, long pending) {

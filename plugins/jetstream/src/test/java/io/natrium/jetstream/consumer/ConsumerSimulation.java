@@ -88,6 +88,7 @@ final class ConsumerSimulation implements Outlet, ConsumerEvents {
             () -> "id" + ++ids,
             () -> "$JS.ACK.",
             () -> "$JS.FC.",
+            () -> DomainMark.NONE,
             1 << 20,
             new Record(),
             new AddedHeader(),

@@ -68,6 +68,7 @@ final class Fixture implements ConsumerEvents {
         () -> "id" + ++ids,
         () -> "$JS.ACK.",
         () -> "$JS.FC.",
+        () -> DomainMark.NONE,
         1 << 20,
         new Record(),
         new AddedHeader(),

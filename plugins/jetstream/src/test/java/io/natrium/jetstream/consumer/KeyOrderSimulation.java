@@ -120,6 +120,7 @@ final class KeyOrderSimulation implements Outlet, ConsumerEvents {
             () -> "id",
             () -> "$JS.ACK.",
             () -> "$JS.FC.",
+            () -> DomainMark.NONE,
             1 << 20,
             new Record(),
             new AddedHeader(),
