@@ -336,10 +336,23 @@ public final class Archiving implements HealthCheck {
         stream.messages().catalog().lineage().exists()
             ? duty(stream, Manifest.of(stream, List.of()))
             : Optional.empty();
-    if (duty.isEmpty()) {
+    // The first mark may still be in the log, and its manifest then follows the deletion.
+    if (duty.isEmpty() && ArchivePolicy.of(stream.config()).isEmpty()) {
       return shard.delete(stream);
     }
     long lag = stream.decides() ? 0 : FOLLOWER_LAG_MILLIS + random.nextLong(FOLLOWER_LAG_MILLIS);
+    if (duty.isEmpty()) {
+      Manifest before = Manifest.of(stream, List.of());
+      return shard
+          .delete(stream)
+          .whenCompleteAsync(
+              (count, failure) -> {
+                if (failure == null) {
+                  dispose(shard, stream, before, lag);
+                }
+              },
+              shard);
+    }
     return disposals
         .note(duty.get())
         .thenComposeAsync(
