@@ -62,12 +62,12 @@ public final class JetStreamPlugin implements ServerPlugin {
   private Path store;
 
   /** Null while JetStream is switched off. */
-  private RunningJetStream running;
+  private volatile RunningJetStream running;
 
   /** Null unless JetStream runs without {@code store_dir}. */
   private TemporaryStore temporary;
 
-  private boolean isEnding;
+  private volatile boolean isEnding;
 
   /** Makes the plugin. */
   public JetStreamPlugin() {}
@@ -99,6 +99,7 @@ public final class JetStreamPlugin implements ServerPlugin {
       isEnding = false; // one object may live several times
       follow();
     }
+    provideDeclared();
     given.whenAvailable(ServerReady.class, ready -> ready.ifPresent(any -> prepare()));
   }
 
@@ -177,6 +178,7 @@ public final class JetStreamPlugin implements ServerPlugin {
   private void switchOver() {
     try {
       follow();
+      provideDeclared();
     } catch (IOException | RuntimeException e) {
       LOG.error("JetStream cannot be switched {}", options.enabled() ? "on" : "off", e);
     }
@@ -208,6 +210,15 @@ public final class JetStreamPlugin implements ServerPlugin {
       LOG.info("JetStream is switched off");
     } else if (running != null && !isEnding) {
       changeJournals();
+    }
+  }
+
+  /** Blocks without the lock, so that a stop need not wait. A later reload brings its own pass. */
+  private void provideDeclared() {
+    JetStreamOptions wanted = options;
+    RunningJetStream open = running;
+    if (open != null && wanted.enabled() && !wanted.declared().isEmpty()) {
+      open.provide(wanted.declared(), () -> !isEnding && options.equals(wanted));
     }
   }
 

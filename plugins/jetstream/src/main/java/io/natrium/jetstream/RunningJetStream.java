@@ -10,6 +10,8 @@ import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.consumer.AckForm;
 import io.natrium.jetstream.consumer.ConsumerDirectory;
 import io.natrium.jetstream.consumer.HostedConsumers;
+import io.natrium.jetstream.declared.DeclaredStream;
+import io.natrium.jetstream.declared.Provisioning;
 import io.natrium.jetstream.host.StreamHost;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.migration.ImportCommand;
@@ -41,6 +43,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -200,6 +203,13 @@ final class RunningJetStream {
   /** The streams to which the consumers of an account can send dead letters. */
   private AccountStreams reachable(String account) {
     return cluster.map(all -> all.streams(account)).orElseGet(() -> streams.streams(account));
+  }
+
+  /**
+   * Creates the declared streams that are missing, while {@code isCurrent}. Blocks. Thread: any.
+   */
+  void provide(List<DeclaredStream> declared, BooleanSupplier isCurrent) {
+    new Provisioning(api::ask, isCurrent).run(declared);
   }
 
   /** Makes other servers the leaders, before a planned stop. The stage does not fail. */

@@ -124,7 +124,7 @@ final class ConsumerEndpoints {
     ConsumerConfig config = rules.check(SourcingConsumers.adapt(named, stream), wanted.pedantic());
     rules.requireTier(config);
     OrderBy.check(config, stream);
-    checkDeadLetterStream(call, config.deadLetterStream());
+    rules.checkDeadLetterStream(config.deadLetterStream(), call.served().streams());
     AccountConsumers consumers = call.served().consumers();
     return SourcingConsumers.identify(call, config)
         .thenCompose(
@@ -150,27 +150,6 @@ final class ConsumerEndpoints {
     for (String warning : MetadataKeys.CONSUMER.warnings(config.metadata())) {
       LOG.warn("Consumer '{} > {} > {}': {}", call.account().name(), call.stream(), name, warning);
     }
-  }
-
-  /** Refuses a stream that would take no dead letters, or not say that it has them. */
-  private static void checkDeadLetterStream(ApiCall call, String name) {
-    if (name.isEmpty()) {
-      return;
-    }
-    String problem =
-        call.served()
-            .streams()
-            .config(name)
-            .map(
-                stream ->
-                    name.equals(call.stream())
-                        ? "is the consumer's own"
-                        : stream.noAck()
-                            ? "does not acknowledge"
-                            : stream.mirror().isPresent() ? "is a mirror" : "")
-            .orElse("not found");
-    ErrorCode.CONSUMER_CREATE_FAILED.when(
-        !problem.isEmpty(), "dead letter stream " + Quoted.of(name) + ' ' + problem);
   }
 
   private static void tell(ApiCall call, String event, String action, String consumer) {

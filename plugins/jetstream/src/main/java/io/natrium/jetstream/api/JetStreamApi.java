@@ -203,6 +203,29 @@ public final class JetStreamApi {
     }
   }
 
+  /**
+   * Answers a request of the server itself, which no mapping, import or link can take elsewhere. A
+   * rejection fails the future.
+   *
+   * @param subject of an endpoint, without the prefix
+   */
+  public CompletableFuture<String> ask(String account, String subject, String body) {
+    CompletableFuture<String> result = replies.add();
+    if (!result.isDone()) {
+      CompletableFuture.completedStage(new ApiRequest(subject, null, "", body, 0))
+          .thenComposeAsync(
+              request -> {
+                ApiAccount own = accounts.get(account);
+                ErrorCode.NOT_ENABLED_FOR_ACCOUNT.when(own == null);
+                return responder.answer(own, request, responder.find(own, subject).orElseThrow());
+              },
+              executor)
+          .thenApply(reply -> result.complete(reply.response()))
+          .exceptionally(result::completeExceptionally);
+    }
+    return result;
+  }
+
   /** Tells those who still wait that JetStream is unavailable; completes when they are told. */
   public CompletionStage<Void> dismiss() {
     try {

@@ -91,6 +91,11 @@ public record ConsumerConfig(
     priorityGroups = List.copyOf(priorityGroups);
   }
 
+  /** The filters of either field; empty for all messages. */
+  public List<String> filters() {
+    return filterSubject.isEmpty() ? filterSubjects : List.of(filterSubject);
+  }
+
   /** The stream that gets messages which the consumer gives up, empty for none. */
   public String deadLetterStream() {
     return metadata.getOrDefault(DEAD_LETTER, "");

@@ -7,6 +7,7 @@ import static io.natrium.jetstream.config.ErrorCode.STREAM_INVALID_CONFIG;
 
 import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.subject.Subjects;
+import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -73,6 +74,26 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
   /** Rejects a new consumer for whose replicas the account has no tier. */
   public void requireTier(ConsumerConfig config) {
     ErrorCode.NO_LIMITS.when(isLimited(config) && account.tier(replicas(config, stream)).isEmpty());
+  }
+
+  /** Refuses a stream that would take no dead letters, or not say that it has them. */
+  public void checkDeadLetterStream(String name, ConfiguredStreams streams) {
+    if (name.isEmpty()) {
+      return;
+    }
+    String problem =
+        streams
+            .config(name)
+            .map(
+                target ->
+                    name.equals(stream.name())
+                        ? "is the consumer's own"
+                        : target.noAck()
+                            ? "does not acknowledge"
+                            : target.mirror().isPresent() ? "is a mirror" : "")
+            .orElse("not found");
+    ErrorCode.CONSUMER_CREATE_FAILED.when(
+        !problem.isEmpty(), "dead letter stream " + Quoted.of(name) + ' ' + problem);
   }
 
   /** Whether a text can name a priority group. */

@@ -71,7 +71,8 @@ public final class StreamConfigJson {
     return new Placement(fields.text("cluster"), fields.texts("tags"), fields.text("preferred"));
   }
 
-  private static StreamSource source(JsonFields fields) {
+  /** Reads a mirror or a source. */
+  public static StreamSource source(JsonFields fields) {
     Optional<JsonFields> consumer = fields.object("consumer");
     return new StreamSource(
         fields.text("name"),
@@ -92,7 +93,8 @@ public final class StreamConfigJson {
     return new SubjectTransform(fields.text("src"), fields.text("dest"));
   }
 
-  private static Republish republish(JsonFields fields) {
+  /** Reads where messages are published again. */
+  public static Republish republish(JsonFields fields) {
     return new Republish(fields.text("src"), fields.text("dest"), fields.flag("headers_only"));
   }
 

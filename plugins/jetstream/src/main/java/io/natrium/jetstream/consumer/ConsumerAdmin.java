@@ -1,7 +1,5 @@
 package io.natrium.jetstream.consumer;
 
-import static io.natrium.jetstream.consumer.StreamConsumers.filters;
-
 import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
@@ -98,7 +96,7 @@ final class ConsumerAdmin {
     requireRoom(complete, 0);
     boolean isOrdered = OrderSwitch.admits(host, null, complete);
     retention.finishAtOnce();
-    FilterGroup group = index.group(filters(complete));
+    FilterGroup group = index.group(complete.filters());
     boolean onePerSubject = host.config().maxMsgsPerSubject() == 1;
     Start start = Start.of(complete, messages, group.filter(), onePerSubject, times);
     start.requireHeap(messages, group.filter(), context.heap());
@@ -138,7 +136,7 @@ final class ConsumerAdmin {
     if (action == Action.CREATE) {
       throw ErrorCode.CONSUMER_ALREADY_EXISTS.exception();
     }
-    List<String> filters = filters(changed);
+    List<String> filters = changed.filters();
     if (host.config().retention() == Retention.WORKQUEUE
         && known.isLimited()
         && !workQueue.isUnique(known.name(), filters)) {

@@ -92,13 +92,6 @@ final class StreamConsumers implements StreamListener {
     return !each.config().direct();
   }
 
-  /** The subjects of the messages that a consumer delivers, none for all. */
-  static List<String> filters(ConsumerConfig config) {
-    return config.filterSubject().isEmpty()
-        ? config.filterSubjects()
-        : List.of(config.filterSubject());
-  }
-
   /** Adds a consumer that goes on from a state. */
   ScheduledConsumer add(
       String name,
@@ -107,7 +100,7 @@ final class StreamConsumers implements StreamListener {
       long created,
       ConsumerState state,
       long now) {
-    FilterGroup group = index.group(filters(complete));
+    FilterGroup group = index.group(complete.filters());
     Consumer consumer = new Consumer(context, name, complete, created, state, group, now);
     ScheduledConsumer scheduled = new ScheduledConsumer(host, consumer, lifecycle, this::abandon);
     scheduled.configured(isOrdered, context.heap());

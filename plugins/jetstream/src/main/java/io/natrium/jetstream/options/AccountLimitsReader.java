@@ -4,6 +4,7 @@ import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.config.ConfigBoolean;
 import io.natrium.spi.config.ConfigFields;
+import io.natrium.spi.config.ConfigList;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigText;
 import io.natrium.spi.config.ConfigValue;
@@ -83,6 +84,16 @@ public final class AccountLimitsReader {
           ReadLimit.OPTION
               + " needs \"cluster_traffic: system\": users could read the replication");
     }
+    // As a number, "streams" is a limit of nats-server. The section reads the lists.
+    ConfigMap.Entry streams = fields.map().find("streams").orElse(null);
+    boolean isLimit =
+        streams == null
+            || !(streams.value() instanceof ConfigList || streams.value() instanceof ConfigMap);
+    if (!isLimit) {
+      fields.list("streams");
+    }
+    fields.list("kv_buckets");
+    fields.list("object_buckets");
     Optional<ConfigMap> tiers =
         fields.value("tiers").filter(ConfigMap.class::isInstance).map(ConfigMap.class::cast);
     if (tiers.isPresent()) {
@@ -92,7 +103,8 @@ public final class AccountLimitsReader {
         new AccountLimits(
             fields.integer("max_memory", "max_mem", "mem", "memory").orElse(-1),
             fields.integer("max_store", "max_file", "max_disk", "store", "disk").orElse(-1),
-            fields.count("max_streams", "streams").orElse(-1),
+            (isLimit ? fields.count("max_streams", "streams") : fields.count("max_streams"))
+                .orElse(-1),
             fields.count("max_consumers", "consumers").orElse(-1),
             fields.count("max_ack_pending").orElse(-1),
             fields.integer("mem_max_stream_bytes", "memory_max_stream_bytes").orElse(-1),

@@ -1,8 +1,10 @@
 package io.natrium.jetstream.options;
 
 import io.natrium.jetstream.config.ServerLimits;
+import io.natrium.jetstream.declared.DeclaredStream;
 import io.natrium.shared.log.encryption.Encryption;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * The block {@code jetstream}. Immutable.
@@ -25,6 +27,7 @@ import java.time.Duration;
  * @param maxBufferedSize bytes that may wait for a stream, 0 for the default
  * @param limits limits for all accounts; -1 bytes of memory or storage for what the machine has
  * @param cluster how the server works together with others
+ * @param declared the streams to create if they are missing
  */
 public record JetStreamOptions(
     boolean enabled,
@@ -43,7 +46,8 @@ public record JetStreamOptions(
     int maxBufferedMsgs,
     long maxBufferedSize,
     ServerLimits limits,
-    ClusterSettings cluster) {
+    ClusterSettings cluster,
+    List<DeclaredStream> declared) {
 
   /** With more, the segments of their write-ahead logs would be too small. */
   public static final int MAX_FILE_SHARDS = 8;
@@ -72,7 +76,8 @@ public record JetStreamOptions(
         0,
         0,
         ServerLimits.DEFAULT,
-        ClusterSettings.NONE);
+        ClusterSettings.NONE,
+        List.of());
   }
 
   JetStreamOptions with(ServerLimits changed) {
@@ -93,6 +98,7 @@ public record JetStreamOptions(
         maxBufferedMsgs,
         maxBufferedSize,
         changed,
-        cluster);
+        cluster,
+        declared);
   }
 }

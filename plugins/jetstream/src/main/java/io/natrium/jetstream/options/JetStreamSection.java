@@ -2,8 +2,10 @@ package io.natrium.jetstream.options;
 
 import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.ServerLimits;
+import io.natrium.jetstream.declared.DeclaredStream;
 import io.natrium.shared.log.encryption.Encryption;
 import io.natrium.shared.log.encryption.StoreCipher;
+import io.natrium.spi.auth.Grant;
 import io.natrium.spi.config.ConfigFields;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigSection;
@@ -16,10 +18,14 @@ import io.natrium.spi.config.ReloadPlan;
 import io.natrium.spi.store.JournalProvider;
 import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Reads the block {@code jetstream}. Thread: whoever reads the configuration. */
 public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
@@ -75,6 +81,8 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
 
     checkConcurrentIo(fields);
 
+    ServerLimits limits = limits(fields);
+    ClusterSettings cluster = ClusterSettings.read(fields, root);
     JetStreamOptions standard = JetStreamOptions.ENABLED;
     JetStreamOptions options =
         new JetStreamOptions(
@@ -93,10 +101,45 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
             limit(fields, "info_queue_limit", standard.infoQueueLimit()),
             limit(fields, "max_buffered_msgs", 0),
             fields.size("max_buffered_size").orElse(0),
-            limits(fields),
-            ClusterSettings.read(fields, root));
+            limits,
+            cluster,
+            declared(fields, root, limits, cluster));
     fields.finish();
     return options;
+  }
+
+  /** Loads no class unless something is declared. */
+  private static List<DeclaredStream> declared(
+      ConfigFields fields, ConfigMap root, ServerLimits limits, ClusterSettings cluster) {
+    Map<String, ConfigMap> blocks = declaringAccounts(root);
+    if (declares(fields)) {
+      blocks.put(Grant.GLOBAL_ACCOUNT, fields.map());
+    }
+    return blocks.isEmpty()
+        ? List.of()
+        : DeclaringAccounts.read(blocks, root, limits, cluster, fields.problems());
+  }
+
+  private static boolean declares(ConfigFields fields) {
+    return fields.has("streams", "kv_buckets", "object_buckets")
+        && Stream.of(
+                fields.list("streams"), fields.list("kv_buckets"), fields.list("object_buckets"))
+            .flatMap(Optional::stream)
+            .anyMatch(list -> !list.values().isEmpty());
+  }
+
+  /** The blocks {@code jetstream} with declarations, by account. */
+  private static Map<String, ConfigMap> declaringAccounts(ConfigMap root) {
+    Map<String, ConfigMap> blocks = new LinkedHashMap<>();
+    for (ConfigMap.Entry account : root.block("accounts").orElse(ConfigMap.empty()).entries()) {
+      if (!account.usedAsVariable() && account.value() instanceof ConfigMap map) {
+        ConfigMap own = map.block("jetstream").orElse(null);
+        if (own != null && declares(ConfigFields.of(own, new Problems()))) {
+          blocks.put(account.key(), own);
+        }
+      }
+    }
+    return blocks;
   }
 
   /** The domain becomes the second token of {@code $JS.<domain>.API.>} (CONF-34). */
@@ -230,6 +273,13 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
         .filter(text -> own.enabled())
         .ifPresent(
             text -> problems.error(all.root().find("jetstream").orElseThrow().keyPosition(), text));
+    if (!own.enabled()) {
+      for (ConfigMap declaring : declaringAccounts(all.root()).values()) {
+        problems.advice(
+            declaring.position(),
+            "declared streams and buckets need \"jetstream\" to be enabled at the top level");
+      }
+    }
     AccountLimitsReader reader = new AccountLimitsReader(problems);
     if (all.root().find("accounts").map(ConfigMap.Entry::value).orElse(null)
         instanceof ConfigMap accounts) {
@@ -269,7 +319,8 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
 
   @Override
   public ReloadPlan plan(JetStreamOptions from, JetStreamOptions to) {
-    if (from.equals(to)) {
+    // A declared stream may have been deleted since the last reload.
+    if (to.declared().isEmpty() && from.equals(to)) {
       return ReloadPlan.unchanged();
     }
     return from.enabled() && to.enabled()

@@ -79,7 +79,7 @@ final class KeyOrderModel {
   boolean matches(long sequence) {
     Record record = new Record();
     return stream.describe(sequence, record) == Lookup.FOUND
-        && stream.filter(StreamConsumers.filters(config)).matches(record);
+        && stream.filter(config.filters()).matches(record);
   }
 
   private List<Long> undelivered() {

@@ -37,7 +37,7 @@ final class ModelConsumer {
     this.stream = stream;
     this.config = config;
     this.next = next;
-    filter = stream.filter(StreamConsumers.filters(config));
+    filter = stream.filter(config.filters());
   }
 
   /** Goes on from where a recovered consumer stands. */

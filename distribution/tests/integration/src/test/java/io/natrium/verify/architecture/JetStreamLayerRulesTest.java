@@ -37,6 +37,7 @@ class JetStreamLayerRulesTest {
           List.of("shared.log.tool"),
           List.of("shared.raft"),
           List.of("jetstream.config", "jetstream.advisory", "jetstream.schedule"),
+          List.of("jetstream.declared"),
           List.of("jetstream.options", "jetstream.peer", "jetstream.cold"),
           List.of("jetstream.index"),
           List.of("jetstream.messages"),
