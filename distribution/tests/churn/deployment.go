@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -25,6 +26,8 @@ type deployment struct {
 	authority   authority // only with -logins
 	leaf        *server   // only in a supercluster
 	wan         wan
+	// declared has the jetstream blocks of the accounts that declare a stream. The serverLock guards it.
+	declared map[string]string
 }
 
 const (
@@ -93,7 +96,7 @@ func (d *deployment) writeAccounts(accounts map[string]bool) error {
 	add := func(name string, hasJetStream bool) {
 		option := ""
 		if hasJetStream {
-			option = "jetstream: enabled, "
+			option = "jetstream: " + cmp.Or(d.declared[name], "enabled") + ", "
 		}
 		fmt.Fprintf(&text, "  %s { %susers: [{user: %[1]s, password: %[1]s}] }\n", name, option)
 	}

@@ -61,6 +61,14 @@ func availableOperations() []operation {
 		{"account-jetstream", 2, wholeServer, isAway, turn.disableJetStream},
 		{"crash", 1, wholeServer, nil, turn.crash},
 	}
+	if !isCluster() {
+		all = append(all, []operation{
+			{"declared-differs", 1, wholeServer, kind.isPublishedTo, holdingStream(turn.declareOtherwise)},
+			{"declared-delete", 2, wholeServer, kind.isPublishedTo, holdingStream(turn.deleteDeclared)},
+			{"declared-plugin", 1, wholeServer, kind.isPublishedTo, holdingStream(turn.deleteDeclaredBeforePlugin)},
+			{"declared-restore", 2, wholeServer, kind.isPublishedTo, holdingStream(turn.restoreDeclared)},
+		}...)
+	}
 	if isCluster() {
 		all = append(all, []operation{
 			{"replicas", 10, oneStream, nil, turn.scale},
@@ -99,6 +107,8 @@ func (o operation) targets(chosen []string) (names []string) {
 type turn struct {
 	*stream
 	choices *rand.Rand
+	// duringUpload, if set, runs in the middle of a restore.
+	duringUpload func()
 }
 
 func pick[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
@@ -119,7 +129,7 @@ func (r *round) operate(operator uint64) {
 	for left := *turnCount; left > 0 && sleep(r.ctx, time.Duration(random.IntN(40))*time.Millisecond); left-- {
 		o := pick(random, lots...)
 		target := r.streamNamed(pick(random, o.targets(r.plan.streams)...))
-		turn{target, rand.New(rand.NewPCG(random.Uint64(), 0))}.take(o)
+		turn{stream: target, choices: rand.New(rand.NewPCG(random.Uint64(), 0))}.take(o)
 		if o.scope == wholeServer {
 			left -= wholeServerTurns - 1
 		}

@@ -160,6 +160,9 @@ func (t turn) uploadAmidClients(b backup) error {
 	}
 	begin, wasAccepted := now(), false
 	err := t.upload(b, func() {
+		if t.duringUpload != nil {
+			t.duringUpload()
+		}
 		sleep(t.ctx, delay)
 		wasAccepted = meddle != nil && meddle() == nil
 	})

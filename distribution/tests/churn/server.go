@@ -31,6 +31,7 @@ const serverConfig = `server_name: %s, server_tags: [%s], listen: %s, http: %s
 jetstream { store_dir: %q, max_file: 4GB, max_mem: 128MB, file_shards: %d, domain: %q }
 mqtt { listen: %s, stream_replicas: %d, ack_wait: "2s" }
 plugins { store-s3 { archives { %s %s, %s %s } } }
+log_rate_limit: 50 # each reload is awaited in the log
 include accounts.conf
 `
 
@@ -119,7 +120,7 @@ func (s *server) log() (string, error) {
 var (
 	// The watchdog of the event loops prints stacks on a busy machine.
 	watchdogReport = regexp.MustCompile(`holds thread .*(\n\s+at .*)+`)
-	trouble        = regexp.MustCompile(`(?m)^.*(\n\s+at \S+\(|still holds its classes|\[ERR\].* (java\.lang\.|JetStream|lost|corrupt)).*$`)
+	trouble        = regexp.MustCompile(`(?m)^.*(\n\s+at \S+\(|still holds its classes|\[ERR\].* (java\.lang\.|JetStream|declared|lost|corrupt)).*$`)
 )
 
 func (s *server) checkLog() error {
