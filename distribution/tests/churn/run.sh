@@ -34,6 +34,8 @@ case $campaign in
       "-servers 3 -seed 17 -seeds 4 -sample 6 -turns 10 -replicas 1"
       "-servers 5 -seeds 20 -sample 3 -turns 4"
       "-servers 3 -alone -sample 4 -turns 4"
+      "-servers 1 -shards 8 -upload -streams FILE,ARCHIVE -seeds 10 -turns 6 -operators 2"
+      "-servers 3 -shards 8 -upload -streams FILE -seeds 4 -turns 4 -operators 1"
       "-logins oidc -servers 1 -seeds 2 -turns 50"
       "-logins oidc -servers 3 -seeds 2 -turns 50"
       "-logins operator -servers 1 -seeds 2 -turns 50"
