@@ -20,8 +20,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class StreamQueues {
 
-  /** Messages of a round at first, 30 ms for code that is not compiled. The limit grows. */
-  private static final int FIRST_ROUND_MESSAGES = 1024;
+  /**
+   * Messages of a round at first; the limit grows. Their PubAcks come after three rounds of code
+   * that is not compiled yet, and the Go client waits only 200 ms for one.
+   */
+  private static final int FIRST_ROUND_MESSAGES = 64;
 
   private static final int MAX_ROUND_MESSAGES = 4096;
 

@@ -161,7 +161,7 @@ class ShardTest {
     Message publish = Message.of("a", null, null, new byte[1]);
     shard.execute(() -> IntStream.range(0, burst).forEach(i -> sink.onMessage(publish)));
     all.await();
-    assertEquals(burst - 1024, leftAtTask.join());
+    assertEquals(burst - 64, leftAtTask.join());
   }
 
   private static void publish(MessageSink sink, String subject) {
