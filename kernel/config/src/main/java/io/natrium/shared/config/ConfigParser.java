@@ -51,7 +51,7 @@ public final class ConfigParser {
 
   /**
    * Parses a file, and adds a text to {@code misread} for each input in a wrong encoding, and for
-   * invisible characters and look-alike quotes.
+   * invisible characters, look-alike quotes and replaced lists of blocks.
    */
   public ConfigMap parseFile(String path, List<String> misread) {
     Run run = new Run(misread);
@@ -125,9 +125,9 @@ public final class ConfigParser {
     }
 
     public ConfigMap parse(String text, String file) {
-      TreeBuilder tree = new TreeBuilder(file);
       // A column would tell about the value of a variable, which may be a secret.
       boolean isVariable = !openVariables.isEmpty();
+      TreeBuilder tree = new TreeBuilder(file, isVariable ? warning -> {} : this::warn);
       Lexer lexer =
           new Lexer(
               text,

@@ -4,12 +4,14 @@ import io.natrium.spi.config.ConfigList;
 import io.natrium.spi.config.ConfigMap;
 import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.config.Position;
+import io.natrium.spi.wire.Quoted;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Builds the tree of one text from its tokens. Used by one thread for one text. */
 final class TreeBuilder {
@@ -38,9 +40,11 @@ final class TreeBuilder {
   }
 
   private final String file;
+  private final Consumer<String> warnings;
   private final Deque<Frame> open = new ArrayDeque<>();
 
-  TreeBuilder(String file) {
+  TreeBuilder(String file, Consumer<String> warnings) {
+    this.warnings = warnings;
     this.file = file;
     startMapAt(file.isEmpty() ? Position.none() : new Position(file, 1, 0));
   }
@@ -98,13 +102,25 @@ final class TreeBuilder {
       frame.list.add(value);
       return;
     }
-    frame.map.put(frame.key.text(), positionOf(frame.key), value);
+    merge(new ConfigMap.Entry(frame.key.text(), positionOf(frame.key), value, false));
     frame.key = null;
   }
 
-  /** Takes an entry of an included file. */
+  /** Takes an entry of this text or of an included file. */
   void merge(ConfigMap.Entry entry) {
-    open.peek().map.put(entry);
+    ConfigMap.Builder map = open.peek().map;
+    ConfigMap.Entry former = map.get(entry.key()).orElse(null);
+    // Overriding a value is usual, but whoever repeats a list of blocks means to add to it.
+    if (former != null
+        && !former.usedAsVariable()
+        && former.value() instanceof ConfigList lost
+        && lost.values().stream().anyMatch(ConfigMap.class::isInstance)
+        && !lost.sameContent(entry.value())) {
+      warnings.accept(
+          "%s: %s replaces the list at %s; join the two, or remove one"
+              .formatted(entry.keyPosition(), Quoted.of(entry.key()), former.keyPosition()));
+    }
+    map.put(entry);
   }
 
   /**
