@@ -411,6 +411,7 @@ public final class Conductor {
    * @throws ReloadException if anything in it is wrong or cannot change; nothing is changed then
    */
   public void reload() throws ReloadException {
+    boolean requiredCredentials = auth.required();
     ReloadOutcome outcome =
         thread.run(
             () ->
@@ -428,6 +429,9 @@ public final class Conductor {
     Set<String> absent = auth.absent();
     plugins.startConfigured(); // first, since one of them may have a say in who stays
     openness().reportUncheckedUsers();
+    if (requiredCredentials && setup.listening()) {
+      openness().report(current.options().listener().host());
+    }
     // An unloaded authenticator has no section left that could ask for its clients to be checked.
     if (applied.reauthenticate() || !auth.absent().containsAll(absent)) {
       await(thread.run(accountControl::reauthenticate));

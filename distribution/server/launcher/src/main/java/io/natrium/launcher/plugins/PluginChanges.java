@@ -201,7 +201,9 @@ public final class PluginChanges {
     } catch (IOException failure) {
       throw new IOException("deleted " + names(jars) + ", but " + failure.getMessage(), failure);
     }
-    return "%s is removed from %s (%s); %s. Remove its keys from the configuration.%s"
+    return ("%s is removed from %s (%s); %s. Remove its keys from the configuration. If it was the"
+            + " only authenticator, configure another first, or the next reload or start lets"
+            + " everyone connect without credentials.%s")
         .formatted(id, directory, names(jars), state, warning());
   }
 

@@ -10,6 +10,7 @@ import io.natrium.testkit.EmbeddedServer;
 import io.natrium.testkit.LogLines;
 import io.natrium.testkit.RawClient;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +64,24 @@ class ConfigurationAdvisoriesTest {
             EmbeddedServer.start("authorization { users: [ { user: u, password: u } ] }\n")) {
       assertEquals("-ERR 'Authorization Violation'", anonymous(server));
       assertFalse(log.contain(open));
+    }
+  }
+
+  @Test
+  @DisplayName("CVE-2023-47090: a reload that lets everybody in says so")
+  void cve202347090IsToldAfterAReload() throws Exception {
+    String open = "may connect without credentials";
+    String listener = "host: 127.0.0.1\nport: -1\n";
+    Path file =
+        Files.writeString(folder.resolve("a.conf"), listener + "authorization { token: t }");
+    try (LogLines log = new LogLines(folder);
+        EmbeddedServer server = EmbeddedServer.start("", builder -> builder.configFile(file))) {
+      server.server().reload();
+      assertFalse(log.contain(open));
+      Files.writeString(file, listener);
+      server.server().reload();
+      assertEquals("PONG", anonymous(server));
+      assertTrue(log.contain(open));
     }
   }
 
