@@ -139,14 +139,10 @@ public final class BundleCommand {
               "NATRIUM_CACHE",
               "off"));
     } catch (IOException e) {
+      String flags = selection.ids() + (selection.nativeTls() ? " --native-tls" : "");
       throw new IOException(
-          ("the bundle rejects %s:%n%s%nIf it names files that only the target machine has,"
-                  + " replace --for by --plugins %s%s")
-              .formatted(
-                  configuration,
-                  e.getMessage(),
-                  selection.ids(),
-                  selection.nativeTls() ? " --native-tls" : ""),
+          "the bundle rejects %s:%n%s"
+              .formatted(configuration, ConfigurationNeeds.explain(e, flags)),
           e);
     }
   }

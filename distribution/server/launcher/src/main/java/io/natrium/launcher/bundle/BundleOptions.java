@@ -50,6 +50,10 @@ record BundleOptions(
    */
   static BundleOptions parse(List<String> arguments) {
     Map<String, String> given = flags(arguments);
+    if (!given.containsKey("--format")
+        && given.getOrDefault("--output", "").matches("(?i).*\\.(tar\\.gz|tgz|tar)")) {
+      throw new IllegalArgumentException("--output names an archive; add --format tar");
+    }
     return new BundleOptions(
         PluginManifest.list(given.get("--plugins")),
         path(given, "--for"),

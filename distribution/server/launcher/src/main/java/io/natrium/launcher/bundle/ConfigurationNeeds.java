@@ -14,9 +14,24 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** What a configuration asks of a build. Immutable. */
 record ConfigurationNeeds(ConfigMap root) {
+
+  private static final Pattern ABSENT_HERE =
+      Pattern.compile(
+          "(?i)no ?such ?file|does not exist|permission denied|AccessDenied|cannot (be )?read"
+              + "|variable reference .* can not be found");
+
+  /** The message of a rejection, with a way around it if the target machine might accept. */
+  static String explain(Exception rejection, String plugins) {
+    String message = String.valueOf(rejection.getMessage());
+    return ABSENT_HERE.matcher(message).find()
+        ? "%s%nIf only the target machine has that file or variable, replace --for by --plugins %s"
+            .formatted(message, plugins)
+        : message;
+  }
 
   static ConfigurationNeeds read(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
@@ -26,7 +41,7 @@ record ConfigurationNeeds(ConfigMap root) {
       return new ConfigurationNeeds(
           new ConfigParser(ConfigSource.system()).parseFile(file.toString()));
     } catch (ConfigSyntaxException e) {
-      throw new IOException(e.getMessage(), e);
+      throw new IOException(explain(e, "ID,..."), e);
     }
   }
 

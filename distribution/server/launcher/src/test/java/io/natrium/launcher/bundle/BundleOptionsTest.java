@@ -31,6 +31,7 @@ class BundleOptionsTest {
           --for --output x        | --for needs a value
           --output x --output y   | --output is given twice
           --output x --format zip | --format is directory, tar or file
+          --output y.tar.gz       | --output names an archive; add --format tar
           --output x tcp          | unknown option tcp
           """)
   void saysWhatIsWrong(String line, String message) {
