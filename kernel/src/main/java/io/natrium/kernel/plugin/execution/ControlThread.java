@@ -144,6 +144,15 @@ public final class ControlThread {
       return await(Duration.ZERO);
     }
 
+    /** Takes the result if there is one, and else abandons the thread without blaming it. */
+    public T takeOrCancel(String why) throws PluginCallFailed {
+      if (!answer.isDone()) {
+        abandon();
+        throw new PluginCallFailed(why, true);
+      }
+      return await(Duration.ZERO);
+    }
+
     /** Waits and only tells whether it is over; the thread goes on either way. */
     public boolean settled(Duration wait) {
       try {
@@ -175,6 +184,13 @@ public final class ControlThread {
     }
   }
 
+  private void abandon() {
+    Thread stuck = current;
+    begin();
+    abandoned.add(stuck);
+    stuck.interrupt();
+  }
+
   private PluginCallFailed overrun(String what, Duration deadline) {
     meter.failed();
     Thread stuck = current;
@@ -185,9 +201,7 @@ public final class ControlThread {
         what,
         deadline.toMillis(),
         Failures.stack(stuck, STACK_LINES));
-    begin();
-    abandoned.add(stuck);
-    stuck.interrupt();
+    abandon();
     String where = place.isEmpty() ? "" : ", it stood" + place;
     return new PluginCallFailed(
         what + " took more than " + deadline.toMillis() + " ms" + where, true);

@@ -48,6 +48,7 @@ import org.slf4j.LoggerFactory;
 final class HostedPlugin {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostedPlugin.class);
+  private static final String CANCELLED = "cancelled by the shutdown";
   private static final Set<Kind> ENTRANCES =
       EnumSet.of(
           Kind.TRANSPORT, Kind.PROTOCOL, Kind.AUTHENTICATOR, Kind.INTERCEPTOR, Kind.ENDPOINT);
@@ -174,7 +175,14 @@ final class HostedPlugin {
       state = PluginState.FAILED;
       reason = why;
     }
-    LOG.error("Plugin {} failed: {}", id, why);
+    if (!isCancelled()) {
+      LOG.error("Plugin {} failed: {}", id, why);
+    }
+  }
+
+  /** Whether it failed only because the shutdown did not wait for it. */
+  boolean isCancelled() {
+    return environment.turn().isEnding() && reason.endsWith(CANCELLED);
   }
 
   /** Marks it as one that lacks something which may still come. */
@@ -340,7 +348,9 @@ final class HostedPlugin {
     control.engage(true);
     Duration waited = environment.turn().await(callback.over(), limit);
     control.engage(false);
-    return callback.take(waited);
+    return environment.turn().isCutShort()
+        ? callback.takeOrCancel(CANCELLED)
+        : callback.take(waited);
   }
 
   /** Whether peers are connected through it. */

@@ -66,7 +66,9 @@ final class HotOperations {
     if (known.isPresent()) {
       unit.discard();
       String from = known.get().unit().source();
-      String why = "the id is taken by a plugin from " + from + "; unload or reload that one";
+      boolean twoJars = known.get().unit().jar().isPresent() && !from.equals(unit.source());
+      String advice = twoJars ? "delete one of the two jars" : "unload or reload that one";
+      String why = "the id is taken by a plugin from " + from + "; " + advice;
       if (!from.equals(unit.source())) {
         table.refusals().add(new PluginSource.Refusal(id, unit.source(), why));
       }
@@ -174,7 +176,7 @@ final class HotOperations {
     if (plugin == old) {
       return report("reload", plugin, stopped);
     }
-    if (worked && failed(plugin)) {
+    if (worked && failed(plugin) && !plugin.isCancelled()) {
       return rollBack(plugin, old.unit(), stopped);
     }
     old.discard();
@@ -338,6 +340,10 @@ final class HotOperations {
   }
 
   private static PluginResult report(String what, HostedPlugin plugin, List<String> stopped) {
+    if (plugin.isCancelled()) {
+      LOG.info("Plugin {}: the {} was cancelled by the shutdown", plugin.id(), what);
+      return PluginResult.failed(plugin.id(), plugin.reason(), stopped);
+    }
     if (plugin.is(PluginState.FAILED) || plugin.isUnresolved()) {
       LOG.warn("Plugin {}: {} failed: {}", plugin.id(), what, plugin.reason());
       return PluginResult.failed(plugin.id(), plugin.reason(), stopped);

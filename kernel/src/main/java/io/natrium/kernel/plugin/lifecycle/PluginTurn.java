@@ -131,6 +131,11 @@ final class PluginTurn {
     return Duration.ofNanos(Math.min(limit.toNanos(), System.nanoTime() - began));
   }
 
+  /** Whether the caller is an operation whose waits the shutdown ends. With the turn only. */
+  boolean isCutShort() {
+    return isEnding() && working.containsKey(Thread.currentThread());
+  }
+
   /** Whether nothing may be started any more. */
   boolean isEnding() {
     return end.isDone();

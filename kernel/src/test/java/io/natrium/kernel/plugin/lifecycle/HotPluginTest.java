@@ -379,6 +379,26 @@ class HotPluginTest {
   }
 
   @Test
+  void shouldCancelAReloadAtTheShutdownWithoutRollingBack() throws Exception {
+    SourceJar.of("alpha", "").write(directory, "a.jar");
+    kit.jars(directory).start();
+    SourceJar.of("alpha", "new CountDownLatch(1).await();").write(directory, "a.jar");
+    CompletableFuture<PluginResult> reload = kit.host.reload("alpha", HostKit.GRACE);
+    awaitState("alpha", PluginState.STARTING);
+    kit.host.close();
+    assertEquals(
+        PluginResult.failed("alpha", "cancelled by the shutdown", List.of()), soon(reload));
+  }
+
+  @Test
+  void shouldAdviseDeletingOneOfTwoJarsWithTheSameId() throws Exception {
+    Path jar = SourceJar.of("alpha", "").write(directory, "a.jar");
+    kit.jars(directory).start();
+    soon(kit.host.load(Files.copy(jar, directory.resolve("b.jar"))));
+    assertTrue(kit.host.refused().get(0).reason().endsWith("delete one of the two jars"));
+  }
+
+  @Test
   void shouldLoadReloadAndUnloadOthersWhileOneHangsInItsStart() throws Exception {
     SourceJar.of("alpha", "").write(directory, "a.jar");
     kit.jars(directory).start();
