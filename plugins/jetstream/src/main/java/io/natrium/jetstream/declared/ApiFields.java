@@ -150,13 +150,21 @@ final class ApiFields<T> {
   /** Without quotes, 120m is 120 million, and as an age would drop messages after 0.12 seconds. */
   private static long nanos(ConfigValue value) {
     if (value instanceof ConfigText text) {
+      if (text.value().matches("[0-9.]+ ?[dwy].*")) {
+        throw new IllegalArgumentException("hours are the largest unit; a week is \"168h\"");
+      }
       return GoDuration.parse(text.value()).toNanos();
     }
     if (value instanceof ConfigInteger number && number.value() % SECOND == 0) {
       return number.value();
     }
+    // A larger number may have been written with the suffix m, for minutes.
+    String example =
+        value instanceof ConfigInteger small && small.value() > 0 && small.value() < 1_000_000
+            ? small.value() + "s"
+            : "5m";
     throw new IllegalArgumentException(
-        "write a duration in quotes, such as \"500ms\" or \"5m\", or whole seconds in nanoseconds");
+        "a number means nanoseconds; write a duration in quotes, such as " + Quoted.of(example));
   }
 
   private static long bytes(ConfigValue value) {

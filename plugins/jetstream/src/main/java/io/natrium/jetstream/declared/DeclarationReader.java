@@ -26,6 +26,7 @@ import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.json.JsonException;
+import io.natrium.spi.subject.Subjects;
 import io.natrium.spi.wire.Quoted;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,8 +34,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Reads declarations, and checks them as the API of a server with an empty store would. Thread:
@@ -109,7 +112,38 @@ public final class DeclarationReader {
           new DeclaredStream(
               account, each.map().position(), each.config(), consumers(each.map(), ofStream, all)));
     }
+    Set<String> deadLetters =
+        declared.stream()
+            .flatMap(stream -> stream.consumers().stream())
+            .map(consumer -> consumer.config().deadLetterStream())
+            .collect(Collectors.toSet());
+    // Dead letters keep their subjects, whatever those of their stream are.
+    declared.stream()
+        .filter(stream -> !deadLetters.contains(stream.config().name()))
+        .forEach(this::checkFilters);
     return declared;
+  }
+
+  private void checkFilters(DeclaredStream stream) {
+    StreamConfig config = stream.config();
+    if (config.mirror().isPresent()
+        || !config.sources().isEmpty()
+        || config.subjectTransform().isPresent()) {
+      return;
+    }
+    for (DeclaredStream.Consumer consumer : stream.consumers()) {
+      for (String filter : consumer.config().filters()) {
+        if (config.subjects().stream().noneMatch(subject -> Subjects.overlap(subject, filter))) {
+          problems.advice(
+              consumer.position(),
+              "consumer %s: the filter %s matches no subject of stream %s"
+                  .formatted(
+                      Quoted.of(consumer.config().name()),
+                      Quoted.of(filter),
+                      Quoted.of(config.name())));
+        }
+      }
+    }
   }
 
   /** The maps of a list. Any other value is left to the reader of {@code parent}. */
@@ -166,9 +200,26 @@ public final class DeclarationReader {
       MetadataKeys.warnings(config).forEach(text -> problems.advice(at, title + ": " + text));
       return Optional.of(config);
     } catch (ApiException refusal) {
-      problems.error(at, title + ": " + refusal.getMessage());
+      problems.error(
+          at, title + ": " + refusal.getMessage() + exceededLimit(refusal, stream.config()));
       return Optional.empty();
     }
+  }
+
+  /** Names the limit behind a lack of resources, which the API's error does not. */
+  private String exceededLimit(ApiException refusal, StreamConfig config) {
+    int code = refusal.error().errCode();
+    boolean memory = code == ErrorCode.MEMORY_RESOURCES_EXCEEDED.number();
+    if (!memory && code != ErrorCode.STORAGE_RESOURCES_EXCEEDED.number()) {
+      return "";
+    }
+    long max = server.max(config.storage());
+    long taken = reserved.getOrDefault(config.storage(), 0L);
+    if (max >= 0 && ArchivePolicy.reservedBytes(config) > max - taken) {
+      return "; %s is %s bytes, of which other declared streams reserve %s"
+          .formatted(memory ? "max_memory_store" : "max_file_store", max, taken);
+    }
+    return "; lower max_bytes, or raise the account's " + (memory ? "max_memory" : "max_file");
   }
 
   private List<DeclaredStream.Consumer> consumers(

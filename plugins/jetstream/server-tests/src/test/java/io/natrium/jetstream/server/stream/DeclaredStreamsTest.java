@@ -195,6 +195,28 @@ class DeclaredStreamsTest {
     }
   }
 
+  @Test
+  void shouldWarnOfAListThatReplacesAnother() throws IOException {
+    String told =
+        builder(jetStream("streams: [{name: A}]\nstreams: [{name: B}]")).test().toString();
+    assertTrue(told.matches(".*conf:3:1: \"streams\" replaces the list at .*conf:2:1;.*"), told);
+  }
+
+  @Test
+  void shouldWarnOfAFilterThatCannotMatch() throws IOException {
+    String streams =
+        """
+        streams: [
+          {name: A, subjects: "a.*", consumers: [
+            {name: c, filter_subjects: ["a.fine", typo], metadata: {"natrium.dead_letter": D}}]}
+          {name: D, consumers: [{name: c, filter_subject: "a.fine"}]}
+          {name: M, mirror: {name: A}, consumers: [{name: c, filter_subject: "a.fine"}]}
+        ]""";
+    String told = builder(jetStream(streams)).test().toString();
+    assertTrue(told.contains("\"typo\" matches no subject of stream \"A\""), told);
+    assertFalse(told.contains("a.fine"), told);
+  }
+
   /** A tilde begins the line of the error. */
   @ParameterizedTest
   @CsvSource(
@@ -205,6 +227,9 @@ class DeclaredStreamsTest {
       streams: [{name: A ~ subject: a}] | unknown field "subject"
       streams: [{name: A, sources: [{name: B, external: { ~ apy: a}}]}] | unknown field "apy"
       streams: [{name: A ~ max_age: 120m}] | write a duration in quotes
+      streams: [{name: A ~ max_age: 3600}] | nanoseconds; write a duration in quotes, such as "3600s"
+      streams: [{name: A ~ max_age: "7d"}] | hours are the largest unit
+      max_file: 1KB, streams: [ ~ {name: A, max_bytes: 3GB}] | max_file_store is 1024 bytes
       streams: [{name: A ~ max_age: "soon"}] | invalid "max_age"
       streams: [{name: A ~ max_age: "9999999999h"}] | invalid "max_age"
       streams: [{name: A ~ max_bytes: "much"}] | such as 64MB
@@ -242,6 +267,7 @@ class DeclaredStreamsTest {
           """
       accounts { A {} } ~ jetstream { streams: [{name: S}] } | move them
       server_name: a ~ jetstream { extension_hint: will_extend, streams: [{name: S}] } | in a JetStream cluster
+      jetstream: true, accounts { A { jetstream { max_file: 1, streams: [ ~ {name: S, max_bytes: 2}] } } } | max_file
       jetstream: true, system_account: A, accounts { A { ~ jetstream { streams: [{name: S}] } } } | system account
       jetstream: true, accounts { A { jetstream { max_streams: 1, streams: [{name: S} ~ {name: T}] } } } | maximum number
       jetstream: true, accounts { A { jetstream { ~ streams: {name: S} } } } | expected a list
