@@ -54,6 +54,10 @@ public final class Scrub implements RecordScanner.Receiver {
     isInDamage = true;
   }
 
+  Segment segment() {
+    return segment;
+  }
+
   /** Number of damaged places. */
   public int places() {
     return damaged.size();

@@ -278,13 +278,15 @@ public final class Sealer {
   }
 
   private void reportDamage(Sealing ended) {
-    Segment segment = ended.damagedSegment();
-    if (segment != null) {
+    Scrub damage = ended.damage();
+    if (damage != null) {
+      Segment segment = damage.segment();
       segment.markDamaged();
       LOG.error(
           "Segment {} of the store {} is damaged and stays in the log; see natrium store repair",
           segment,
           files.directory().path());
+      applier.damaged(damage::hits);
     }
     ChunkScrub.report(ended.damagedMessages(), files, applier);
   }

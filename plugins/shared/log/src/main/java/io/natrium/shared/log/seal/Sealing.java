@@ -66,7 +66,7 @@ public final class Sealing {
 
   private final Map<Chunk, BitSet> damagedMessages = new HashMap<>();
   private @Nullable Candidate candidate;
-  private @Nullable Segment damagedSegment;
+  private @Nullable Scrub damage;
   private List<NewFile> written = List.of();
   private long copiedBytes;
 
@@ -114,9 +114,9 @@ public final class Sealing {
     return written;
   }
 
-  /** A segment with a live message that is damaged; nothing is written then. */
-  @Nullable Segment damagedSegment() {
-    return damagedSegment;
+  /** The scrub of a segment with a live message that is damaged; nothing is written then. */
+  @Nullable Scrub damage() {
+    return damage;
   }
 
   /** The live messages of chunks that are damaged, and so stay where they are. */
@@ -134,7 +134,7 @@ public final class Sealing {
       for (Segment segment : plan.segments()) {
         if (!adopt() && !copy(segment)) {
           // An erasure would not find the copies in a segment that has to stay.
-          damagedSegment = segment;
+          damage = new Scrub(segment).run(files, secret);
           output.discard();
           return;
         }

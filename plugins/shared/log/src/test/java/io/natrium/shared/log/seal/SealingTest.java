@@ -27,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -316,6 +317,23 @@ class SealingTest {
 
     store.owner.runUntil(() -> store.bytes("journal") < 5 * SEGMENT);
     assertTrue(store.files("chunks").get(0).endsWith("0000000001.chunk"));
+  }
+
+  @Test
+  void tellsTheStreamOfDamageThatASealingFinds() throws Exception {
+    ModelStreams streams = store.fill(1, 100);
+    Path file = store.files("journal").get(0);
+    String payload =
+        new String(
+            ModelStreams.payload(1, 77, ModelStreams.length(1, 77)), StandardCharsets.ISO_8859_1);
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf(payload)] ^= 1;
+    Files.write(file, bytes, StandardOpenOption.WRITE);
+    for (int commits = 0; commits < 30; commits++) {
+      IntStream.range(0, 100).forEach(any -> streams.publish(1));
+      store.commit();
+    }
+    assertEquals(Set.of(77L), streams.damaged);
   }
 
   @Test
