@@ -69,7 +69,7 @@ public final class Candidates implements SegmentObserver {
 
   private boolean isWorthAFile(Candidate ended) {
     long size = ended.segment.size();
-    return size >= segmentSize / 4 && ended.isPromising(size);
+    return size >= segmentSize / 4 && !ended.segment.isDamaged() && ended.isPromising(size);
   }
 
   private long heapBytes() {
