@@ -95,7 +95,7 @@ public final class FaultyJournals implements JournalProvider {
 
   @Override
   public String kind() {
-    return journals.kind();
+    return "faulty";
   }
 
   @Override
@@ -147,7 +147,7 @@ public final class FaultyJournals implements JournalProvider {
       public boolean adopt(String itsKind, Path folder, Journal.Segment segment)
           throws IOException {
         check(Fault.ROLL);
-        return super.adopt(itsKind, folder, segment);
+        return super.adopt(journals.kind(), folder, segment);
       }
 
       @Override
