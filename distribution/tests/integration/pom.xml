@@ -239,6 +239,8 @@
           <execution>
             <id>default-test</id>
             <configuration>
+              <!-- An example of the manual starts all plugins on the class path, here also store-chronicle. -->
+              <argLine>${tests.jit} --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</argLine>
               <excludes>
                 <exclude>**/allocation/**</exclude>
                 <exclude>**/contract/**</exclude>
