@@ -57,6 +57,15 @@ class PlaceInClusterTest {
     return JsonObject.read(line.substring("INFO ".length()));
   }
 
+  /** Skips INFOs that repeat an earlier state: each route of a pool can cause one. */
+  private static List<String> urlsAfter(RawClient client, List<?>... earlier) throws IOException {
+    List<String> urls;
+    do {
+      urls = info(client).texts("connect_urls");
+    } while (List.of(earlier).contains(urls));
+    return urls;
+  }
+
   @Test
   void shouldTellClientsWhereElseTheyMayConnect() throws Exception {
     int port = ReservedPorts.next();
@@ -73,14 +82,13 @@ class PlaceInClusterTest {
                   second,
                   "listen: \"127.0.0.1:-1\", routes: [\"nats-route://127.0.0.1:" + other + "\"]");
           RawClient there = open(two)) {
-        assertEquals(List.of(own, "127.0.0.1:" + second), info(client).texts("connect_urls"));
-        JsonObject told = info(there);
-        while (!told.has("connect_urls")) {
-          told = info(there);
-        }
-        assertEquals(List.of("127.0.0.1:" + second, own), told.texts("connect_urls"));
+        assertEquals(
+            List.of(own, "127.0.0.1:" + second), urlsAfter(client, List.of(), List.of(own)));
+        assertEquals(
+            List.of("127.0.0.1:" + second, own),
+            urlsAfter(there, List.of(), List.of("127.0.0.1:" + second)));
       }
-      List<String> left = info(client).texts("connect_urls");
+      List<String> left = urlsAfter(client, List.of(own, "127.0.0.1:" + second));
       assertEquals(List.of(own), left, "an empty list would have clients keep the other address");
     }
   }
