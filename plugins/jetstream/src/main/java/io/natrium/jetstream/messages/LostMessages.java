@@ -25,6 +25,28 @@ public final class LostMessages {
   /** Null unless the stream is replicated. */
   private Group group;
 
+  private long unlocated;
+
+  /** How many more messages are lost whose sequences are not known. */
+  public long unlocated() {
+    return unlocated;
+  }
+
+  /** Says how many messages are lost in all. A checkpoint counts them, but lists no sequences. */
+  public void total(long count) {
+    long located =
+        ranges.entrySet().stream().mapToLong(range -> range.getValue() - range.getKey() + 1).sum();
+    unlocated = Math.max(0, count - located);
+  }
+
+  /** Counts a message that another replica has supplied for a gap. Precedes {@link #remove}. */
+  public void gapFilled(long sequence) {
+    Map.Entry<Long, Long> range = ranges.floorEntry(sequence);
+    if (unlocated > 0 && (range == null || range.getValue() < sequence)) {
+      unlocated--;
+    }
+  }
+
   /** Adds sequences; true if they begin a range. */
   public boolean add(long from, long to) {
     if (group != null) {
@@ -61,6 +83,7 @@ public final class LostMessages {
   /** Forgets all, because another replica supplies them. */
   public void clear() {
     ranges.clear();
+    unlocated = 0;
   }
 
   /** Tells a group of each loss, so that it fetches the messages. */

@@ -371,6 +371,7 @@ final class StreamReplica implements ReplicatedState, Replica {
     snapshot.dropAllCorrupt();
     StreamMessages messages = stream.messages();
     messages.restored(0, messages.lastSequence(), messages.lastTime(), 0);
+    messages.losses().total(0);
     stream.ids().truncate(messages.lastSequence());
     stream.ids().acceptLoss();
     stream.count();
@@ -379,6 +380,16 @@ final class StreamReplica implements ReplicatedState, Replica {
   @Override
   public byte[] losses(boolean isUnfinished) {
     return snapshot.losses(isUnfinished);
+  }
+
+  @Override
+  public long unlocatedLosses() {
+    return stream.messages().losses().unlocated();
+  }
+
+  @Override
+  public byte[] gaps() {
+    return unlocatedLosses() == 0 ? new byte[0] : snapshot.gaps();
   }
 
   @Override

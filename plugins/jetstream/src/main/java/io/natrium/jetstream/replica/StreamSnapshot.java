@@ -84,6 +84,12 @@ final class StreamSnapshot {
     return lost.write().toArray();
   }
 
+  /** The sequences that were removed or lost, without the erased ones. May wait for the disk. */
+  byte[] gaps() {
+    Ranges all = new Ranges().add(1, messages.lastSequence());
+    return all.without(Ranges.of(messages)).without(messages.erased()).write().toArray();
+  }
+
   /** The intact ones of the messages that another replica has lost. */
   PieceSource supply(byte[] losses, int full) {
     return new WantedMessages(messages, losses, full, null);
@@ -214,6 +220,9 @@ final class StreamSnapshot {
       messages.move(stored.sequence(), position);
     } else {
       stream.applied().restore(stored, position);
+      if (stored.sequence() <= messages.lastSequence()) {
+        messages.losses().gapFilled(stored.sequence());
+      }
     }
     messages.losses().remove(stored.sequence());
     received = stored.sequence();

@@ -114,6 +114,7 @@ public final class AppliedState {
       ArchiveRecord.restore(checkpoint.archive(), messages.catalog(), archived());
       messages.restored(
           checkpoint.messages(), checkpoint.last(), checkpoint.lastTime(), checkpoint.lost());
+      messages.losses().total(messages.lost());
       storedIds.restored(checkpoint);
       checkpoint = null;
     }

@@ -110,6 +110,23 @@ class UnreadableReplicaTest {
   }
 
   @Test
+  void collectsMessagesOfWhichAStartKnowsOnlyTheNumber() {
+    found(Retention.LIMITS);
+    world.await(leader().ask(leader().streams.deleteMessage("S", 20, false)));
+    clients.stored().remove(20L);
+    cluster.awaitHealth();
+    List<SimulatedServer> members = cluster.members();
+    members.forEach(SimulatedServer::checkpointNow);
+    members.forEach(SimulatedServer::crash);
+    long[] damaged = {1, 21, MESSAGES};
+    for (int i = 0; i < members.size(); i++) {
+      members.get(i).store.damage(clients.stored().get(damaged[i]));
+      cluster.start(members.get(i).name(), members.get(i).store);
+    }
+    assertAllHave(clients.stored());
+  }
+
+  @Test
   void sendsNoSnapshotWithHolesWhileItCannotRead() {
     found(Retention.LIMITS);
     cluster.members().forEach(each -> each.store.isUnreadable = true);

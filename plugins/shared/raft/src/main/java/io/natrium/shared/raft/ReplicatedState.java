@@ -98,6 +98,16 @@ public interface ReplicatedState {
     return new byte[0];
   }
 
+  /** How many parts are missing that {@link #losses} cannot name. */
+  default long unlocatedLosses() {
+    return 0;
+  }
+
+  /** Where the {@link #unlocatedLosses} may be, in the form of {@link #losses}; empty for none. */
+  default byte[] gaps() {
+    return new byte[0];
+  }
+
   /** Repeats the last failed read of the state, and returns whether it fails again. */
   default boolean isUnreadable() {
     return false;

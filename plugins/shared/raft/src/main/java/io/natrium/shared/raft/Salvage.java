@@ -4,6 +4,7 @@ import io.natrium.shared.raft.PeerMessage.Fetch;
 import io.natrium.shared.raft.PeerMessage.Piece;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -15,12 +16,23 @@ final class Salvage {
 
   static final int TERM = 0;
 
+  /** What is asked for, in this order. */
+  private enum Phase {
+    /** The parts that are known to be lost. */
+    LOSSES,
+    /** The parts that are either lost or removed. */
+    GAPS
+  }
+
   private final Group group;
+  private final List<String> voters;
   private final ArrayDeque<String> peers;
+  private Phase phase = Phase.LOSSES;
   private long id;
 
   Salvage(Group group, Collection<String> peers) {
     this.group = group;
+    this.voters = List.copyOf(peers);
     this.peers = new ArrayDeque<>(peers);
     id = group.host().now();
   }
@@ -37,9 +49,17 @@ final class Salvage {
 
   /** Asks for more; returns true if there is nothing more to get. */
   boolean run() {
-    byte[] losses = group.state().losses(group.log().isUnfinished());
+    ReplicatedState state = group.state();
+    byte[] losses = phase == Phase.LOSSES ? state.losses(group.log().isUnfinished()) : state.gaps();
     if (losses.length == 0 || peers.isEmpty()) {
-      return true;
+      if (phase == Phase.GAPS) {
+        return true;
+      }
+      phase = Phase.GAPS;
+      id++;
+      peers.clear();
+      peers.addAll(voters);
+      return run();
     }
     if (group.journal().isSettled()) {
       group.send(peers.peek(), new Fetch(TERM, id, 0, losses));
@@ -50,11 +70,20 @@ final class Salvage {
   void take(Piece piece) {
     if (piece.id() == id) {
       id++;
-      if (piece.content().body.length == 0) {
+      if (piece.content().body.length == 0 || hasRemovedParts(piece.content().body)) {
         peers.poll();
       } else {
         group.journal().writeSalvage(piece.content().body);
       }
     }
+  }
+
+  /** A peer that fills more gaps than damage has made has yet to apply some removals. */
+  private boolean hasRemovedParts(byte[] parts) {
+    long count = 0;
+    for (Records.Cursor at = new Records.Cursor(parts, group.number()); at.next(); ) {
+      count++;
+    }
+    return phase == Phase.GAPS && count > group.state().unlocatedLosses();
   }
 }
