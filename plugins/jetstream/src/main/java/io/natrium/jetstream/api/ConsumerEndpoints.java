@@ -5,6 +5,7 @@ import io.natrium.jetstream.config.ConsumerConfigJson;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.JsonFields;
+import io.natrium.jetstream.config.MaxDelay;
 import io.natrium.jetstream.config.MetadataKeys;
 import io.natrium.jetstream.config.OrderBy;
 import io.natrium.jetstream.config.StreamConfig;
@@ -124,6 +125,7 @@ final class ConsumerEndpoints {
     ConsumerConfig config = rules.check(SourcingConsumers.adapt(named, stream), wanted.pedantic());
     rules.requireTier(config);
     OrderBy.check(config, stream);
+    MaxDelay.check(config);
     rules.checkDeadLetterStream(config.deadLetterStream(), call.served().streams());
     AccountConsumers consumers = call.served().consumers();
     return SourcingConsumers.identify(call, config)
@@ -142,7 +144,7 @@ final class ConsumerEndpoints {
                 tell(call, "CREATED", "create", info.name());
               }
               warn(call, info.name(), config);
-              return out -> json.in(call.account().name()).writeChanged(shown(call, info), out);
+              return out -> json.answering(call).writeChanged(shown(call, info), out);
             });
   }
 
@@ -211,7 +213,7 @@ final class ConsumerEndpoints {
         .thenApply(
             reset ->
                 out -> {
-                  json.in(call.account().name()).writeChanged(shown(call, reset.info()), out);
+                  json.answering(call).writeChanged(shown(call, reset.info()), out);
                   out.name("reset_seq").value(reset.sequence());
                 });
   }
@@ -242,7 +244,7 @@ final class ConsumerEndpoints {
   }
 
   private CompletionStage<Consumer<JsonOut>> list(ApiCall call) {
-    ConsumerInfoJson own = json.in(call.account().name());
+    ConsumerInfoJson own = json.answering(call);
     return page(
         call,
         Page.DESCRIPTIONS,
@@ -256,7 +258,7 @@ final class ConsumerEndpoints {
   private CompletionStage<Consumer<JsonOut>> info(ApiCall call) {
     return consumers(call)
         .info(call.stream(), call.consumer())
-        .thenApply(info -> out -> json.in(call.account().name()).write(shown(call, info), out));
+        .thenApply(info -> out -> json.answering(call).write(shown(call, info), out));
   }
 
   private static ConsumerInfo shown(ApiCall call, ConsumerInfo info) {

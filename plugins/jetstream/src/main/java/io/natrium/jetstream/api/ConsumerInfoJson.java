@@ -7,11 +7,13 @@ import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.MetadataKeys;
 import io.natrium.jetstream.config.Versions;
 import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.consumer.Delay;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.plugin.ServerIdentity;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -25,18 +27,21 @@ final class ConsumerInfoJson {
   private final Supplier<JetStreamOptions> options;
   private final Optional<GroupJson> groups;
   private final String account;
+  private final boolean showsDelay;
 
   /** Makes the writer; {@code groups} is empty without a cluster. */
   ConsumerInfoJson(
       ServerIdentity server, Supplier<JetStreamOptions> options, Optional<GroupJson> groups) {
-    this(server, options, groups, "");
+    this(server, options, groups, "", false);
   }
 
   private ConsumerInfoJson(
       ServerIdentity server,
       Supplier<JetStreamOptions> options,
       Optional<GroupJson> groups,
-      String account) {
+      String account,
+      boolean showsDelay) {
+    this.showsDelay = showsDelay;
     this.server = server;
     this.options = options;
     this.groups = groups;
@@ -45,7 +50,24 @@ final class ConsumerInfoJson {
 
   /** The writer for the consumers of an account, which it needs to find their groups. */
   ConsumerInfoJson in(String name) {
-    return new ConsumerInfoJson(server, options, groups, name);
+    return new ConsumerInfoJson(server, options, groups, name, showsDelay);
+  }
+
+  /**
+   * The writer for a request. Clients compare infos, so the ever-changing delay is shown on demand.
+   */
+  ConsumerInfoJson answering(ApiCall call) {
+    return new ConsumerInfoJson(
+        server,
+        options,
+        groups,
+        call.account().name(),
+        "true".equals(call.request().header("Natrium-Delay")));
+  }
+
+  /** The writer that shows the delay of every consumer. */
+  ConsumerInfoJson withDelay() {
+    return new ConsumerInfoJson(server, options, groups, account, true);
   }
 
   boolean isClustered() {
@@ -113,6 +135,10 @@ final class ConsumerInfoJson {
     position(info.delivered(), out.name("delivered")).optional("waits_for", waitsFor);
     out.optional("warnings", MetadataKeys.CONSUMER.warnings(info.config().metadata()));
     info.order().ifPresent(order -> order(order, out.name("order_by")));
+    if (showsDelay) {
+      info.delay()
+          .ifPresent(delay -> delay(delay, info.pending() + info.ackPending(), out.name("delay")));
+    }
     out.endObject();
     position(info.ackFloor(), out.name("ack_floor")).endObject();
     out.name("num_ack_pending").value(info.ackPending());
@@ -138,6 +164,23 @@ final class ConsumerInfoJson {
     out.name("stream_seq").value(position.streamSeq());
     position.lastActive().ifPresent(time -> out.name("last_active").value(time.toString()));
     return out;
+  }
+
+  private static void delay(Delay delay, long backlog, JsonOut out) {
+    out.beginObject().name("status").value(delay.verdict().name().toLowerCase(Locale.ROOT));
+    out.optional("late", delay.verdict().isLate()).optional("severity", delay.severity());
+    out.name("age").value(delay.age()).name("max").value(delay.max());
+    out.optional("approximate", delay.isApproximate());
+    out.optional("seq", delay.sequence()).optional("deliveries", delay.deliveries());
+    if (!Double.isNaN(delay.growth())) {
+      out.name("growth").value(Math.rint(delay.growth() * 1000) / 1000);
+    }
+    delay.catchUpIn(backlog).ifPresent(left -> out.name("catch_up_in").value(left));
+    if (delay.risk() != Delay.Risk.SAFE) {
+      out.name("retention").value(delay.risk().name().toLowerCase(Locale.ROOT));
+    }
+    delay.removalIn().ifPresent(left -> out.name("removal_in").value(left));
+    out.optional("missed", delay.missed()).endObject();
   }
 
   private static void order(ConsumerInfo.Order order, JsonOut out) {

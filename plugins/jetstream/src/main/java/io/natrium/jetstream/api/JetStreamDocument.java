@@ -76,7 +76,7 @@ final class JetStreamDocument implements MonitorEndpoint {
     this.queue = queue;
     this.disk = disk;
     this.streams = new StreamInfoJson(server, options.get().domain(), groups);
-    this.consumers = new ConsumerInfoJson(server, options, groups);
+    this.consumers = new ConsumerInfoJson(server, options, groups).withDelay();
   }
 
   @Override
@@ -91,7 +91,7 @@ final class JetStreamDocument implements MonitorEndpoint {
         accounts,
         asInApi,
         new StreamInfoJson(server, options.get().domain(), asInApi),
-        new ConsumerInfoJson(server, options, asInApi));
+        new ConsumerInfoJson(server, options, asInApi).withDelay());
   }
 
   /** An account with all its streams at one moment. */
@@ -332,6 +332,9 @@ final class JetStreamDocument implements MonitorEndpoint {
     }
     StreamInfoJson.state(stream.state(), StreamInfoJson.Details.NONE, out);
     stream.versions().ifPresent(counts -> versions(counts, out));
+    if (request.flag("delays") && stream.state().consumers() > 0 && leads(one, stream)) {
+      answer(one.served().consumers().survey(name, 0)).ifPresent(survey -> delays(survey, out));
+    }
     long most = request.number("max_consumers");
     if (showsConsumers(request) && (most <= 0 || stream.state().consumers() <= most)) {
       AccountConsumers here = one.served().consumers();
@@ -378,6 +381,11 @@ final class JetStreamDocument implements MonitorEndpoint {
           .endObject();
     }
     out.endArray();
+  }
+
+  private static void delays(AccountConsumers.Survey survey, JsonOut out) {
+    out.name("delays").beginObject().name("late").value(survey.late());
+    out.name("at_risk").value(survey.atRisk()).name("losing").value(survey.losing()).endObject();
   }
 
   private static void versions(VersionCounts counts, JsonOut out) {

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.consumer.AccountConsumers.Survey;
 import io.natrium.jetstream.consumer.ConsumerInfo;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.meta.Assignment;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * A stream in {@code STREAMZ}. Its state is fetched only if the request needs it. Immutable.
@@ -17,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * @param held the account, if this server has a replica
  * @param info empty until it is loaded, and if no replica here answers
  * @param consumers those that were loaded
+ * @param survey of all its consumers, if that was asked for
  */
 record ListedStream(
     StreamId id,
@@ -24,14 +27,15 @@ record ListedStream(
     Optional<Assignment> assignment,
     Optional<JetStreamAccount> held,
     Optional<StreamInfo> info,
-    List<ConsumerInfo> consumers) {
+    List<ConsumerInfo> consumers,
+    Survey survey) {
 
   ListedStream(
       StreamId id,
       StreamConfig config,
       Optional<Assignment> assignment,
       Optional<JetStreamAccount> held) {
-    this(id, config, assignment, held, Optional.empty(), List.of());
+    this(id, config, assignment, held, Optional.empty(), List.of(), Survey.NONE);
   }
 
   boolean isBucket() {
@@ -71,11 +75,28 @@ record ListedStream(
   }
 
   ListedStream with(StreamInfo loaded, List<ConsumerInfo> page) {
-    return new ListedStream(id, loaded.config(), assignment, held, Optional.of(loaded), page);
+    return new ListedStream(
+        id, loaded.config(), assignment, held, Optional.of(loaded), page, survey);
+  }
+
+  /** The same with a survey of its consumers, once it is loaded. */
+  CompletableFuture<ListedStream> surveyed(int shown) {
+    if (held.isEmpty() || info.filter(loaded -> loaded.state().consumers() > 0).isEmpty()) {
+      return CompletableFuture.completedFuture(this);
+    }
+    return held.get()
+        .consumers()
+        .survey(id.name(), shown)
+        .thenApply(found -> new ListedStream(id, config, assignment, held, info, consumers, found))
+        .exceptionally(gone -> this)
+        .toCompletableFuture();
   }
 
   /** The most messages that one of the loaded consumers has not been given yet. */
   long lag() {
-    return consumers.stream().mapToLong(ConsumerInfo::pending).max().orElse(0);
+    return Stream.concat(consumers.stream(), survey.worst().stream())
+        .mapToLong(ConsumerInfo::pending)
+        .max()
+        .orElse(0);
   }
 }

@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
@@ -35,8 +37,16 @@ final class StreamsDocument implements MonitorEndpoint {
   private static final int MAX_PAGE = 256;
   private static final int CONSUMERS_CHECKED = 1024;
   private static final int CONSUMERS_SHOWN = 5;
+  private static final int UNAVAILABLE_SHOWN = 3;
   private static final int MAX_DEAD_LETTER_STREAMS = 32;
   private static final String ATTENTION = "attention";
+
+  // Ranks for attention. Those of consumers lie between BEHIND and FAILING, by their severity.
+  private static final long MISSES_SERVER = 1;
+  private static final long BEHIND = 2;
+  private static final long FAILING = 9;
+  private static final long LEADERLESS = 10;
+  private static final long UNAVAILABLE = 11;
 
   private static final Comparator<ListedStream> BY_NAME =
       Comparator.<ListedStream, String>comparing(one -> one.id().name())
@@ -93,7 +103,8 @@ final class StreamsDocument implements MonitorEndpoint {
     List<ListedStream> all =
         switch (sort) {
           case "", "name" -> chosen;
-          case "lag", ATTENTION -> load(chosen, 0, CONSUMERS_CHECKED);
+          case "lag" -> load(chosen, 0, CONSUMERS_CHECKED);
+          case ATTENTION -> survey(chosen, 0, 0);
           default -> load(chosen, 0, 0);
         };
     List<Ranked> ranked =
@@ -105,24 +116,56 @@ final class StreamsDocument implements MonitorEndpoint {
                     .reversed()
                     .thenComparing(Ranked::stream, BY_NAME))
             .toList();
-    out.name("known").value(all.size()).name("total").value(ranked.size());
+    List<Ranked> listed =
+        sort.equals(ATTENTION) && request.flag("causes") ? withoutRepeats(ranked) : ranked;
+    out.name("known").value(all.size()).name("total").value(listed.size());
     out.name("elsewhere").value(all.stream().filter(one -> one.held().isEmpty()).count());
     if (sort.equals(ATTENTION)) {
       deadLetterStreams(all, out);
+      unavailable(ranked, out);
+      out.name("degraded")
+          .value(
+              all.stream()
+                  .filter(
+                      one ->
+                          is(one, StreamCatalog::missesServer)
+                              && !is(one, StreamCatalog::lacksQuorum))
+                  .count());
     }
-    List<Ranked> page = Page.of(ranked, request.offset(), limit).elements();
+    List<Ranked> page = Page.of(listed, request.offset(), limit).elements();
     List<ListedStream> loaded =
-        load(page.stream().map(Ranked::stream).toList(), 0, CONSUMERS_CHECKED);
+        survey(
+            page.stream().map(Ranked::stream).toList(),
+            sort.equals(ATTENTION) ? 0 : CONSUMERS_CHECKED,
+            CONSUMERS_SHOWN);
     out.name("streams").beginArray();
     for (int i = 0; i < loaded.size(); i++) {
       ListedStream one = loaded.get(i);
-      List<ConsumerInfo> troubled = troubled(one, now);
       out.beginObject().name("rank").value(page.get(i).rank()).name("lag").value(one.lag());
-      out.name("troubled_consumers").value(troubled.size());
-      write(one, troubled.stream().limit(CONSUMERS_SHOWN).toList(), out);
+      out.name("troubled_consumers").value(one.survey().troubled());
+      write(one, one.survey().worst(), out);
       out.endObject();
     }
     out.endArray();
+  }
+
+  /**
+   * Leaves out the streams that only lack a server, so that they push no other cause off the page.
+   */
+  private static List<Ranked> withoutRepeats(List<Ranked> ranked) {
+    return ranked.stream()
+        .filter(one -> one.rank() != UNAVAILABLE && one.rank() != MISSES_SERVER)
+        .toList();
+  }
+
+  private static void unavailable(List<Ranked> ranked, JsonOut out) {
+    List<String> names =
+        ranked.stream()
+            .filter(one -> one.rank() == UNAVAILABLE)
+            .map(one -> one.stream().id().name())
+            .toList();
+    out.name("unavailable").value(names.size());
+    out.name("unavailable_names").values(names.stream().limit(UNAVAILABLE_SHOWN).toList());
   }
 
   private List<ListedStream> choose(MonitorRequest request) {
@@ -176,10 +219,18 @@ final class StreamsDocument implements MonitorEndpoint {
     return all;
   }
 
+  private static List<ListedStream> load(List<ListedStream> some, int offset, int limit) {
+    return ask(some, one -> one.load(offset, limit));
+  }
+
+  private static List<ListedStream> survey(List<ListedStream> some, int listed, int shown) {
+    return ask(some, one -> one.load(0, listed).thenCompose(loaded -> loaded.surveyed(shown)));
+  }
+
   /** Those that do not answer in time stay as they are. */
-  private List<ListedStream> load(List<ListedStream> some, int offset, int limit) {
-    List<CompletableFuture<ListedStream>> asked =
-        some.stream().map(one -> one.load(offset, limit)).toList();
+  private static List<ListedStream> ask(
+      List<ListedStream> some, Function<ListedStream, CompletableFuture<ListedStream>> question) {
+    List<CompletableFuture<ListedStream>> asked = some.stream().map(question).toList();
     JetStreamDocument.answer(CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)));
     List<ListedStream> loaded = new ArrayList<>();
     for (int i = 0; i < some.size(); i++) {
@@ -200,24 +251,28 @@ final class StreamsDocument implements MonitorEndpoint {
   }
 
   private long urgency(ListedStream one, Instant now) {
-    if (catalog.flatMap(all -> one.assignment().map(all::isUnavailable)).orElse(false)
-        || !one.offline().isEmpty()) {
-      return 4;
+    if (is(one, StreamCatalog::lacksQuorum)) {
+      return UNAVAILABLE;
+    }
+    if (is(one, StreamCatalog::isUnavailable) || !one.offline().isEmpty()) {
+      return LEADERLESS;
     }
     if (leads(one) && one.info().filter(info -> Symptoms.has(info, now)).isPresent()) {
-      return 3;
+      return FAILING;
     }
-    if (!troubled(one, now).isEmpty()) {
-      return 2;
+    if (one.survey().troubled() > 0) {
+      return BEHIND + one.survey().severity();
     }
-    return catalog.flatMap(all -> one.assignment().map(all::isDegraded)).orElse(false) ? 1 : 0;
+    if (is(one, StreamCatalog::missesServer)) {
+      return MISSES_SERVER;
+    }
+    return is(one, StreamCatalog::isDegraded) ? BEHIND : 0;
   }
 
-  /** A follower does not know when a consumer has last delivered. */
-  private List<ConsumerInfo> troubled(ListedStream one, Instant now) {
-    return one.consumers().isEmpty() || !leads(one)
-        ? List.of()
-        : one.consumers().stream().filter(consumer -> Symptoms.has(consumer, now)).toList();
+  private boolean is(ListedStream one, BiPredicate<StreamCatalog, Assignment> condition) {
+    return catalog
+        .flatMap(all -> one.assignment().filter(stream -> condition.test(all, stream)))
+        .isPresent();
   }
 
   private boolean leads(ListedStream one) {
@@ -229,9 +284,8 @@ final class StreamsDocument implements MonitorEndpoint {
     Set<StreamId> used = new LinkedHashSet<>();
     Set<StreamId> empty = new HashSet<>();
     for (ListedStream one : all) {
-      one.consumers().stream()
-          .map(consumer -> consumer.config().deadLetterStream())
-          .filter(name -> !name.isEmpty())
+      one.survey()
+          .deadLetterStreams()
           .forEach(name -> used.add(new StreamId(one.id().account(), name)));
       if (one.info().filter(info -> info.state().messages() == 0).isPresent()) {
         empty.add(one.id());
@@ -252,7 +306,8 @@ final class StreamsDocument implements MonitorEndpoint {
         : one
             .held()
             .flatMap(
-                here -> JetStreamDocument.answer(here.consumers().info(one.id().name(), consumer)))
+                here ->
+                    JetStreamDocument.answer(here.consumers().localInfo(one.id().name(), consumer)))
             .stream()
             .toList();
   }

@@ -2,19 +2,17 @@ package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.config.Discard;
 import io.natrium.jetstream.config.StreamConfig;
-import io.natrium.jetstream.consumer.ConsumerInfo;
 import io.natrium.jetstream.messages.SourceInfo;
 import io.natrium.jetstream.messages.StreamInfo;
 import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Picks the streams and consumers that need attention, so that nobody has to fetch all of them. The
- * dashboard's diagnosis.js puts the same conditions into words. Pure.
+ * Picks the streams that need attention, so that nobody has to fetch all of them. The dashboard's
+ * diagnosis.js puts the same conditions into words. Pure.
  */
 final class Symptoms {
 
-  private static final Duration IDLE = Duration.ofSeconds(3);
   private static final Duration SILENT_ORIGIN = Duration.ofSeconds(10);
   private static final double NEARLY_FULL = 0.9;
 
@@ -30,21 +28,6 @@ final class Symptoms {
             .archive()
             .filter(archive -> !(archive.damage() + archive.progress().problem()).isEmpty())
             .isPresent();
-  }
-
-  /** Whether a consumer does not get on with its messages. */
-  static boolean has(ConsumerInfo consumer, Instant now) {
-    Duration idle =
-        Duration.between(consumer.delivered().lastActive().orElse(consumer.created()), now);
-    Duration ackWait =
-        consumer.config().backoff().stream()
-            .max(Duration::compareTo)
-            .orElse(consumer.config().ackWait());
-    return consumer.pauseRemaining().isPresent()
-        || consumer.order().filter(order -> !order.isInForce()).isPresent()
-        || consumer.redelivered() > 0 && consumer.redelivered() >= consumer.ackPending()
-        || consumer.ackPending() > 0 && idle.compareTo(ackWait) > 0
-        || consumer.pending() > 0 && idle.compareTo(IDLE) > 0;
   }
 
   private static boolean isFull(StreamConfig config, StreamInfo.State state) {

@@ -38,16 +38,25 @@ public final class StreamCatalog {
 
   /** Whether it is known here that a stream has no leader, or too few replicas to elect one. */
   public boolean isUnavailable(Assignment stream) {
-    return 2 * stream.peers().stream().filter(this::isOnline).count() <= stream.peers().size()
-        || status(stream).isPresent() && !hasLeader(stream);
+    return lacksQuorum(stream) || status(stream).isPresent() && !hasLeader(stream);
   }
 
   /** Whether it is known here that a replica is offline or behind. */
   public boolean isDegraded(Assignment stream) {
-    return !stream.peers().stream().allMatch(this::isOnline)
+    return missesServer(stream)
         || status(stream).filter(GroupStatus::isLeader).stream()
             .flatMap(group -> group.members().stream())
             .anyMatch(member -> !member.isCurrent() && member.lag() > 0);
+  }
+
+  /** Whether half of its replicas or more are offline. */
+  public boolean lacksQuorum(Assignment stream) {
+    return 2 * stream.peers().stream().filter(this::isOnline).count() <= stream.peers().size();
+  }
+
+  /** Whether a replica is offline. */
+  public boolean missesServer(Assignment stream) {
+    return !stream.peers().stream().allMatch(this::isOnline);
   }
 
   private boolean hasLeader(Assignment stream) {

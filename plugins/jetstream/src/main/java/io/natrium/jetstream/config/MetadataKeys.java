@@ -16,7 +16,10 @@ public enum MetadataKeys {
       "stream",
       "natrium.archive natrium.compression natrium.direct_get natrium.local_age"
           + " natrium.local_bytes natrium.versions"),
-  CONSUMER("consumer", "natrium.dead_letter natrium.look_ahead natrium.order_by natrium.waits_for");
+  CONSUMER(
+      "consumer",
+      "natrium.dead_letter natrium.look_ahead natrium.max_delay natrium.order_by"
+          + " natrium.waits_for");
 
   private static final String PREFIX = "natrium.";
   private static final int MAX_WARNINGS = 8;
@@ -61,6 +64,9 @@ public enum MetadataKeys {
     }
     if (unknown.size() > MAX_WARNINGS) {
       warnings.add(unknown.size() - MAX_WARNINGS + " more metadata keys are unknown");
+    }
+    if (this == CONSUMER) {
+      MaxDelay.problem(metadata).ifPresent(why -> warnings.add(why + "; it has no effect"));
     }
     return warnings;
   }

@@ -44,6 +44,26 @@ public interface AccountConsumers {
   record Listing(int total, List<ConsumerInfo> running, Map<String, String> offline) {}
 
   /**
+   * The consumers of a stream that need attention.
+   *
+   * @param troubled how many they are
+   * @param severity the highest {@link Delay#severity}, at least 1 if there are any
+   * @param atRisk includes those that are losing messages
+   * @param worst some of them, the worst first
+   * @param deadLetterStreams those of all consumers
+   */
+  record Survey(
+      int troubled,
+      int severity,
+      int late,
+      int atRisk,
+      int losing,
+      List<ConsumerInfo> worst,
+      List<String> deadLetterStreams) {
+    public static final Survey NONE = new Survey(0, 0, 0, 0, 0, List.of(), List.of());
+  }
+
+  /**
    * Creates or changes a consumer.
    *
    * @param config checked against the rules that need no other consumer; an empty name gets one. A
@@ -90,6 +110,15 @@ public interface AccountConsumers {
 
   /** A consumer at this moment. */
   CompletionStage<ConsumerInfo> info(String stream, String name);
+
+  /** The same, or at a follower as it is committed. */
+  CompletionStage<ConsumerInfo> localInfo(String stream, String name);
+
+  /**
+   * Judges all consumers of a stream, and describes the worst. A follower does so only if they are
+   * few.
+   */
+  CompletionStage<Survey> survey(String stream, int shown);
 
   /** All consumers of a stream, by name. Direct ones are not among them. */
   CompletionStage<List<ConsumerInfo>> list(String stream);

@@ -201,6 +201,11 @@ final class Consumer {
     }
   }
 
+  /** Whether a pull request waits, or somebody subscribes. */
+  boolean hasReceiver() {
+    return requests == null ? subscribers.isActive() : requests.size() > 0;
+  }
+
   /** Whether clients may say something about a delivery. */
   boolean expectsAcks() {
     return config.ackPolicy() == AckPolicy.EXPLICIT || config.ackPolicy() == AckPolicy.ALL;

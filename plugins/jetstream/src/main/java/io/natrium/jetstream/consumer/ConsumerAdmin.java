@@ -209,6 +209,7 @@ final class ConsumerAdmin {
       }
     }
     consumer.reset(first);
+    known.delay().restart();
     known.order().restart();
     retention.sweepInterest(consumer.upcoming().group());
     host.log().writeAll(known, now);

@@ -104,6 +104,16 @@ final class ConsumerAdvisories implements ConsumerEvents {
   }
 
   @Override
+  public void nearLimits(String consumer, Delay delay) {
+    LOG.warn(
+        "{} > {} > {}: the stream's limits {} messages that were not delivered",
+        account.account(),
+        stream,
+        consumer,
+        delay.risk() == Delay.Risk.LOSING ? "have removed " + delay.missed() : "will soon remove");
+  }
+
+  @Override
   public void pinned(String consumer, String group, String id) {
     tell(
         consumer,

@@ -35,6 +35,9 @@ interface ConsumerEvents {
    */
   default void deadLettersHeld(String consumer, String problem) {}
 
+  /** The limits of the stream remove undelivered messages, or are about to. */
+  default void nearLimits(String consumer, Delay delay) {}
+
   /** A client was pinned. */
   default void pinned(String consumer, String group, String id) {}
 

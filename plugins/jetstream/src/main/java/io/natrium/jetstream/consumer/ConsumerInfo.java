@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param groups its priority groups
  * @param waitsFor what has to come before it delivers, in a few words; empty if nothing has to
  * @param order empty unless its metadata asks for the order of keys
+ * @param delay empty where only the leader is to report it
  */
 public record ConsumerInfo(
     String stream,
@@ -43,7 +44,8 @@ public record ConsumerInfo(
     Optional<Duration> pauseRemaining,
     List<Group> groups,
     String waitsFor,
-    Optional<Order> order) {
+    Optional<Order> order,
+    Optional<Delay> delay) {
 
   public ConsumerInfo {
     groups = List.copyOf(groups);
@@ -56,7 +58,7 @@ public record ConsumerInfo(
   ConsumerInfo withPendingOf(ConsumerInfo later) {
     long counted =
         later.pending + Math.max(0, later.delivered.consumerSeq() - delivered.consumerSeq());
-    return with(counted, waitsFor, order);
+    return with(counted, waitsFor, order, delay);
   }
 
   /** This info without the keys of messages that a requester may not read. */
@@ -68,15 +70,19 @@ public record ConsumerInfo(
             .map(BlockedKey::sequence)
             .toList();
     return with(
-        pending, KeyOrder.hideBlocker(waitsFor, readable), order.map(each -> each.shownTo(limit)));
+        pending,
+        KeyOrder.hideBlocker(waitsFor, readable),
+        order.map(each -> each.shownTo(limit)),
+        delay);
   }
 
   /** This info without what only the leader reports, so that sums over servers are right. */
   public ConsumerInfo withoutBacklog() {
-    return with(0, waitsFor, order.map(Order::withoutHeld));
+    return with(0, waitsFor, order.map(Order::withoutHeld), Optional.empty());
   }
 
-  private ConsumerInfo with(long newPending, String newWaitsFor, Optional<Order> newOrder) {
+  private ConsumerInfo with(
+      long newPending, String newWaitsFor, Optional<Order> newOrder, Optional<Delay> newDelay) {
     return new ConsumerInfo(
         stream,
         name,
@@ -93,7 +99,8 @@ public record ConsumerInfo(
         pauseRemaining,
         groups,
         newWaitsFor,
-        newOrder);
+        newOrder,
+        newDelay);
   }
 
   /**

@@ -33,6 +33,9 @@ public final class ConsumerRequests implements AccountConsumers {
     }
   }
 
+  /** A follower has to build its consumers for each look at them, and in one round. */
+  private static final int MAX_SURVEYED_AT_FOLLOWER = 256;
+
   private final AccountStreams streams;
   private final Map<StoredMessages, ConsumerDirectory.Place> places;
 
@@ -280,6 +283,41 @@ public final class ConsumerRequests implements AccountConsumers {
           });
     }
     return countedInfo(stream, name);
+  }
+
+  @Override
+  public CompletionStage<ConsumerInfo> localInfo(String stream, String name) {
+    return counted(
+        stream,
+        on -> List.of(on.existing(name)),
+        place -> {
+          long now = place.shard().now();
+          return place.isRunning()
+              ? place.consumers().info(name, now)
+              : place.replica().inspect(name::equals, on -> on.info(name, now), now);
+        });
+  }
+
+  @Override
+  public CompletionStage<Survey> survey(String stream, int shown) {
+    if (isOffline(stream)) {
+      return CompletableFuture.completedStage(Survey.NONE);
+    }
+    DelaySurvey survey = new DelaySurvey(shown);
+    return streams.read(
+        stream,
+        (messages, waiter) -> {
+          ConsumerDirectory.Place place = place(messages);
+          return survey.advance(place.consumers(), waiter, place.shard().now());
+        },
+        messages -> reading(() -> finish(survey, place(messages))));
+  }
+
+  private static Survey finish(DelaySurvey survey, ConsumerDirectory.Place place) {
+    long now = place.shard().now();
+    return place.isRunning() || place.replica().count() > MAX_SURVEYED_AT_FOLLOWER
+        ? survey.result(now)
+        : place.replica().inspect(name -> true, on -> survey.ofFollower(on, now), now);
   }
 
   @Override

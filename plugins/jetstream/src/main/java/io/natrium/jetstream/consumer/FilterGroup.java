@@ -28,6 +28,7 @@ final class FilterGroup {
   private final List<ScheduledConsumer> hungry = new ArrayList<>();
   private final List<ScheduledConsumer> full = new ArrayList<>();
   private final List<ScheduledConsumer> watching = new ArrayList<>();
+  private final Evictions evictions = new Evictions();
   private long stored;
   private long lastSearch;
 
@@ -90,8 +91,7 @@ final class FilterGroup {
   long needsAllFrom() {
     long from = Long.MAX_VALUE;
     for (ScheduledConsumer each : members) {
-      ConsumerState state = each.consumer().state();
-      from = Math.min(from, Math.max(state.next(), state.resume() + 1));
+      from = Math.min(from, each.consumer().upcoming().needsAllFrom());
     }
     return from;
   }
@@ -144,6 +144,34 @@ final class FilterGroup {
       }
     }
     return Lookup.ABSENT;
+  }
+
+  /** Finds it likewise, but like {@link StoredMessages#peek}. */
+  Lookup peek(StoredMessages messages, Cursor cursor, long maxSteps) {
+    if (cursor.sequence <= recentAfter) {
+      return messages.peek(cursor, filter, maxSteps);
+    }
+    for (long at = Math.max(0, stored - RECENT); at < stored; at++) {
+      long sequence = recent[(int) (at % RECENT)];
+      if (sequence >= cursor.sequence && messages.mayContain(sequence)) {
+        cursor.at(sequence);
+        return Lookup.FOUND;
+      }
+    }
+    return Lookup.ABSENT;
+  }
+
+  Evictions evictions() {
+    return evictions;
+  }
+
+  /** A limit has removed a message that matches. */
+  void onEvicted(long sequence) {
+    evictions.add(sequence, members);
+    for (int i = 0; i < watching.size(); i++) {
+      watching.get(i).consumer().upcoming().missIfHeld(sequence);
+    }
+    onRemoved(sequence);
   }
 
   /** A message was stored that matches. */

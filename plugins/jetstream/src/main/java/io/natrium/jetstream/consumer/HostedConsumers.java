@@ -27,7 +27,8 @@ import java.util.function.Supplier;
 /** The consumers of the streams of one shard. Owned by the shard's thread. */
 public final class HostedConsumers implements ShardConsumers {
 
-  private record Hosted(StreamConsumers consumers, ConsumerSubscriptions subscriptions) {}
+  private record Hosted(
+      StreamConsumers consumers, ConsumerSubscriptions subscriptions, DelaySampler sampler) {}
 
   private final Shard shard;
   private final Function<String, AccountStreams> accountStreams;
@@ -103,8 +104,7 @@ public final class HostedConsumers implements ShardConsumers {
             stream.heap());
     long number = stream.number();
     ConsumerHost host = new ConsumerHost(config, number, context, schedule, log);
-    StreamConsumers consumers =
-        new StreamConsumers(host, index, retention, () -> subscribe(number));
+    StreamConsumers consumers = new StreamConsumers(host, index, retention, () -> serve(number));
     directory
         .durableListener()
         .ifPresent(listener -> host.onDurableChange(() -> listener.accept(stream.account(), name)));
@@ -113,7 +113,9 @@ public final class HostedConsumers implements ShardConsumers {
     streams.put(
         number,
         new Hosted(
-            consumers, new ConsumerSubscriptions(shard, outlet, number, name, traffic, form)));
+            consumers,
+            new ConsumerSubscriptions(shard, outlet, number, name, traffic, form),
+            new DelaySampler(consumers)));
     directory
         .streams()
         .put(stream.messages(), new ConsumerDirectory.Place(consumers, shard, null, null));
@@ -196,8 +198,10 @@ public final class HostedConsumers implements ShardConsumers {
     }
   }
 
-  private void subscribe(long stream) {
-    streams.get(stream).subscriptions().open();
+  private void serve(long stream) {
+    Hosted hosted = streams.get(stream);
+    hosted.subscriptions().open();
+    hosted.sampler().schedule(shard.now());
   }
 
   @Override
@@ -228,6 +232,7 @@ public final class HostedConsumers implements ShardConsumers {
     Hosted gone = streams.remove(stream);
     if (gone != null) {
       directory.streams().remove(gone.consumers().host().messages());
+      schedule.remove(gone.sampler());
       gone.subscriptions().close();
       gone.subscriptions().redirect();
       gone.consumers().close(deleted ? Status.CONSUMER_DELETED : Status.SERVER_SHUTDOWN);

@@ -107,4 +107,9 @@ final class OrderSwitch {
         ? Optional.of(new ConsumerInfo.Order(false, 0, 0, problem().orElse(""), List.of()))
         : Optional.empty();
   }
+
+  /** Whether the metadata asks for an order that is not in force. */
+  boolean isLacking() {
+    return !isOn() && OrderBy.isWanted(consumer.config());
+  }
 }

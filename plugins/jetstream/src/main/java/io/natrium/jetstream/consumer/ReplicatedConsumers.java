@@ -6,6 +6,8 @@ import io.natrium.shared.log.Record;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The consumers of a replicated stream. Running consumers are ahead of their records, so the
@@ -72,11 +74,21 @@ final class ReplicatedConsumers implements ConsumerReplica {
 
   /** The consumers as they are committed, while they do not run. Publishes nothing. */
   List<ConsumerInfo> list(long now) {
+    return inspect(name -> true, on -> on.list(now), now);
+  }
+
+  /** Looks at some of them likewise, chosen by name. */
+  <T> T inspect(Predicate<String> choice, Function<StreamConsumers, T> body, long now) {
     ConsumerLog own = log;
     running.host().replicate(new ConsumerLog(shard.log())); // nothing writes it
     try {
-      write(record -> running.restore(ConsumerRecord.read(record), false, now));
-      return running.list(now);
+      write(
+          record -> {
+            if (choice.test(record.message().subject())) {
+              running.restore(ConsumerRecord.read(record), false, now);
+            }
+          });
+      return body.apply(running);
     } finally {
       running.release();
       running.host().replicate(own);

@@ -32,6 +32,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
   private final ConsumerHost host;
   private final Consumer consumer;
   private final OrderSwitch order;
+  private final DelayGauge delay;
   private final ObjLongConsumer<ScheduledConsumer> onInactive;
 
   /** Its configuration, kept because all streams wait while a checkpoint writes every consumer. */
@@ -75,6 +76,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     this.lifecycle = lifecycle;
     this.consumer = consumer;
     order = new OrderSwitch(host, consumer);
+    delay = new DelayGauge(host, consumer);
     consumer.onWake(() -> host.schedule().wake(this));
     if (host.isReplicated() && isStored() && consumer.requests() != null) {
       consumer.requests().recorder().enable();
@@ -91,6 +93,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     release(heap);
     budget = heap;
     order.set(isOrdered);
+    delay.configured();
     json = ConsumerRecord.json(config(), order.isOn());
     weight = weight(json);
     heap.add(weight);
@@ -138,6 +141,10 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
     release(budget);
     consumer.close(status);
     return true;
+  }
+
+  DelayGauge delay() {
+    return delay;
   }
 
   OrderSwitch order() {
@@ -292,6 +299,7 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
       full = false;
       watches = false;
       consumer.upcoming().join(group);
+      delay.restart();
       order.restart();
       index.add(group, this);
     }
@@ -352,7 +360,8 @@ final class ScheduledConsumer extends ConsumerSchedule.Entry {
         paused > 0 ? Optional.of(Duration.ofNanos(paused)) : Optional.empty(),
         groups(),
         consumer.waitsFor(now),
-        order.info());
+        order.info(),
+        Optional.of(delay.read(now)));
   }
 
   private List<ConsumerInfo.Group> groups() {

@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
@@ -30,7 +31,7 @@ final class StreamConsumers implements StreamListener {
   private final StoredMessages messages;
   private final ConsumerIndex index;
   private final RetentionCheck retention;
-  private final Map<String, ScheduledConsumer> consumers = new TreeMap<>();
+  private final NavigableMap<String, ScheduledConsumer> consumers = new TreeMap<>();
   private final Map<ByteKey, ScheduledConsumer> byName = new HashMap<>();
 
   /** The state of the consumers that run, and of the next one. */
@@ -67,6 +68,11 @@ final class StreamConsumers implements StreamListener {
   /** All consumers, by name. */
   Collection<ScheduledConsumer> all() {
     return consumers.values();
+  }
+
+  /** The consumers behind a name. */
+  Collection<ScheduledConsumer> after(String name) {
+    return consumers.tailMap(name, false).values();
   }
 
   /** A consumer, null unless clients can reach one of that name. */
@@ -265,6 +271,14 @@ final class StreamConsumers implements StreamListener {
     int count = index.match(message.message());
     for (int i = 0; i < count; i++) {
       index.matched(i).onRemoved(message.sequence());
+    }
+  }
+
+  @Override
+  public void onEvicted(Record message) {
+    int count = index.match(message.message());
+    for (int i = 0; i < count; i++) {
+      index.matched(i).onEvicted(message.sequence());
     }
   }
 

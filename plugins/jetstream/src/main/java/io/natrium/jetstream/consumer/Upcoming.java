@@ -45,6 +45,14 @@ final class Upcoming {
   private int place = -1;
   private int unasked;
 
+  /** Messages that were delivered for the first time, or held for their keys. */
+  private long taken;
+
+  /** Messages that limits have removed before that, of the first {@link #evictionsSeen}. */
+  private long missed;
+
+  private long evictionsSeen;
+
   /** The stream's count of steps at which the turn began, -1 outside a turn. */
   private long turnStart = -1;
 
@@ -52,12 +60,14 @@ final class Upcoming {
     this.messages = messages;
     this.state = state;
     this.group = group;
+    evictionsSeen = group.evictions().total();
   }
 
   /** Takes another filter. */
   void join(FilterGroup changed) {
     forget();
     group = changed;
+    evictionsSeen = group.evictions().total();
     state.onFilterChanged();
   }
 
@@ -67,6 +77,7 @@ final class Upcoming {
 
   /** Forgets what was found and counted, because the state was set anew. */
   void forget() {
+    countMissed();
     stopCounting();
     lasts = null;
     findingLasts = null;
@@ -74,6 +85,7 @@ final class Upcoming {
 
   /** Many messages are gone. What is unfinished does not start over, or purges could starve it. */
   void onPurged() {
+    countMissed();
     group.stopCounting(this);
     lasts = null;
     if (state.resume() > 0 && (findingLasts != null || counting != null)) {
@@ -103,8 +115,54 @@ final class Upcoming {
     return state.next();
   }
 
+  /** From this sequence on, every matching message is to be delivered. */
+  long needsAllFrom() {
+    return Math.max(state.next(), state.resume() + 1);
+  }
+
+  /** Nothing before this sequence is to be delivered, as far as that is known without a search. */
+  long lowerBound() {
+    if (place >= 0 && group.stored() <= end) {
+      return messages.lastSequence() + 1;
+    }
+    if (state.resume() == 0 || lasts == null) {
+      return state.next();
+    }
+    return at < lasts.length ? lasts[at] : needsAllFrom();
+  }
+
+  /**
+   * Arrivals less deliveries. It changes like the {@link #size} without removals, and needs no
+   * count.
+   */
+  long balance() {
+    return group.stored() - taken;
+  }
+
+  /** How many messages limits have removed undelivered. Call it before the position changes. */
+  long countMissed() {
+    addMissed(group.evictions().count(evictionsSeen, needsAllFrom()));
+    return missed;
+  }
+
+  long evictionsSeen() {
+    return evictionsSeen;
+  }
+
+  /** It has missed so many of the evictions that it has not seen yet. */
+  void addMissed(int more) {
+    missed += more;
+    evictionsSeen = group.evictions().total();
+  }
+
+  /** Counts an evicted message that was waiting for its key. */
+  void missIfHeld(long sequence) {
+    missed += state.pending().holds(sequence) ? 1 : 0;
+  }
+
   /** Limits the searches until {@link #endTurn}. */
   void beginTurn() {
+    countMissed();
     turnStart = messages.searchSteps();
   }
 
@@ -188,6 +246,7 @@ final class Upcoming {
 
   /** The first message was delivered. */
   void onDelivered() {
+    taken++;
     at++;
     end++;
   }

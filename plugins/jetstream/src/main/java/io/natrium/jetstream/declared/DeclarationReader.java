@@ -10,6 +10,7 @@ import io.natrium.jetstream.config.ConsumerConfigJson;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.JsonFields;
+import io.natrium.jetstream.config.MaxDelay;
 import io.natrium.jetstream.config.MetadataKeys;
 import io.natrium.jetstream.config.OrderBy;
 import io.natrium.jetstream.config.Retention;
@@ -272,6 +273,7 @@ public final class DeclarationReader {
         ErrorCode.MAXIMUM_CONSUMERS_LIMIT.when(max > 0 && others.size() >= max);
       }
       OrderBy.check(config, rules.stream());
+      MaxDelay.check(config);
       if (rules.stream().retention() == Retention.WORKQUEUE) {
         WorkQueueCheck.admit(config, others);
       }

@@ -57,6 +57,7 @@ public final class MessageIndex {
 
   private OpenBlock late;
   private long last;
+  private boolean readsAhead = true;
 
   BlockList blocks() {
     return blocks;
@@ -65,6 +66,11 @@ public final class MessageIndex {
   /** Sets who is told, once for each, of the paged blocks that lookups are approaching. */
   void onApproach(Consumer<PagedBlock> listener) {
     onApproach = listener;
+  }
+
+  /** Sets whether lookups begin to load the paged blocks that they approach. */
+  public void readsAhead(boolean isOn) {
+    readsAhead = isOn;
   }
 
   /** The highest sequence that was added. */
@@ -178,7 +184,7 @@ public final class MessageIndex {
   /** The block that a forward scan enters. */
   private Block enter(int number) {
     Block block = blocks.get(number);
-    if (blocks.hasPaged() && !(block instanceof PagedBlock)) {
+    if (blocks.hasPaged() && readsAhead && !(block instanceof PagedBlock)) {
       readAhead(number + 1);
       readAhead(number + READ_AHEAD);
     }

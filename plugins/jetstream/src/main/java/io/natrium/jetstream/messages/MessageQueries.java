@@ -132,14 +132,57 @@ public final class MessageQueries implements StoredMessages {
 
   @Override
   public Lookup seek(Cursor cursor, Filter filter, long maxSteps, Waiter waiter) {
-    SubjectFilter chosen = (SubjectFilter) filter;
+    Lookup result = scan(cursor, (SubjectFilter) filter, maxSteps);
+    return result == Lookup.FOUND && pages.isPagedOut(cursor.sequence)
+        ? pages.await(cursor.sequence, waiter)
+        : pages.awaitIfPending(result, cursor, waiter);
+  }
+
+  private Lookup scan(Cursor cursor, SubjectFilter chosen, long maxSteps) {
     Lookup result = chosen.seek(cursor.at(Math.max(cursor.sequence, totals.first)), maxSteps);
     while (result == Lookup.FOUND && chosen.isOfConsumer() && withheld.contains(cursor.sequence)) {
       result = chosen.seek(cursor.at(cursor.sequence + 1), maxSteps);
     }
-    return result == Lookup.FOUND && pages.isPagedOut(cursor.sequence)
-        ? pages.await(cursor.sequence, waiter)
-        : pages.awaitIfPending(result, cursor, waiter);
+    return result;
+  }
+
+  @Override
+  public Lookup peek(Cursor cursor, Filter filter, long maxSteps) {
+    index.readsAhead(false);
+    try {
+      return scan(cursor, (SubjectFilter) filter, maxSteps);
+    } finally {
+      index.readsAhead(true);
+    }
+  }
+
+  @Override
+  public boolean isPagedOut(long sequence) {
+    return pages.isPagedOut(sequence);
+  }
+
+  @Override
+  public long earliestTime(long sequence) {
+    index.readsAhead(false);
+    try {
+      return switch (index.next(sequence, entry)) {
+        case FOUND -> entry.time();
+        case PENDING -> pages.firstTime(entry.sequence);
+        case ABSENT -> Long.MAX_VALUE;
+      };
+    } finally {
+      index.readsAhead(true);
+    }
+  }
+
+  @Override
+  public long size() {
+    return totals.count;
+  }
+
+  @Override
+  public long bytes() {
+    return totals.bytes;
   }
 
   @Override

@@ -59,6 +59,25 @@ public interface StoredMessages {
    */
   Lookup seek(Cursor cursor, Filter filter, long maxSteps, Waiter waiter);
 
+  /** Like {@link #seek}, but begins no load. What it finds may be paged out. */
+  Lookup peek(Cursor cursor, Filter filter, long maxSteps);
+
+  /** Whether the index entry of a sequence may be only on disk or in an archive. */
+  boolean isPagedOut(long sequence);
+
+  /**
+   * When the first message from a sequence on was stored, in ns since 1970, to a millisecond. If it
+   * is paged out, the time of the first message of its chunk; {@link Long#MAX_VALUE} if there is
+   * none. Begins no load.
+   */
+  long earliestTime(long sequence);
+
+  /** How many messages there are. */
+  long size();
+
+  /** Their bytes, as the limits count them. */
+  long bytes();
+
   /** Lets a reader go on in a later round, and returns {@link Lookup#PENDING}. */
   Lookup defer(Waiter waiter);
 

@@ -51,6 +51,11 @@ public interface StreamListener {
    */
   void onRemoved(Record message);
 
+  /** Called instead of {@link #onRemoved} where a limit or a time to live is the cause. */
+  default void onEvicted(Record message) {
+    onRemoved(message);
+  }
+
   /** Many messages are gone at once, and were not told one by one. */
   void onPurged();
 }

@@ -60,6 +60,7 @@ public final class StreamMessages {
   private long lost;
 
   private boolean isPurging;
+  private boolean isEvicting;
 
   /** No messages yet. */
   public StreamMessages(RecordLog log, long stream, Storage storage) {
@@ -273,6 +274,11 @@ public final class StreamMessages {
     return true;
   }
 
+  /** Sets whether the removals that follow are {@linkplain StreamListener#onEvicted evictions}. */
+  public void evicting(boolean isOn) {
+    isEvicting = isOn;
+  }
+
   /** Frees the place of a message that is detached or has moved. */
   public void release(long position) {
     positions.release(position, 0);
@@ -310,7 +316,11 @@ public final class StreamMessages {
       advance();
     }
     if (!withheld.remove(sequence) && !isPurging) {
-      listener.onRemoved(told);
+      if (isEvicting) {
+        listener.onEvicted(told);
+      } else {
+        listener.onRemoved(told);
+      }
     }
     return position;
   }

@@ -156,11 +156,15 @@ public final class AppliedState {
       lastId = new byte[0];
     }
     if (config.maxMsgsPerSubject() > 0) {
+      // Nobody misses a value that a newer one has replaced.
+      messages.evicting(config.maxMsgsPerSubject() > 1 && !config.name().startsWith("KV_"));
       messages.keep(subject, config.maxMsgsPerSubject());
     }
     if (config.discard() == Discard.OLD) {
+      messages.evicting(true);
       messages.keepWithin(config.maxMsgs(), config.maxBytes());
     }
+    messages.evicting(false);
     expiry.noteAge(stored.time());
     return !isWithheld;
   }
@@ -192,7 +196,9 @@ public final class AppliedState {
     if (stored.sequence() == Expiry.TICKET) {
       expiry.applied();
     }
+    messages.evicting(stored.sequence() == Expiry.TICKET);
     long gone = removals.apply(stored);
+    messages.evicting(false);
     Message id = stored.message(); // see Removal.finishSkipped
     long last = messages.lastSequence();
     expiry.noteId(

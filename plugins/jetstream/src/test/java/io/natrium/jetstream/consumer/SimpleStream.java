@@ -113,11 +113,37 @@ final class SimpleStream implements StoredMessages {
 
   @Override
   public Lookup seek(Cursor cursor, Filter filter, long maxSteps, Waiter waiter) {
+    Lookup found = peek(cursor, filter, maxSteps);
+    return found == Lookup.PENDING ? defer(waiter) : found;
+  }
+
+  @Override
+  public boolean isPagedOut(long sequence) {
+    return false;
+  }
+
+  @Override
+  public long earliestTime(long sequence) {
+    return messages.ceilingEntry(sequence).getValue().time();
+  }
+
+  @Override
+  public long size() {
+    return messages.size();
+  }
+
+  @Override
+  public long bytes() {
+    return messages.values().stream().mapToLong(each -> each.message().payloadLength()).sum();
+  }
+
+  @Override
+  public Lookup peek(Cursor cursor, Filter filter, long maxSteps) {
     long start = steps;
     for (Map.Entry<Long, Stored> each : messages.tailMap(cursor.sequence).entrySet()) {
       cursor.at(each.getKey());
       if (steps - start >= maxSteps) {
-        return defer(waiter);
+        return Lookup.PENDING;
       }
       if (matches(filter, each.getValue())) {
         return Lookup.FOUND;

@@ -49,6 +49,7 @@ enum JetStreamDetail {
     options.put("limit", (long) Integer.MAX_VALUE);
     options.put("accounts", this == ACCOUNTS);
     options.put("streams", showsStreams());
+    options.put("delays", showsStreams());
     options.put("brief_config", compareTo(STREAMS) < 0);
     options.put("raft", compareTo(STREAMS) < 0);
     options.put("consumer", maxConsumers > 0);

@@ -6,6 +6,8 @@ import io.prometheus.metrics.model.snapshots.Labels;
 /** Streams, consumers and accounts of {@code JSZ}. Used by one thread for one scrape. */
 final class JetStreamMetrics {
 
+  private static final double SECOND = 1e9;
+
   private final Gauges gauges;
   private final String server;
   private final Labels labels;
@@ -85,6 +87,11 @@ final class JetStreamMetrics {
         gauges.add("stream_object_versions_" + amount, of, versions.number(amount));
       }
     }
+    if (stream.has("delays")) {
+      for (String amount : new String[] {"late", "at_risk", "losing"}) {
+        gauges.add("stream_consumers_" + amount, of, stream.object("delays").number(amount));
+      }
+    }
     stream.objects("sources").forEach(source -> origin(source, "source", of));
     if (stream.has("mirror")) {
       origin(stream.object("mirror"), "mirror", of);
@@ -124,11 +131,33 @@ final class JetStreamMetrics {
     for (String amount : new String[] {"ack_pending", "redelivered", "waiting", "pending"}) {
       gauges.add("consumer_num_" + amount, of, consumer.number("num_" + amount));
     }
+    if (delivered.has("delay")) {
+      delay(delivered.object("delay"), of);
+    }
     if (delivered.has("order_by")) {
       JsonObject order = delivered.object("order_by");
       gauges.add("consumer_order_in_force", of, order.flag("in_force"));
       gauges.add("consumer_order_held", of, order.number("held"));
       gauges.add("consumer_order_look_ahead", of, order.number("look_ahead"));
+    }
+  }
+
+  private void delay(JsonObject delay, Labels of) {
+    gauges.add("consumer_delay_seconds", of, delay.number("age") / SECOND);
+    gauges.add("consumer_max_delay_seconds", of, delay.number("max") / SECOND);
+    gauges.add("consumer_late", of, delay.flag("late"));
+    gauges.add("consumer_at_risk", of, delay.has("retention"));
+    gauges.add("consumer_missed_messages", of, delay.number("missed"));
+    if (!delay.text("status").equals("ok")) {
+      gauges.add("consumer_status", of.add("status", delay.text("status")), 1);
+    }
+    if (delay.members().get("growth") instanceof Number growth && growth.doubleValue() != 0) {
+      gauges.add("consumer_lag_growth", of, growth.doubleValue());
+    }
+    for (String event : new String[] {"catch_up", "removal"}) {
+      if (delay.has(event + "_in")) {
+        gauges.add("consumer_" + event + "_seconds", of, delay.number(event + "_in") / SECOND);
+      }
     }
   }
 
