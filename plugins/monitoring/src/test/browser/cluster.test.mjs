@@ -11,7 +11,7 @@ await fill(app, 'HERE', on(n1), [['here.a', 'x']]);
 await fill(app, 'AWAY', on(n2), numbered(7, () => ['away.a', 'x']));
 await fill(app, 'DOOMED', on(n3));
 await fill(await n1.connect('other'), 'FOREIGN', { ...on(n2), discard: 'new', max_msgs: 9 }, numbered(9, () => ['foreign.a', 'x']));
-await app.jsm.consumers.add('AWAY', { durable_name: 'late', ack_policy: 'explicit', ack_wait: SECOND });
+await app.jsm.consumers.add('AWAY', { durable_name: 'late', ack_policy: 'explicit', ack_wait: SECOND, metadata: { 'natrium.max_delay': '1s' } });
 await take(app, 'AWAY', 'late', 7);
 
 const cell = (page, stream, text) => row(page, stream).getByRole('cell', { name: text, exact: true }).first().waitFor();
@@ -104,6 +104,10 @@ scenario('killed servers stay in the picture, with the streams that they had', a
   await go(page, 'overview');
   await see(page, 'Server n3 is missing');
   await see(page, 'DOOMED is unavailable');
+  await see(page.locator('header.top'), '2 servers missing');
+  const notes = card(page, 'Needs attention').getByRole('listitem');
+  await see(notes.first(), '1 stream with a replica offline');
+  assert.equal(await notes.getByText('misses n3').count(), 0);
 });
 
 scenario('a cluster without credentials is shown whole without a login', async () => {

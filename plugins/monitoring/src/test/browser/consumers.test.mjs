@@ -57,6 +57,22 @@ scenario('dead letters, a full stream and a mirror without its origin need atten
   await page.getByRole('heading', { name: /FULL/ }).waitFor();
 });
 
+scenario('consumers are judged by their delay, and a loss comes first', async () => {
+  await fill(app, 'TICKS', { max_msgs: 3 });
+  await fill(app, 'REPORTS', {}, [['reports.a', 'x']]);
+  await add('REPORTS', 'hourly', { metadata: { 'natrium.max_delay': '2h' } });
+  await add('REPORTS', 'prompt', { metadata: { 'natrium.max_delay': '1ms' } });
+  await add('TICKS', 'overrun');
+  await Promise.all(numbered(5, () => app.js.publish('ticks.a', 'x')));
+  const page = await open(server);
+  const notes = page.locator('section.card').first().getByRole('listitem').filter({ hasText: '›' });
+  await see(notes.first(), "TICKS › overrun: the stream's limits have removed 2 messages before delivery");
+  await see(notes, /prompt: waits for a pull request, .* behind/);
+  assert.equal(await notes.getByText('hourly').count(), 0);
+  await notes.first().getByRole('link').click();
+  await see(page, 'Missed messages');
+});
+
 scenario('a consumer is created, paused, resumed, reset, edited and deleted', async () => {
   await fill(app, 'WORK', {}, numbered(10, i => ['work.a', String(i)]));
   const page = await openAs(server, 'app', 'streams/APP/WORK');

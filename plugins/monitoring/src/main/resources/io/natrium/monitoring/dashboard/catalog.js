@@ -67,13 +67,20 @@ const namesSource = (client, { search = '', buckets }) => ({
   },
 });
 
+/** Asks the API about consumers. An older release ignores the header. */
+async function withDelays(client, what, body, patience) {
+  const answer = (await client.request('$JS.API.CONSUMER.' + what, JSON.stringify(body), { patience, headers: [['Natrium-Delay', 'true']] })).json();
+  if (answer.error) throw Object.assign(new Error(answer.error.description), { code: answer.error.err_code });
+  return answer;
+}
+
 /** A stream as its leader describes it to a user. */
 async function throughApi(client, name, { consumer, offset = 0, patience } = {}) {
   const info = await client.api('STREAM.INFO.' + name, undefined, patience);
   const row = keyed({ ...info, account: client.accountId, account_name: client.account, name, leads: true, consumers: [] }, info.ts);
   try {
-    if (consumer) row.consumers = [await client.api(`CONSUMER.INFO.${name}.${consumer}`)];
-    else if (info.state.consumer_count) row.consumers = (await client.api('CONSUMER.LIST.' + name, { offset }, patience)).consumers ?? [];
+    if (consumer) row.consumers = [await withDelays(client, `INFO.${name}.${consumer}`, {})];
+    else if (info.state.consumer_count) row.consumers = (await withDelays(client, 'LIST.' + name, { offset }, patience)).consumers ?? [];
   } catch (error) {
     if (error.code !== CONSUMER_NOT_FOUND) row.refusal = error.message;
   }
@@ -83,7 +90,7 @@ async function throughApi(client, name, { consumer, offset = 0, patience } = {})
 /** The same as a row of a list, which has only the consumers that need attention. */
 export async function listedThroughApi(client, name) {
   const row = await throughApi(client, name, { patience: LIST_PATIENCE });
-  const troubled = row.consumers.filter(consumerProblem);
+  const troubled = row.consumers.filter(one => consumerProblem(one, row));
   const deadLetters = new Set(row.consumers.map(deadLetterStream).filter(Boolean));
   return { ...row, lag: Math.max(0, ...row.consumers.map(one => one.num_pending)), consumers: troubled, troubled_consumers: troubled.length, deadLetters };
 }

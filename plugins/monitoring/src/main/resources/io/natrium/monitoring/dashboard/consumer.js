@@ -3,7 +3,7 @@
 import { Card, Facts, Heading, Pending, State, Table, Trouble, h } from './ui.js';
 import { DeadLetters, useDeadLetterNotes } from './dead-letters.js';
 import { ago, count, moment, whole } from './format.js';
-import { consumerState, waitsFor } from './diagnosis.js';
+import { ageOf, consumerState, delayOf, span, trendOf, waitsFor } from './diagnosis.js';
 import { deadLetterStream, describeStream, pathOf } from './catalog.js';
 import { getMessage, header } from './stored.js';
 import { AsUserOf } from './sign-in.js';
@@ -32,14 +32,23 @@ function record(key, consumer) {
   return { times: samples.map(one => one.time), lag: samples.map(one => one.lag), unacknowledged: samples.map(one => one.unacknowledged) };
 }
 
+const delayFacts = delay => delay && {
+  Delay: delay.seq ? `${ageOf(delay)}, at #${whole(delay.seq)}` : 'none',
+  'Max delay': span(delay.max),
+  Trend: delay.seq && trendOf(delay),
+  'Limits reached in': delay.removal_in !== undefined && span(delay.removal_in),
+  'Missed messages': delay.missed && whole(delay.missed),
+};
+
 const facts = (consumer, stream) => ({
   Kind: kindOf(consumer.config),
   'Waits for': stream.leads && (waitsFor(consumer) || (consumer.num_pending || consumer.num_ack_pending ? 'nothing' : 'new messages')),
-  Lag: whole(consumer.num_pending),
-  Unacknowledged: whole(consumer.num_ack_pending),
+  ...delayFacts(delayOf(consumer)),
+  Unprocessed: whole(consumer.num_pending),
+  'Outstanding acks': whole(consumer.num_ack_pending),
   Redelivered: whole(consumer.num_redelivered),
   'Waiting pulls': stream.leads && !consumer.config.deliver_subject && whole(consumer.num_waiting),
-  'Delivered up to': `#${whole(consumer.delivered.stream_seq)}` + (consumer.delivered.last_active ? `, ${ago(consumer.delivered.last_active)}` : ''),
+  'Last delivered': `#${whole(consumer.delivered.stream_seq)}` + (consumer.delivered.last_active ? `, ${ago(consumer.delivered.last_active)}` : ''),
   'Ack floor': `#${whole(consumer.ack_floor.stream_seq)}` + (consumer.ack_floor.last_active ? `, ${ago(consumer.ack_floor.last_active)}` : ''),
   Created: moment(consumer.created),
 });
@@ -67,7 +76,7 @@ export function ConsumerPage({ account, stream: streamName, name, go, theme }) {
       h(Facts, { facts: facts(consumer, stream) })),
     h(Card, { title: 'Lag', side: h('small', {}, 'since this page was opened') },
       h(TimeChart, { times, theme, group: 'lag', format: count, height: 160, lines: [
-        { title: 'not delivered', color: '--in', values: lag }, { title: 'unacknowledged', color: '--fourth', values: unacknowledged }] })),
+        { title: 'unprocessed', color: '--in', values: lag }, { title: 'outstanding acks', color: '--fourth', values: unacknowledged }] })),
     consumer.delivered.order_by && h(BlockedKeys, { client, consumer }),
     deadLetterStream(consumer) && h(DeadLetters, { client, stream, consumer, changed: again }),
     h(Configuration, {

@@ -5,7 +5,7 @@ import { Card, Icon, Meter, State, Table, h, useState } from './ui.js';
 import { plural, rate, whole } from './format.js';
 import { CreateConsumer } from './create.js';
 import { Pages } from './paging.js';
-import { consumerState } from './diagnosis.js';
+import { ageOf, consumerState, delayOf } from './diagnosis.js';
 import { useDeadLetterNotes } from './dead-letters.js';
 import { useRates } from './server.js';
 
@@ -23,9 +23,10 @@ export function Consumers({ stream, client, pages, again, go }) {
   });
   const columns = [
     { title: 'Consumer', show: one => h('span', {}, h('b', {}, one.name), h('small', { class: 'clipped' }, kindOf(one.config))) },
-    { title: 'Lag', numeric: true, show: one => h('span', { class: 'lag' }, whole(one.num_pending), h(Meter, { value: one.num_pending, of: Math.max(1, stream.state.messages), tone: one.tone === 'warn' ? 'warn' : '' })) },
+    { title: 'Delay', numeric: true, wide: true, show: one => (delayOf(one) ? ageOf(delayOf(one)) : '–') },
+    { title: 'Unprocessed', numeric: true, show: one => h('span', { class: 'lag' }, whole(one.num_pending), h(Meter, { value: one.num_pending, of: Math.max(1, stream.state.messages), tone: one.tone === 'good' ? '' : one.tone })) },
     { title: 'Delivered', numeric: true, wide: true, show: one => rate(one.rate) },
-    { title: 'Unacknowledged', numeric: true, wide: true, show: one => whole(one.num_ack_pending) },
+    { title: 'Outstanding acks', numeric: true, wide: true, show: one => whole(one.num_ack_pending) },
     { title: 'Redelivered', numeric: true, wide: true, show: one => whole(one.num_redelivered) },
     { title: 'State', show: one => h(State, { tone: one.tone, text: one.text }) },
   ];

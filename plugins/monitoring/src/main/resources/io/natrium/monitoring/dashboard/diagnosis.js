@@ -1,8 +1,9 @@
-// Says in words what is wrong with a stream or a consumer. The server's class Symptoms has the same conditions.
+// Says in words what is wrong with a stream or a consumer. The server judges consumers, and its class Symptoms has
+// the same conditions for streams.
 
-import { bytes, duration, plural, serverName, whole } from './format.js';
+import { bytes, duration, plural, rate, serverName, whole } from './format.js';
 
-const IDLE_SECONDS = 3;
+const IDLE_SECONDS = 30;
 const SILENT_ORIGIN_SECONDS = 10;
 const NEARLY_FULL = 0.9;
 const BILLION = 1e9;
@@ -12,38 +13,83 @@ const secondsBetween = (from, to) => (Date.parse(to) - Date.parse(from)) / 1000;
 /** What the server says that a consumer waits for. */
 export const waitsFor = consumer => consumer.delivered?.waits_for ?? consumer.config?.metadata?.['natrium.waits_for'] ?? '';
 
-/** Why a consumer does not get on with its messages; empty if it does. Only its leader's description tells. */
-export function consumerProblem(consumer) {
-  const { config = {}, delivered = {}, num_pending: pending, num_ack_pending: unacknowledged, num_redelivered: redelivered } = consumer;
-  const idle = secondsBetween(delivered.last_active ?? consumer.created, consumer.ts);
-  const ackWait = (config.backoff?.length ? Math.max(...config.backoff) : config.ack_wait ?? 0) / BILLION;
-  const awaited = waitsFor(consumer);
-  const overdue = unacknowledged > 0 && idle > ackWait;
-  const stalled = pending > 0 && idle > IDLE_SECONDS;
-  if (consumer.paused) return `paused for another ${duration(consumer.pause_remaining / BILLION)}`;
-  if (delivered.order_by?.in_force === false) return `keeps no order: ${delivered.order_by.reason ?? ''}`;
-  if ((overdue || stalled) && awaited.startsWith('dead letter')) return `waits for ${awaited}`;
-  if (overdue) return `${plural(unacknowledged, 'message')} unacknowledged past ack_wait (${duration(ackWait)})`;
-  if (stalled && config.max_ack_pending > 0 && unacknowledged >= config.max_ack_pending) {
-    return `${plural(unacknowledged, 'message')} must be acknowledged first (max_ack_pending)`;
-  }
-  if (stalled) return awaited ? `waits for ${awaited}` : `has delivered nothing for ${duration(idle)}`;
-  if (redelivered > 0 && redelivered >= unacknowledged) {
-    return unacknowledged ? `${plural(redelivered, 'message')} redelivered and not acknowledged` : `${plural(redelivered, 'message')} reached max_deliver`;
-  }
-  return '';
+/** The server's verdict. An older release gives none. */
+export const delayOf = consumer => consumer.delivered?.delay;
+
+export const span = nanos => duration(nanos / BILLION);
+export const ageOf = delay => (delay.approximate ? 'up to ' : '') + span(delay.age);
+
+/** Empty while the server has too few samples. */
+export function trendOf({ growth, catch_up_in: left }) {
+  if (left !== undefined) return `catches up in ${span(left)}`;
+  if (growth === undefined) return '';
+  return growth > 0 ? `lag grows by ${rate(growth)}` : 'lag is steady';
 }
+
+const idleSeconds = consumer => secondsBetween(consumer.delivered?.last_active ?? consumer.created, consumer.ts);
+
+function overdue(consumer) {
+  const { config = {}, num_ack_pending: unacknowledged } = consumer;
+  const ackWait = (config.backoff?.length ? Math.max(...config.backoff) : config.ack_wait ?? 0) / BILLION;
+  return unacknowledged > 0 && idleSeconds(consumer) > ackWait ? `${plural(unacknowledged, 'message')} unacknowledged past ack_wait (${duration(ackWait)})` : '';
+}
+
+/** A follower runs no consumer, so what it says that one waits for means nothing. */
+const stall = (consumer, leads) =>
+  overdue(consumer) || (leads && waitsFor(consumer) ? `waits for ${waitsFor(consumer)}` : `has delivered nothing for ${duration(idleSeconds(consumer))}`);
+
+function lateness(consumer, delay, leads) {
+  if (leads && waitsFor(consumer).startsWith('dead letter')) return `waits for ${waitsFor(consumer)}`;
+  switch (delay.status) {
+    case 'stalled': return stall(consumer, leads);
+    case 'redelivering': return `message #${whole(delay.seq)} is unacknowledged after ${whole(delay.deliveries)} deliveries`;
+    case 'unacknowledged': return `message #${whole(delay.seq)} is not acknowledged`;
+    case 'catching_up': return trendOf(delay);
+    default: return trendOf(delay) && `too slow, ${trendOf(delay)}`;
+  }
+}
+
+function retention({ retention: risk, missed, removal_in: left }) {
+  if (risk === 'losing') return `the stream's limits have removed ${plural(missed, 'message')} before delivery`;
+  return risk && `the stream's limits will remove undelivered messages ${left >= BILLION ? `in ${span(left)}` : 'soon'}`;
+}
+
+function progress(consumer, leads) {
+  const delay = delayOf(consumer);
+  const spent = consumer.num_ack_pending ? 'messages reached max_deliver' : `${plural(consumer.num_redelivered, 'message')} reached max_deliver`;
+  if (consumer.paused) return `paused for another ${span(consumer.pause_remaining)}`;
+  if (delay?.late) return [lateness(consumer, delay, leads), `${ageOf(delay)} behind`].filter(Boolean).join(', ');
+  if (delay) return delay.status === 'max_deliver' && spent;
+  // Without a verdict only silence can be judged.
+  if (consumer.num_pending + consumer.num_ack_pending > 0 && idleSeconds(consumer) > IDLE_SECONDS) return stall(consumer, leads);
+  return consumer.num_redelivered > consumer.num_ack_pending && spent;
+}
+
+/** A follower's bound for a filtered consumer may be far too high. */
+const isJudged = (consumer, leads) => leads || consumer.paused || (delayOf(consumer)
+  && !(delayOf(consumer).approximate && (consumer.config.filter_subject || consumer.config.filter_subjects)));
+
+/** Why a consumer needs attention; empty if it does not. `leads` says that its leader has described it. */
+export function consumerProblem(consumer, { leads }) {
+  if (!isJudged(consumer, leads)) return '';
+  const order = consumer.delivered?.order_by;
+  return [retention(delayOf(consumer) ?? {}), progress(consumer, leads), order?.in_force === false && `keeps no order: ${order.reason ?? ''}`].filter(Boolean).join('; ');
+}
+
+export const problemTone = consumer => (delayOf(consumer)?.retention === 'losing' ? 'bad' : 'warn');
 
 /** The state of a consumer as [tone, text]. `deadLetters` describes those that it may have. */
 export function consumerState(consumer, stream, deadLetters) {
-  const problem = [(stream.leads || consumer.paused) && consumerProblem(consumer), deadLetters].filter(Boolean).join('; ');
-  if (problem) return ['warn', problem];
-  if (!stream.leads) return ['', 'known to the leader'];
-  if (consumer.num_pending) return ['good', 'delivering'];
-  return consumer.num_ack_pending ? ['', 'awaits acks'] : ['good', 'up to date'];
+  const problem = [consumerProblem(consumer, stream), deadLetters].filter(Boolean).join('; ');
+  if (problem) return [problemTone(consumer), problem];
+  if (!isJudged(consumer, stream.leads)) return ['', 'known to the leader'];
+  if (overdue(consumer)) return ['', overdue(consumer)];
+  if (!consumer.num_pending && !consumer.num_ack_pending) return ['good', 'up to date'];
+  if (!consumer.delivered.consumer_seq) return ['', stall(consumer, stream.leads)];
+  return delayOf(consumer) ? ['good', 'on time'] : ['', 'delay unknown'];
 }
 
-const offlineIn = group => (group?.replicas ?? []).filter(one => one.offline).map(one => serverName(one.name));
+export const offlineIn = group => (group?.replicas ?? []).filter(one => one.offline).map(one => serverName(one.name));
 
 /** Whether half of a stream's servers or more are offline. */
 export function lacksQuorum({ cluster: group }) {
@@ -87,11 +133,11 @@ function cutOff(origin, stream) {
 }
 
 /** What is wrong with a stream itself, each as [tone, text]. */
-export function streamProblems(stream) {
+export function streamProblems(stream, { withReplication = true } = {}) {
   const { state } = stream;
   return [
     stream.offline && ['bad', `is offline: ${stream.offline}`],
-    replication(stream),
+    withReplication && replication(stream),
     ...(state ? [
       fullness(stream),
       state.lost && ['bad', `has lost ${plural(state.lost.msgs.length, 'message')}`],

@@ -49,7 +49,7 @@ export function Servers() {
       { title: 'State', value: one => Number(!one.gone), name: 'gone', show: one => (one.gone
         ? h('span', {}, h(Pill, { tone: 'bad' }, 'missing'), one.seen && h('small', {}, `last seen ${ago(new Date(one.seen))}`)) : h(Pill, { tone: 'good' }, 'online')) },
       { name: 'connections', title: 'Connections', numeric: true, show: one => whole(one.connections) },
-      { title: 'In', numeric: true, wide: true, show: one => (one.time ? rate(rates.of(one.name + one.start, one.messages, Date.parse(one.time))) : '–') },
+      { title: 'Messages in', numeric: true, wide: true, show: one => (one.time ? rate(rates.of(one.name + one.start, one.messages, Date.parse(one.time))) : '–') },
       { name: 'cpu', title: 'CPU', numeric: true, wide: true, show: one => (one.time ? `${count(one.cpu)} %` : '–') },
       { name: 'mem', title: 'Memory', numeric: true, wide: true, show: one => bytes(one.mem) },
       { title: 'Stored', numeric: true, wide: true, show: one => bytes(one.jetstream?.stats?.storage) },

@@ -1,4 +1,4 @@
-// The first view: what the server does, and what needs a hand.
+// The first view: what needs a hand, and what the server does.
 
 import { Card, Empty, h } from './ui.js';
 import { Scope, ownName } from './scope.js';
@@ -23,6 +23,7 @@ export function Overview({ theme }) {
   // The server looks at every connection for this list, so many are asked for less often.
   const { data: top } = useDocument('connz?sort=msgs_to&limit=64', varz?.connections > 1000 ? 30000 : 4000);
   return h('div', { class: 'grid' },
+    h(Attention, {}),
     live.inCluster && h(Scope, { text: `The rates and the busiest connections are those of ${ownName()}. Cluster has the other servers.`, connect: false }),
     h('div', { class: 'tiles' },
       h(Tile, { title: 'Messages in', parts: perSecond(short(last(series.inMsgs))), note: `${whole(varz.in_msgs)} since start`, values: series.inMsgs, color: '--in', href: '#/connections' }),
@@ -37,7 +38,6 @@ export function Overview({ theme }) {
     h(Card, { title: 'Bytes', class: 'half' },
       h(TimeChart, { times, theme, group: 'live', format: byteRate, binary: true, lines: [
         { title: 'in', color: '--in', values: series.inBytes }, { title: 'out', color: '--out', values: series.outBytes }] })),
-    h(Attention, {}),
     h(Busiest, { connections: top?.connections ?? [], now: top?.now }));
 }
 
@@ -49,7 +49,7 @@ function Busiest({ connections, now }) {
     .sort((a, b) => b.rate - a.rate)
     .slice(0, 8);
   const most = Math.max(1, rows[0]?.rate ?? 0);
-  return h(Card, { title: 'Busiest connections', class: 'half', side: h('a', { href: '#/connections' }, 'all') },
+  return h(Card, { title: 'Busiest connections', side: h('a', { href: '#/connections' }, 'all') },
     rows.length
       ? h('ol', { class: 'bars' }, rows.map(row => h('li', { key: row.one.cid },
         h('a', { href: `#/connections/${row.one.cid}` },

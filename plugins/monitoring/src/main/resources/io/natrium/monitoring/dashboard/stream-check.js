@@ -1,31 +1,52 @@
 // Finds the streams and consumers that need attention, as far as the logins can see.
 
-import { consumerProblem, streamProblems } from './diagnosis.js';
+import { consumerProblem, delayOf, lacksQuorum, offlineIn, problemTone, streamProblems } from './diagnosis.js';
 import { describeStream, listStreams, listedThroughApi, pathOf, streamNames } from './catalog.js';
 import { plural, whole } from './format.js';
 import { live } from './server.js';
 import { session } from './session.js';
+import { sum } from './paging.js';
 
 const SHOWN = 12;
 const CHECKED_AT_A_TIME = 25;
 const MAX_DEAD_LETTER_STREAMS = 32;
+const CONSUMERS_SHOWN = 5;
 
+// Severities, on the scale that the server has for consumers.
+export const MINOR = 2;
+const FAILING = 7;
+
+export const worstFirst = (a, b) => b.severity - a.severity || (b.excess ?? 0) - (a.excess ?? 0);
+
+function consumerNote(consumer, stream) {
+  const delay = delayOf(consumer);
+  const problem = consumerProblem(consumer, stream);
+  return problem && {
+    tone: problemTone(consumer), severity: delay?.severity ?? MINOR, excess: delay && delay.age / delay.max, title: `${stream.name} › ${consumer.name}: ${problem}`,
+    text: `${stream.account_name} · ${whole(consumer.num_pending)} unprocessed · ${plural(consumer.num_ack_pending, 'outstanding ack')}`,
+    href: '#/' + pathOf('streams', stream.account, stream.name, consumer.name),
+  };
+}
+
+/** Without what follows from a missing server, which has a note of its own. */
 function notesOf(stream) {
+  if (lacksQuorum(stream)) return [];
   const note = { text: stream.account_name, href: '#/' + stream.key };
+  const consumers = stream.consumers.map(one => consumerNote(one, stream)).filter(Boolean).sort(worstFirst).slice(0, CONSUMERS_SHOWN);
+  const more = consumers.length === CONSUMERS_SHOWN ? stream.troubled_consumers - CONSUMERS_SHOWN : 0;
   return [
-    ...streamProblems(stream).map(([tone, text]) => ({ ...note, tone, title: `${stream.name} ${text}` })),
-    ...stream.consumers.filter(consumerProblem).map(consumer => ({
-      tone: 'warn', title: `${stream.name} › ${consumer.name}: ${consumerProblem(consumer)}`,
-      text: `${stream.account_name} · lag ${whole(consumer.num_pending)}`, href: '#/' + pathOf('streams', stream.account, stream.name, consumer.name),
-    })),
+    ...streamProblems(stream, { withReplication: !offlineIn(stream.cluster).length })
+      .map(([tone, text]) => ({ ...note, tone, severity: tone === 'bad' ? FAILING : MINOR, title: `${stream.name} ${text}` })),
+    ...consumers,
+    ...(more > 0 ? [{ ...note, tone: 'warn', severity: 0, title: `${stream.name} has ${plural(more, 'more consumer')} with problems` }] : []),
   ];
 }
 
 async function deadLetterNote({ account, stream: name }) {
   const stream = await describeStream(account, name).catch(() => undefined);
   const href = '#/' + pathOf('streams', account, name);
-  if (stream === null) return { tone: 'bad', title: `The dead-letter stream ${name} is missing`, text: account, href };
-  return stream?.state?.messages > 0 && { tone: 'warn', title: `${name} holds ${plural(stream.state.messages, 'dead letter')}`, text: stream.account_name, href };
+  if (stream === null) return { tone: 'bad', severity: FAILING, title: `The dead-letter stream ${name} is missing`, text: account, href };
+  return stream?.state?.messages > 0 && { tone: 'warn', severity: MINOR, title: `${name} holds ${plural(stream.state.messages, 'dead letter')}`, text: stream.account_name, href };
 }
 
 /** The API cannot pick the streams with problems, so a user's streams on other servers are checked a few at a time. */
@@ -56,9 +77,16 @@ function advance(client, failed) {
   return rounds.get(client).advance(client).catch(error => (failed.push(`${client.account}: ${error.message}`), new Round()));
 }
 
-/** {notes, more, known, everywhere, failed, checked, total}; `more` streams have problems beyond the notes. */
+/** What missing servers do to streams. An older release lists each such stream in place of counting it. */
+function outageOf({ answers, rows }) {
+  const names = [...new Set([...answers.flatMap(answer => answer.unavailable_names ?? []), ...rows.filter(lacksQuorum).map(one => one.name)])];
+  const degraded = rows.filter(one => offlineIn(one.cluster).length && !lacksQuorum(one));
+  return { names, unavailable: Math.max(names.length, sum(answers, 'unavailable')), degraded: Math.max(degraded.length, sum(answers, 'degraded')) };
+}
+
+/** {notes, outage, more, known, everywhere, failed, checked, total}; `more` streams have problems beyond the notes. */
 export async function checkStreams() {
-  const page = await listStreams({ sort: 'attention' }, {}, SHOWN);
+  const page = await listStreams({ sort: 'attention', causes: true }, {}, SHOWN);
   const failed = [...page.failed];
   const own = await Promise.all((live.inCluster && !page.everywhere ? session.users : []).map(client => advance(client, failed)));
   const checked = own.flatMap(round => [...round.streams.values()]);
@@ -70,7 +98,7 @@ export async function checkStreams() {
   const deadLetters = await Promise.all([...deadLetterStreams.values()].slice(0, MAX_DEAD_LETTER_STREAMS).map(deadLetterNote));
   return {
     notes: [...deadLetters.filter(Boolean), ...[...streams.values()].flatMap(notesOf)],
-    more: page.total - page.rows.length, known: page.known, everywhere: page.everywhere, failed,
+    outage: outageOf(page), more: page.total - page.rows.length, known: page.known, everywhere: page.everywhere, failed,
     checked: checked.length, total: own.reduce((total, round) => total + round.total, 0),
   };
 }

@@ -1,0 +1,28 @@
+// The state of the cluster, or of a server alone, in the header of every page.
+
+import { Pill, h } from './ui.js';
+import { live, useLive } from './server.js';
+import { plural, serverName } from './format.js';
+import { missing } from './servers.js';
+
+export const lacksMetaLeader = () => Boolean(live.varz.jetstream?.meta) && !live.varz.jetstream.meta.leader;
+
+/** As [tone, text, view], by the worst that is known. */
+function state() {
+  const gone = missing();
+  const problems = live.health?.errors?.length ?? 0;
+  if (gone.length) return ['bad', `${gone.length === 1 ? serverName(gone[0].name) : plural(gone.length, 'server')} missing`, 'cluster'];
+  if (lacksMetaLeader()) return ['bad', 'no meta leader', 'cluster'];
+  if (problems) return ['bad', plural(problems, 'problem'), 'server'];
+  if (!live.health) return ['', 'health unknown', 'server'];
+  const servers = Math.max(live.varz.jetstream?.meta?.cluster_size ?? 0, (live.varz.remotes ?? 0) + 1);
+  return servers > 1 ? ['good', `${servers} servers online`, 'cluster'] : ['good', 'healthy', 'server'];
+}
+
+export function Status() {
+  const { varz, error } = useLive();
+  if (error) return h(Pill, { tone: 'bad', title: error.message }, 'no answer');
+  if (!varz) return null;
+  const [tone, text, view] = state();
+  return h('a', { href: '#/' + view }, h(Pill, { tone }, text));
+}
