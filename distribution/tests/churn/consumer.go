@@ -116,11 +116,8 @@ func (c *consumer) respond(message *nats.Msg, pulled instant, wantsConfirmation 
 // checkDrained passes once the worker has settled every message that the consumer owes it.
 func (c *consumer) checkDrained() error {
 	s := c.stream
-	var info struct {
-		Pending    int `json:"num_pending"`
-		AckPending int `json:"num_ack_pending"`
-	}
-	if err := s.admin.api(c.subject("INFO"), nil, &info); err != nil {
+	info, err := c.backlog(s.admin)
+	if err != nil {
 		return err
 	}
 	if info.Pending > 0 || info.AckPending > 0 {

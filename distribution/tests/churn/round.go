@@ -170,7 +170,7 @@ func (r *round) churn() {
 		defer r.addUploads()()
 	}
 	pace := time.Duration(1+*serverCount) * 75 * time.Millisecond
-	var publishers []task
+	publishers := []task{every(pace, r.readDelays)}
 	for _, s := range r.streams {
 		if s.isPublishedTo() {
 			publishers = append(publishers, every(pace, func() { s.publish(anyBurst) }))

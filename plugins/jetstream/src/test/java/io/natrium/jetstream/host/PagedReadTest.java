@@ -11,6 +11,7 @@ import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.consumer.Delay;
 import io.natrium.jetstream.messages.Query;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.jetstream.stream.AccountStreams.Get;
@@ -267,6 +268,25 @@ class PagedReadTest {
 
     server.store.loadTime = SECOND / 1000;
     assertEquals(request.answer, answersAfter(110));
+  }
+
+  @Test
+  void judgesConsumersWithoutALoad() {
+    create(same -> same);
+    fill();
+    await(createConsumer(consumer("B").filterSubject("*.b")));
+    assertTrue(messages().pages().isPagedOut(RUN + 1));
+    world.pass(40 * SECOND);
+
+    AccountConsumers.Survey survey = await(server.consumers.survey("S", 2));
+    world.pass(SECOND);
+
+    assertEquals(2, survey.late());
+    Delay bound = await(server.consumers.info("S", "B")).delay().orElseThrow();
+    assertTrue(bound.isApproximate() && bound.age() > 50 * SECOND, bound.toString());
+    for (long sequence : new long[] {1, RUN + 1, 2 * RUN, 3 * RUN}) {
+      assertTrue(messages().pages().isPagedOut(sequence), sequence + " was loaded");
+    }
   }
 
   @Test

@@ -15,7 +15,7 @@ const MAX_SHOWN = 100;
 const NAMED = 3;
 
 /** Health checks that fail for each group that has lost its leader or its majority. */
-const ABOUT_REPLICATION = /^JetStream .*(meta leader|is not current|has no leader)/;
+const ABOUT_REPLICATION = /^JetStream .*(meta leader|group has no leader)$/;
 
 function effects({ names = [], unavailable, degraded } = {}) {
   const named = names.slice(0, NAMED);

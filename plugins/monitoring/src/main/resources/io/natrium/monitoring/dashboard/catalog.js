@@ -5,6 +5,7 @@ import { answering, askServer, missing } from './servers.js';
 import { live, read } from './server.js';
 import { mergedPage, sum } from './paging.js';
 import { consumerProblem, lacksQuorum } from './diagnosis.js';
+import { ApiError } from './nats.js';
 import { session } from './session.js';
 
 export const CONSUMER_PAGE = 100;
@@ -70,7 +71,7 @@ const namesSource = (client, { search = '', buckets }) => ({
 /** Asks the API about consumers. An older release ignores the header. */
 async function withDelays(client, what, body, patience) {
   const answer = (await client.request('$JS.API.CONSUMER.' + what, JSON.stringify(body), { patience, headers: [['Natrium-Delay', 'true']] })).json();
-  if (answer.error) throw Object.assign(new Error(answer.error.description), { code: answer.error.err_code });
+  if (answer.error) throw new ApiError(answer.error);
   return answer;
 }
 
