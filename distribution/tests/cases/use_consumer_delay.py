@@ -32,7 +32,7 @@ def overrun(stream: str, missed: int, **limits: Any) -> None:
     js.stream(stream, subjects=[stream + ".*"], placement={"tags": ["a"]}, **limits)
     js.consumer(stream, "worker", filter_subject=stream + ".mine")
     for subject in ["other"] * 3 + ["mine"] * 5:
-        js.put(f"{stream}.{subject}")
+        js.put(f"{stream}.{subject}", "x" * 1000)
     check(f"{stream}: {missed} are missed", until(lambda: delay(stream).get("missed", 0), missed, 30) == missed, delay(stream))
     js.api(f"STREAM.MSG.DELETE.{stream}", {"seq": 8})
     js.api(f"STREAM.PURGE.{stream}")
@@ -40,7 +40,7 @@ def overrun(stream: str, missed: int, **limits: Any) -> None:
 
 
 overrun("COUNT", 3, max_msgs=2)
-overrun("BYTES", 4, max_bytes=60)
+overrun("BYTES", 4, max_bytes=1500)
 overrun("AGE", 5, max_age=SECOND // 5)
 overrun("EACH", 2, max_msgs_per_subject=3)
 overrun("KV_values", 0, max_msgs_per_subject=3)

@@ -67,6 +67,8 @@ scenario('each fault is named first, and the healthy worker never', async () => 
   clearInterval(mailer);
   await expect('dead', ([top]) => /mailer: (waits for a pull request|has delivered nothing)/.test(top));
 
+  process.kill(doomed.pid, 'SIGSTOP');
+  await expect('frozen', ([top]) => top === `Server ${leader} is missing`);
   await doomed.kill();
   await expect('lost', ([top]) => top === `Server ${leader} is missing`);
   await see(pages.visitor.locator('header.top'), `${leader} missing`);

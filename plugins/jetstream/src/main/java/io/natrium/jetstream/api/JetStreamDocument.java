@@ -25,6 +25,7 @@ import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -326,6 +327,7 @@ final class JetStreamDocument implements MonitorEndpoint {
     }
     if (request.flag(BRIEF)) {
       out.name("config").beginObject().name("max_msgs").value(stream.config().maxMsgs());
+      out.name("discard").value(stream.config().discard().name().toLowerCase(Locale.ROOT));
       out.name("max_bytes").value(stream.config().maxBytes()).endObject();
     } else if (request.flag("config")) {
       StreamConfigJson.write(stream.config(), out.name("config"));

@@ -81,8 +81,12 @@ public record Delay(
     return Math.max(verdict.severity, risk.severity);
   }
 
-  /** When a backlog of so many messages will be gone; empty unless it shrinks. */
+  /** When a backlog of so many messages will be gone; empty unless it is on its way. */
   public OptionalLong catchUpIn(long backlog) {
-    return growth < 0 ? OptionalLong.of((long) (backlog / -growth * 1e9)) : OptionalLong.empty();
+    boolean isBlocked =
+        verdict == Verdict.PAUSED || (verdict.isLate && verdict != Verdict.CATCHING_UP);
+    return growth < 0 && !isBlocked
+        ? OptionalLong.of((long) (backlog / -growth * 1e9))
+        : OptionalLong.empty();
   }
 }

@@ -6,8 +6,7 @@ import { ago, plural, serverName, whole } from './format.js';
 import { live, useDocument } from './server.js';
 import { pauseFor, usePolled } from './poll.js';
 import { MINOR, checkStreams, worstFirst } from './stream-check.js';
-import { lacksMetaLeader } from './health.js';
-import { missing } from './servers.js';
+import { lacksMetaLeader, lostServers } from './health.js';
 import { useSession } from './session.js';
 
 const SHOWN = 8;
@@ -28,7 +27,7 @@ function effects({ names = [], unavailable, degraded } = {}) {
 
 /** One note for each missing server. The first has the effects of all. */
 function outageNotes(outage) {
-  const gone = missing();
+  const gone = lostServers();
   const all = effects(outage);
   const note = { tone: 'bad', href: '#/cluster' };
   if (!gone.length) return all ? [{ ...note, title: lacksMetaLeader() ? 'The meta group has no leader' : 'A server does not answer', text: all }] : [];

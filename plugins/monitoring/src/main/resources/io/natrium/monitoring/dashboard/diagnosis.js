@@ -23,7 +23,7 @@ export const ageOf = delay => (delay.approximate ? 'up to ' : '') + span(delay.a
 export function trendOf({ growth, catch_up_in: left }) {
   if (left !== undefined) return `catches up in ${span(left)}`;
   if (growth === undefined) return '';
-  return growth > 0 ? `lag grows by ${rate(growth)}` : 'lag is steady';
+  return growth ? `lag ${growth > 0 ? 'grows' : 'shrinks'} by ${rate(Math.abs(growth))}` : 'lag is steady';
 }
 
 const idleSeconds = consumer => secondsBetween(consumer.delivered?.last_active ?? consumer.created, consumer.ts);

@@ -7,9 +7,15 @@ import { missing } from './servers.js';
 
 export const lacksMetaLeader = () => Boolean(live.varz.jetstream?.meta) && !live.varz.jetstream.meta.leader;
 
+/** The missing servers, and those that JetStream has given up although their routes have not timed out yet. */
+export function lostServers() {
+  const silent = (live.varz.jetstream?.meta?.replicas ?? []).filter(one => one.offline);
+  return [...new Map([...silent, ...missing()].map(one => [one.name, one])).values()];
+}
+
 /** As [tone, text, view], by the worst that is known. */
 function state() {
-  const gone = missing();
+  const gone = lostServers();
   const problems = live.health?.errors?.length ?? 0;
   if (gone.length) return ['bad', `${gone.length === 1 ? serverName(gone[0].name) : plural(gone.length, 'server')} missing`, 'cluster'];
   if (lacksMetaLeader()) return ['bad', 'no meta leader', 'cluster'];

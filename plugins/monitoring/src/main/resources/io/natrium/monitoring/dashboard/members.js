@@ -4,7 +4,8 @@ import { Card, Pill, State, Table, Trouble, h } from './ui.js';
 import { Pages, usePages } from './paging.js';
 import { Scope, ownName, streamScope } from './scope.js';
 import { ago, bytes, count, plural, rate, serverName, whole } from './format.js';
-import { answering, missing } from './servers.js';
+import { answering } from './servers.js';
+import { lostServers } from './health.js';
 import { live, useRates } from './server.js';
 import { pauseFor, usePolled } from './poll.js';
 import { replicationTrouble, streamProblems } from './diagnosis.js';
@@ -19,7 +20,7 @@ function serversOf(answers) {
   const meta = varz.jetstream?.meta;
   const names = [...live.peers.map(one => one.name), ...(meta?.replicas ?? []).map(one => one.name), meta?.leader].filter(Boolean);
   const all = new Map(names.map(name => [name, { name }]));
-  missing().forEach(one => all.set(one.name, { ...one, gone: true }));
+  lostServers().forEach(one => all.set(one.name, { ...one, gone: true }));
   for (const { server, statsz } of answers) {
     if (!all.get(server.name)?.gone) all.set(server.name, { ...statsz, name: server.name, version: server.ver, place: server.cluster, time: server.time, messages: statsz?.received.msgs });
   }
