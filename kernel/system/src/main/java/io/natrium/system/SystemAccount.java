@@ -1,5 +1,6 @@
 package io.natrium.system;
 
+import io.natrium.spi.account.UserDirectory;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.Monitoring;
 import io.natrium.spi.plugin.PluginContext;
@@ -54,7 +55,7 @@ final class SystemAccount implements ServerObserver {
   private final SystemServices services;
   private volatile @Nullable PluginAccess plugins;
 
-  SystemAccount(SystemPort port, PluginContext context) {
+  SystemAccount(SystemPort port, PluginContext context, UserDirectory users) {
     this.port = port;
     executors = context.executors();
     Descriptions parts = new Descriptions(port.documents());
@@ -77,6 +78,7 @@ final class SystemAccount implements ServerObserver {
     services.serveServer(stats);
     services.serveAccounts(accounts, events);
     services.serveCounts();
+    services.serveUsers(users);
     thread.repeat(events::repeat, REPEAT_MILLIS, REPEAT_MILLIS);
     thread.repeat(() -> events.tell(stats), FIRST_STATS_MILLIS, STATS_MILLIS);
     thread.later(stats::load, FIRST_STATS_MILLIS); // reads files, which would slow the start

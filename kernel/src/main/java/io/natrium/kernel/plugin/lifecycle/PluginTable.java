@@ -117,7 +117,11 @@ final class PluginTable {
         .used()
         .forEach(
             (service, required) -> {
-              if (!services.offeredByKernel(service) && !plugin.provided().contains(service)) {
+              // A built-in plugin starts first, and learns of an optional service later.
+              boolean orders = required || !plugin.unit().isBuiltin();
+              if (orders
+                  && !services.offeredByKernel(service)
+                  && !plugin.provided().contains(service)) {
                 needs.add(
                     new Need(
                         "service " + service.getSimpleName(),

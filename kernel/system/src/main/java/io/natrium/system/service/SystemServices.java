@@ -2,6 +2,7 @@ package io.natrium.system.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.spi.account.UserDirectory;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
@@ -165,6 +166,22 @@ public final class SystemServices implements AutoCloseable {
     serve(own + ".LDM", command(ConnectionView::tellLameDuck, "no such client id"));
     Service reloading = (request, account, out) -> reload();
     listen(own + ".RELOAD", reloads, message -> answer(message, reloading));
+  }
+
+  /** Serves {@code USER.LIST}, whose two tokens no plugin's document can have. */
+  public void serveUsers(UserDirectory configured) {
+    UserList users = new UserList(configured, connections);
+    Service listing =
+        (request, account, out) ->
+            data(
+                out,
+                data -> {
+                  users.write(request, data);
+                  return true;
+                });
+    for (String target : List.of(PING, header.identity().id())) {
+      serve(SERVER + target + ".USER.LIST", listing);
+    }
   }
 
   /** Serves {@code $SYS.DEBUG.SUBSCRIBERS}. */

@@ -24,7 +24,7 @@ final class UserDocument {
     out.name("account").value(user.account());
     out.name("account_name").value(user.accountLabel());
     out.optional("user_name", grant.token().name());
-    grant.permissions().ifPresent(permissions -> permissions(out, permissions));
+    grant.permissions().ifPresent(permissions -> permissions(out, permissions, false));
     if (grant.expires().isPresent()) {
       Duration left = Duration.between(Instant.now(), grant.expires().get());
       out.name("expires").value(Math.max(0, TimeUnit.NANOSECONDS.convert(left)));
@@ -32,10 +32,15 @@ final class UserDocument {
     out.endObject();
   }
 
-  private static void permissions(JsonOut out, Permissions permissions) {
+  /**
+   * Writes the field {@code permissions}.
+   *
+   * @param exact whether to write an empty allow list, which allows nothing; nats-server omits it
+   */
+  static void permissions(JsonOut out, Permissions permissions, boolean exact) {
     out.name("permissions").beginObject();
-    permissions.publish().ifPresent(rules -> rules(out, "publish", rules));
-    permissions.subscribe().ifPresent(rules -> rules(out, "subscribe", rules));
+    permissions.publish().ifPresent(rules -> rules(out, "publish", rules, exact));
+    permissions.subscribe().ifPresent(rules -> rules(out, "subscribe", rules, exact));
     permissions
         .responses()
         .ifPresent(
@@ -46,8 +51,11 @@ final class UserDocument {
     out.endObject();
   }
 
-  private static void rules(JsonOut out, String name, SubjectRules rules) {
+  private static void rules(JsonOut out, String name, SubjectRules rules, boolean exact) {
     out.name(name).beginObject();
+    if (exact && rules.allow().filter(List::isEmpty).isPresent()) {
+      out.name("allow").beginArray().endArray();
+    }
     out.optional("allow", rules.allow().orElse(List.of()));
     out.optional("deny", rules.deny()).endObject();
   }
