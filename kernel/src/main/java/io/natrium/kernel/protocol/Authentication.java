@@ -57,7 +57,8 @@ final class Authentication {
     if (coordinator.challenges()) {
       byte[] bytes = new byte[NONCE_BYTES];
       RANDOM.nextBytes(bytes);
-      nonce = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+      String fresh = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+      nonce = peer.attributes().getOrDefault(PeerInfo.NONCE, fresh);
     }
     patience = coordinator.timeout(peer).orElse(session.limits().authTimeout());
   }

@@ -7,12 +7,15 @@ import io.natrium.spi.transport.PeerInfo;
 import io.natrium.tcp.netty.NettyStream;
 import io.natrium.tcp.netty.TcpLoop;
 import io.natrium.tcp.netty.TlsContexts;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshakerFactory;
 import io.netty.handler.flow.FlowControlHandler;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,10 +29,15 @@ import java.util.function.BooleanSupplier;
  * @param asClientPort whether {@code allowed_connection_types} sees a standard client
  */
 record ClientUpgrade(
-    Protocols protocols, TlsContexts contexts, boolean encrypted, BooleanSupplier asClientPort) {
+    Protocols protocols,
+    TlsContexts contexts,
+    boolean encrypted,
+    BooleanSupplier asClientPort,
+    KeptLogins logins) {
 
   private static final String PROTOCOL = "nats";
   private static final int FRAMING = 64 * 1024;
+  private static final int LOGIN_ENDED = 4001;
 
   /** Answers the request and replaces what stands in the pipeline. */
   void begin(ChannelHandlerContext context, FullHttpRequest request, TcpLoop loop, PeerInfo peer) {
@@ -39,8 +47,12 @@ record ClientUpgrade(
       return;
     }
     int largest = protocol.get().maxMessage() + FRAMING;
+    Optional<String> ticket =
+        Optional.ofNullable(request.headers().get("Sec-WebSocket-Protocol"))
+            .filter(LoginKeeper.SUBPROTOCOL.asMatchPredicate());
     WebSocketServerHandshaker handshaker =
-        new WebSocketServerHandshakerFactory(null, null, false, largest).newHandshaker(request);
+        new WebSocketServerHandshakerFactory(null, ticket.orElse(null), false, largest)
+            .newHandshaker(request);
     if (handshaker == null) {
       WebSocketServerHandshakerFactory.sendUnsupportedVersionResponse(context.channel())
           .addListener(sent -> context.close());
@@ -51,7 +63,7 @@ record ClientUpgrade(
         .addListener(
             answered -> {
               if (answered.isSuccess()) {
-                join(context, protocol.get(), loop, peer);
+                join(context, protocol.get(), loop, peer, ticket);
               } else {
                 context.close();
               }
@@ -59,11 +71,28 @@ record ClientUpgrade(
   }
 
   private void join(
-      ChannelHandlerContext context, ProtocolProvider protocol, TcpLoop loop, PeerInfo peer) {
+      ChannelHandlerContext context,
+      ProtocolProvider protocol,
+      TcpLoop loop,
+      PeerInfo peer,
+      Optional<String> ticket) {
     Endpoint endpoint =
         new Endpoint(peer.host(), 0, encrypted, List.of(), Optional.empty(), Optional.empty());
-    Map<String, String> attributes =
-        asClientPort.getAsBoolean() ? Map.of(PeerInfo.STANDARD_CLIENT, "true") : Map.of();
+    Map<String, String> attributes = new HashMap<>();
+    if (asClientPort.getAsBoolean()) {
+      attributes.put(PeerInfo.STANDARD_CLIENT, "true");
+    }
+    if (ticket.isPresent()) {
+      Optional<LoginKeeper> keeper = LoginKeeper.of(logins, ticket.get(), context.channel());
+      if (keeper.isEmpty()) {
+        context
+            .writeAndFlush(new CloseWebSocketFrame(LOGIN_ENDED, "the login has ended"))
+            .addListener(ChannelFutureListener.CLOSE);
+        return;
+      }
+      attributes.put(PeerInfo.NONCE, keeper.get().nonce());
+      context.pipeline().addLast(keeper.get());
+    }
     PeerInfo client =
         new PeerInfo("ws", peer.host(), peer.port(), attributes, Optional.of(endpoint));
     ChannelPipeline pipeline = context.pipeline();

@@ -79,8 +79,9 @@ final class HttpListener {
    * @param site what is served
    * @param protocols what a dashboard speaks as a client
    * @param peers the connections that speak HTTP
+   * @param logins those that a dashboard can resume
    */
-  record Service(Site site, Protocols protocols, HttpPeers peers) {}
+  record Service(Site site, Protocols protocols, HttpPeers peers, KeptLogins logins) {}
 
   /**
    * Opens a listener. Blocks while the system binds.
@@ -146,7 +147,8 @@ final class HttpListener {
                 service.protocols(),
                 tcp.tlsContexts(),
                 encryption != null,
-                service.site()::takesClientsAsClientPort)));
+                service.site()::takesClientsAsClientPort,
+                service.logins())));
     connections.add(channel);
     channel.closeFuture().addListener(closed -> forget(channel));
     if (closing) {

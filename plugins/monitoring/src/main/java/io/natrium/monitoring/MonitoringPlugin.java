@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +77,7 @@ public final class MonitoringPlugin implements ServerPlugin {
             HeapCap.METRICS.of(heap),
             tcp.loops(),
             context.executors());
+    KeptLogins logins = new KeptLogins(context.executors()::nanoTime);
     try {
       listener =
           HttpListener.open(
@@ -84,28 +86,29 @@ public final class MonitoringPlugin implements ServerPlugin {
               Math.max(0, wanted.port()),
               new HttpListener.Certificates(
                   wanted.encrypted() ? this::tls : Optional::empty, wanted.certificates()),
-              new HttpListener.Service(site, context.protocols(), new HttpPeers(maxDocument)));
+              new HttpListener.Service(
+                  site, context.protocols(), new HttpPeers(maxDocument), logins));
     } catch (IOException e) {
       throw new IOException("can't listen to the monitor port: " + e.getMessage(), e);
     }
     context.transports().announce("monitoring", listener.localUrl());
     describe(context.monitoring(), wanted, host, listener.port(), documents);
-    serveDashboard(context, documents);
+    serveDashboard(context, documents, logins);
     LOG.info("Starting {} monitor on {}", listener.scheme(), listener.address());
   }
 
-  private static void serveDashboard(PluginContext context, Documents documents) {
+  private static void serveDashboard(
+      PluginContext context, Documents documents, KeptLogins logins) {
     History history =
         new History(
             name -> documents.write(name, MonitorRequest.EMPTY), context.executors().clock());
     context.monitoring().register(history);
     context.monitoring().register(new ConnectionSearch(documents::write));
     long seconds = History.INTERVAL.toSeconds();
+    ScheduledExecutorService timer = context.executors().pool("history", 1);
     // Not at once, which would slow the start down.
-    context
-        .executors()
-        .pool("history", 1)
-        .scheduleWithFixedDelay(history::sample, seconds / 2, seconds, TimeUnit.SECONDS);
+    timer.scheduleWithFixedDelay(history::sample, seconds / 2, seconds, TimeUnit.SECONDS);
+    timer.scheduleWithFixedDelay(logins::expire, seconds, seconds, TimeUnit.SECONDS);
   }
 
   private Optional<TlsOptions> tls() {

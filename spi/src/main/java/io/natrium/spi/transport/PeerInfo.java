@@ -42,6 +42,12 @@ public record PeerInfo(
   /** Attribute of a WebSocket peer that is authenticated as if it had come to the client port. */
   public static final String STANDARD_CLIENT = "standard_client";
 
+  /**
+   * Attribute: the challenge to give in place of a new one, so that a transport can present a
+   * signed login again. The transport must have chosen it at random, and never the peer.
+   */
+  public static final String NONCE = "natrium.nonce";
+
   /** Attribute of a peer that was dialled: the name that its certificate has to show. */
   public static final String CERTIFICATE_NAME = "certificate_name";
 
