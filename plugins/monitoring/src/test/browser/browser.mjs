@@ -1,6 +1,6 @@
 // Pages of the dashboard. Each test fails if its page throws, loads from another host, or is sent the password.
 
-import { PASSWORD, stopAll } from './servers.mjs';
+import { PASSWORD, stopAll, until } from './servers.mjs';
 import { after, test } from 'node:test';
 import assert from 'node:assert/strict';
 import { chromium } from 'playwright-core';
@@ -50,6 +50,24 @@ export async function logIn(page, user, inboxPrefix) {
   await submit(page, 'Connect as a client', 'Connect');
   return page;
 }
+
+/** Fills fields by their labels. */
+export async function enter(within, values) {
+  for (const [label, value] of Object.entries(values)) await within.getByLabel(label).fill(value);
+}
+
+/** The sequences of the messages that a page lists. */
+export const sequences = async page => (await page.locator('.messages header b').allTextContents()).map(text => Number(text.replace(/\D/g, '')));
+export const shows = (page, expected) => until(async () => (await sequences(page)).join() === expected.join(), 30);
+
+/** Gives files, as their contents by name, to the open dialog for imports. */
+export async function review(page, files) {
+  await page.getByLabel('Files').setInputFiles(Object.entries(files).map(([name, content]) => ({ name, mimeType: 'application/json', buffer: Buffer.from(content) })));
+  await button(page, 'Review').click();
+}
+
+/** Takes a screenshot if $PICTURES is set. */
+export const picture = (page, name) => process.env.PICTURES && page.screenshot({ path: `pictures/${name}.png` });
 
 export const openAs = async (server, user, path) => logIn(await open(server, path), user);
 

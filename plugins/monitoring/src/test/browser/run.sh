@@ -1,8 +1,8 @@
 #!/bin/bash
 # Runs the dashboard in headless Chromium against real servers.
 #   run.sh /path/to/bin/nats-server [FILE...]
-# FILE is one or more *.test.mjs (default: all), or scale.mjs, or screenshots.mjs. Needs Node.js 20, npm, and Chromium on
-# the PATH or in $CHROMIUM. Pictures go to plugins/monitoring/target/browser/pictures.
+# FILE is one or more *.test.mjs (default: all), or scale.mjs, or screenshots.mjs. Needs Node.js 20, npm, the nats CLI,
+# and Chromium on the PATH or in $CHROMIUM. Pictures go to plugins/monitoring/target/browser/pictures.
 set -euo pipefail
 CHROMIUM=${CHROMIUM:-$(command -v chromium || command -v chromium-browser || command -v google-chrome || true)}
 if [ ! -x "${1:-}" ] || [ -z "$CHROMIUM" ]; then

@@ -7,7 +7,8 @@ import { createServer } from 'node:net';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { spawn } from 'node:child_process';
+import { promisify } from 'node:util';
+import { execFile, spawn } from 'node:child_process';
 import { tmpdir } from 'node:os';
 
 export const PASSWORD = 'keep-me-hidden';
@@ -74,8 +75,10 @@ export async function startServer({ name = 'tested', more = '', accounts = ACCOU
   if (!ports.nats) throw new Error(`${name} does not start: ${existsSync(join(folder, 'log')) ? readFileSync(join(folder, 'log'), 'utf8') : ''}`);
   const url = ports.monitoring[0];
   return {
-    name, url, kill, pid: child.pid, port: Number(new URL(ports.nats[0]).port),
+    name, url, kill, folder, pid: child.pid, port: Number(new URL(ports.nats[0]).port),
     read: path => fetch(`${url}/${path}`).then(answer => answer.json()),
+    /** Runs the nats CLI as a user, and returns what it prints. */
+    cli: async (user, ...words) => (await promisify(execFile)('nats', ['--no-context', '-s', ports.nats[0], '--user', user, '--password', PASSWORD, '--timeout', '30s', ...words], { cwd: folder })).stdout,
     /** A client: {nc, jsm, js}. */
     async connect(user = 'app', options = {}) {
       const nc = await connect({ servers: ports.nats[0], ...(accounts && { user, pass: PASSWORD }), reconnect: false, ...options });

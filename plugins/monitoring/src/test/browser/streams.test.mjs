@@ -1,4 +1,4 @@
-import { button, card, dialog, downloaded, go, logIn, open, openAs, refreshed, row, scenario, see, submit } from './browser.mjs';
+import { button, card, dialog, downloaded, go, logIn, open, openAs, refreshed, row, scenario, see, sequences, shows, submit } from './browser.mjs';
 import { fill, numbered, startServer, until } from './servers.mjs';
 import assert from 'node:assert/strict';
 import { headers } from '@nats-io/transport-node';
@@ -7,8 +7,6 @@ import { randomBytes } from 'node:crypto';
 const server = await startServer({ archives: true });
 const app = await server.connect();
 
-const sequences = async page => (await page.locator('.messages header b').allTextContents()).map(text => Number(text.replace(/\D/g, '')));
-const shows = (page, expected) => until(async () => (await sequences(page)).join() === expected.join(), 30);
 const descending = (from, to) => numbered(from - to + 1, i => from + 1 - i);
 
 scenario('a refresh keeps what is being typed', async () => {
@@ -182,7 +180,7 @@ scenario('a stream is created, purged and deleted by keyboard', async () => {
   await see(page, 'No message there.');
   await button(page, 'Delete').press('Enter');
   await button(dialog(page, 'Delete KEYS?'), 'Delete').press('Enter');
-  await row(page, 'EDIT').or(page.getByText('Nothing is kept yet.')).waitFor();
+  await row(page, 'EDIT').or(page.getByText('There are no streams yet.')).waitFor();
   await assert.rejects(app.jsm.streams.info('KEYS'), /not found/);
 });
 

@@ -6,7 +6,8 @@ import { Messages } from './messages.js';
 import { Overview } from './overview.js';
 import { Buckets, Streams } from './streams.js';
 import { System } from './system.js';
-import { Dialog, Icon, Pill, Search, h, render, useEffect, useRef, useState } from './ui.js';
+import { Users } from './users.js';
+import { Dialog, Icon, Pill, Search, h, render, useEffect, useRef, useRemembered, useState } from './ui.js';
 import { ago, plural, serverName } from './format.js';
 import { Cluster } from './cluster.js';
 import { live, useLive } from './server.js';
@@ -18,13 +19,14 @@ const VIEWS = {
   overview: ['Overview', Overview, '1'],
   connections: ['Connections', Connections, '2'],
   accounts: ['Accounts', Accounts, '3'],
+  users: ['Users', Users, 'u'],
   streams: ['Streams', Streams, '4'],
   buckets: ['Buckets', Buckets, 'b'],
   messages: ['Messages', Messages, '5'],
   cluster: ['Cluster', Cluster, '6'],
   server: ['Server', System, '7'],
 };
-const SEARCHED = new Set(['connections', 'accounts', 'streams', 'buckets']);
+const SEARCHED = new Set(['connections', 'accounts', 'users', 'streams', 'buckets']);
 const THEME = 'natrium-theme';
 
 const decoded = part => {
@@ -102,7 +104,7 @@ function Who() {
 
 /** A cluster that asks for no credentials shows all of itself to a client, so the page becomes one. */
 function useOpenCluster(varz) {
-  const isOpen = live.inCluster && !varz.auth_required;
+  const isOpen = live.inCluster && !varz.auth_required && !session.resuming;
   useEffect(() => {
     // If the port takes no clients, the pages say what is missing, and Connect says why.
     if (isOpen && !session.clients.length) session.signIn({}).catch(() => {});
@@ -110,26 +112,27 @@ function useOpenCluster(varz) {
 }
 
 const Help = ({ onClose }) => h(Dialog, { title: 'Keys', onClose },
-  h('dl', { class: 'keys' }, [['1 … 7', 'go to a view'], ['b', 'buckets'], ['/', 'search'], ['c', 'connect as a client'], ['t', 'light or dark'], ['?', 'this list'], ['Esc', 'close']]
+  h('dl', { class: 'keys' }, [['1 … 7', 'go to a view'], ['b', 'buckets'], ['u', 'users'], ['/', 'search'], ['c', 'connect as a client'], ['t', 'light or dark'], ['?', 'this list'], ['Esc', 'close']]
     .map(([key, what]) => h('div', { key }, h('dt', {}, h('kbd', {}, key)), h('dd', {}, what)))));
 
 function App() {
   const [view = 'overview', ...path] = usePlace();
   const [theme, turnTheme] = useTheme();
   const [help, setHelp] = useState(false);
-  const [searched, setSearched] = useState({});
+  const [searched, setSearched] = useRemembered('search', {});
   const { varz, error } = useLive();
-  const { lost } = useSession();
+  const { lost, resuming } = useSession();
   const [title, View] = Object.hasOwn(VIEWS, view) ? VIEWS[view] : VIEWS.overview;
   const isSearched = SEARCHED.has(view) && (view === 'connections' || !path.length);
-  const search = isSearched && searched.view === view ? searched.text.toLowerCase() : '';
+  const typed = [history.state?.search, searched].find(one => isSearched && one?.view === view)?.text ?? '';
+  const search = typed.toLowerCase();
   useOpenCluster(varz);
   const names = Object.keys(VIEWS);
   useKeys({
     ...Object.fromEntries(names.map(name => [VIEWS[name][2], () => go(name)])),
     '/': () => document.querySelector('input[type=search]')?.focus(), t: turnTheme, c: () => session.begin(), '?': () => setHelp(true),
   });
-  useEffect(() => setSearched({}), [view, isSearched]);
+  useEffect(() => setSearched(typed ? { view, text: typed } : {}), [view, isSearched]);
   useEffect(() => {
     document.title = varz ? `${title} · ${varz.server_name}` : title;
   }, [title, varz?.server_name]);
@@ -140,18 +143,19 @@ function App() {
     h('div', { class: 'page' },
       h('header', { class: 'top' },
         h('div', {}, h('h1', {}, title), varz && h('small', {}, `${serverName(varz.server_name)} · up ${ago(varz.start).replace(' ago', '')}`)),
-        isSearched && h(Search, { key: view, label: 'Search', onSearch: text => setSearched({ view, text }) }),
+        isSearched && h(Search, { key: view, label: 'Search', initial: typed, onSearch: text => setSearched({ view, text }) }),
         h('div', { class: 'side' }, h(Status, {}), h(Who, {}),
           h('button', { class: 'ghost', onClick: turnTheme, 'aria-label': 'Light or dark' }, h(Icon, { name: theme === 'dark' ? 'sun' : 'moon' })))),
       h('main', {},
         lost && h('p', { class: 'trouble', role: 'alert' }, lost),
         varz && error && h('p', { class: 'trouble', role: 'alert' }, `The server does not answer. What you see is from ${ago(varz.now)}.`),
-        varz ? h(View, { path, theme, go, search }) : h('p', { class: 'loading' }, 'Waiting for the server…'))),
+        varz && !resuming ? h(View, { path, theme, go, search }) : h('p', { class: 'loading' }, 'Waiting for the server…'))),
     h(SignIn, {}),
     help && h(Help, { onClose: () => setHelp(false) }));
 }
 
 live.start();
+session.resume();
 const root = document.getElementById('app');
 root.replaceChildren();
 const frame = document.createElement('div');

@@ -24,9 +24,9 @@ export function Bucket({ account, name, entry, go }) {
     Size: bytes(state?.bytes) + (config.max_bytes > 0 ? ` of ${bytes(config.max_bytes)}` : ''),
     'Local bytes': state?.archive && bytes(state.archive.local_bytes),
     'Remote bytes': state?.archive && bytes(state.archive.remote_bytes),
-    'Revisions kept': hasKeys && (config.max_msgs_per_subject > 0 ? whole(config.max_msgs_per_subject) : 'all'),
-    'Former versions kept': !hasKeys && (config.metadata?.['natrium.versions'] ?? 'none'),
-    'Expiry': config.max_age ? duration(config.max_age / 1e9) : 'never',
+    History: hasKeys && (config.max_msgs_per_subject > 0 ? whole(config.max_msgs_per_subject) : 'all'),
+    Versions: !hasKeys && (config.metadata?.['natrium.versions'] ?? 'none'),
+    TTL: config.max_age ? duration(config.max_age / 1e9) : 'never',
     'Mirror of': config.mirror?.name,
   };
   const bucket = {

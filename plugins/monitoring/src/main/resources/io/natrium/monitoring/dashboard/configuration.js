@@ -2,11 +2,11 @@
 
 import { Card, Facts, Field, FormDialog, Trouble, h, useState } from './ui.js';
 import { bytes, duration, whole } from './format.js';
-import { indent, members } from './json.js';
+import { DURATIONS, SIZES, forApi, forPeople } from './units.js';
+import { decode, encode, indent, members } from './json.js';
+import { isServersKey, portable, saveJson } from './definitions.js';
 
-const DURATIONS = /^(max_age|duplicate_window|subject_delete_marker_ttl|ack_wait|idle_heartbeat|inactive_threshold|max_expires|priority_timeout|backoff)$/;
 const ZERO_TIME = '0001-01-01T00:00:00Z';
-const SIZES = /^max_(bytes|msg_size)$/;
 
 function shown(name, value) {
   if (Array.isArray(value)) return value.map(one => shown(name, one)).join(', ');
@@ -21,11 +21,12 @@ function shown(name, value) {
 export function Configuration({ name, config: { metadata = {}, ...config }, client, load, save, warning, again }) {
   const [editing, setEditing] = useState({});
   const edit = () => load().then(json => setEditing({ json }), error => setEditing({ error }));
+  const exportIt = () => load().then(json => saveJson(name, portable(decode(json))), error => setEditing({ error }));
   const facts = Object.fromEntries([
     ...Object.entries(config).filter(([, value]) => value != null && value !== ZERO_TIME).map(([field, value]) => [field, shown(field, value)]),
-    ...Object.entries(metadata).filter(([key]) => !key.startsWith('_nats.') && key !== 'natrium.waits_for').map(([key, value]) => ['metadata: ' + key, value]),
+    ...Object.entries(metadata).filter(([key]) => !isServersKey(key)).map(([key, value]) => ['metadata: ' + key, value]),
   ]);
-  return h(Card, { title: 'Configuration', side: client && h('button', { onClick: edit }, 'Edit') },
+  return h(Card, { title: 'Configuration', side: client && [h('button', { onClick: exportIt, title: 'A file for --config of the nats CLI' }, 'Export'), h('button', { onClick: edit }, 'Edit')] },
     h(Trouble, { error: editing.error }),
     h(Facts, { facts }),
     client && editing.json && h(Editor, { name, before: editing.json, warning, load, save: json => save(json).then(again), onClose: () => setEditing({}) }));
@@ -41,12 +42,13 @@ function differences(before, after) {
 const withoutWaits = json => json.replace(/"natrium\.waits_for":"(?:[^"\\]|\\.)*",|,?"natrium\.waits_for":"(?:[^"\\]|\\.)*"/, '');
 
 function Editor({ name, before, warning, load, save, onClose }) {
-  const [text, setText] = useState(() => indent(before));
+  const [readable] = useState(() => encode(forPeople(decode(before))));
+  const [text, setText] = useState(() => indent(readable));
+  const edited = () => encode(forApi(decode(text)));
   const [changes, setChanges] = useState(null);
   const review = () => {
-    const value = JSON.parse(text);
-    if (!value || typeof value !== 'object' || Array.isArray(value)) throw new Error('The configuration must be a JSON object.');
-    const found = differences(before, text);
+    const changed = differences(encode(decode(before)), edited()).map(({ field }) => field);
+    const found = differences(readable, text).filter(({ field }) => changed.includes(field));
     if (!found.length) throw new Error('Nothing is changed.');
     setChanges(found);
     return false;
@@ -55,14 +57,14 @@ function Editor({ name, before, warning, load, save, onClose }) {
   const apply = async () => {
     const meanwhile = differences(withoutWaits(before), withoutWaits(await load())).map(({ field }) => field);
     if (meanwhile.length) throw new Error(`Somebody has changed ${meanwhile.join(', ')} meanwhile. Cancel, and edit ${name} again.`);
-    await save(text);
+    await save(edited());
   };
   const onInput = event => {
     setText(event.target.value);
     setChanges(null);
   };
   return h(FormDialog, { title: `Edit ${name}`, action: changes ? 'Apply' : 'Review', danger: Boolean(changes), send: changes ? apply : review, onClose },
-    h(Field, { label: 'Configuration', hint: 'As in the JetStream API: durations in nanoseconds, sizes in bytes, -1 for no limit.' },
+    h(Field, { label: 'Configuration', hint: 'The fields of the JetStream API. Durations such as "7d" or nanoseconds, sizes such as "10GB" or bytes, -1 for no limit.' },
       h('textarea', { rows: changes ? 8 : 20, spellcheck: false, autofocus: true, value: text, onInput })),
     changes && h('div', { role: 'status' },
       h('ul', { class: 'changes' }, changes.map(({ field, was, is }) => h('li', { key: field }, h('code', {}, `${field}: ${was} → ${is}`)))),

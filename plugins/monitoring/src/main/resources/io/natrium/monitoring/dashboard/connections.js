@@ -1,6 +1,6 @@
 // Who is connected, who was, and what they do.
 
-import { Card, Choice, Confirm, Dialog, Facts, Pill, Table, Trouble, h, useState } from './ui.js';
+import { Card, Choice, Confirm, Dialog, Facts, Pill, Table, Trouble, h, useRemembered, useState } from './ui.js';
 import { ORDERS, describeConnection, listConnections } from './connection-list.js';
 import { Pages, usePages } from './paging.js';
 import { Scope, beyondThisServer, ownName } from './scope.js';
@@ -26,17 +26,17 @@ function columns(closed, rates) {
     { title: 'Address', wide: true, show: one => `${one.ip}:${one.port}` },
   ];
   return closed ? [...common,
-    { title: 'Why it ended', show: one => h(Pill, { tone: one.reason === 'Client Closed' ? '' : 'warn' }, one.reason) },
+    { title: 'Reason', show: one => h(Pill, { tone: one.reason === 'Client Closed' ? '' : 'warn' }, one.reason) },
     { title: 'When', wide: true, show: one => ago(one.stop) },
     { title: 'Messages out', numeric: true, wide: true, show: one => whole(one.out_msgs) },
   ] : [...common,
     { title: 'Subs', numeric: true, wide: true, show: one => whole(one.subscriptions) },
-    { title: 'In', numeric: true, wide: true, show: one => rate(rates.of('i' + one.key, one.in_msgs, one.now)) },
-    { title: 'Out', numeric: true, show: one => rate(rates.of('o' + one.key, one.out_msgs, one.now)) },
+    { title: 'Msgs in', numeric: true, wide: true, show: one => rate(rates.of('i' + one.key, one.in_msgs, one.now)) },
+    { title: 'Msgs out', numeric: true, show: one => rate(rates.of('o' + one.key, one.out_msgs, one.now)) },
     { title: 'Bytes', numeric: true, wide: true, show: one => byteRate(rates.of('b' + one.key, one.in_bytes + one.out_bytes, one.now)) },
     { title: 'Pending', numeric: true, wide: true, show: one => (one.pending_bytes > 65536 ? h(Pill, { tone: 'warn' }, bytes(one.pending_bytes)) : bytes(one.pending_bytes)) },
     { title: 'RTT', numeric: true, wide: true, show: one => one.rtt?.replace(/(\.\d)\d+/, '$1') || '–' },
-    { title: 'Since', numeric: true, wide: true, show: one => ago(one.start).replace(' ago', '') },
+    { title: 'Uptime', numeric: true, wide: true, show: one => ago(one.start).replace(' ago', '') },
   ];
 }
 
@@ -48,7 +48,7 @@ export function Connections({ path: [first, serverId = live.varz.server_id], sea
 
 function List({ closed, search, go, cid, serverId }) {
   const { clients } = useSession();
-  const [order, setOrder] = useState('msgs_to');
+  const [order, setOrder] = useRemembered('order', 'msgs_to');
   const pages = usePages(`${order} ${search} ${clients.length}`);
   const { data, error, busy, again } = usePolled(
     () => listConnections({ search, closed, order }, pages.offsets, PAGE),

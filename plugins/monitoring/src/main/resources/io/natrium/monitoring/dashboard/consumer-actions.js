@@ -2,7 +2,7 @@
 
 import { Confirm, Field, FormDialog, Icon, h, useState } from './ui.js';
 import { sequenceAt } from './stored.js';
-import { whole } from './format.js';
+import { moment, whole } from './format.js';
 
 const PAUSES = { 300: '5 minutes', 3600: '1 hour', 86400: '1 day', 604800: '1 week', 31536000: '1 year' };
 
@@ -29,13 +29,18 @@ export function ConsumerActions({ client, stream, consumer, again, deleted }) {
 }
 
 function Reset({ client, stream, consumer, reset, onClose }) {
-  const [to, setTo] = useState('sequence');
+  const { deliver_policy: policy, opt_start_seq: startSequence, opt_start_time: startTime } = consumer.config;
+  const canMove = ['all', 'by_start_sequence', 'by_start_time'].includes(policy);
+  const [to, setTo] = useState(canMove ? 'sequence' : 'floor');
+  const start = startSequence ? '#' + whole(startSequence) : startTime && moment(startTime);
+  const hint = canMove ? start && `Not before its configured start, ${start}.`
+    : `With the deliver policy "${policy}", NATS allows no other start. Create a new consumer to read from elsewhere.`;
   const send = async fields => reset(to === 'time' ? await sequenceAt(client, stream.name, new Date(fields.time)) : Number(fields.sequence ?? 0));
   const range = `The stream has ${whole(stream.state.first_seq)} to ${whole(stream.state.last_seq)}.`;
   return h(FormDialog, { title: `Reset ${consumer.name}?`, action: 'Reset', danger: true, send, onClose },
     h('p', { class: 'hint' }, 'It forgets what it has delivered. Messages before the new start are skipped, and those from there on are delivered again.'),
-    h(Field, { label: 'Start at' }, h('select', { value: to, onChange: event => setTo(event.target.value) },
-      h('option', { value: 'sequence' }, 'a sequence'), h('option', { value: 'time' }, 'a time'), h('option', { value: 'floor' }, 'the first unacknowledged message'))),
-    to === 'sequence' && h(Field, { label: 'Sequence', hint: range }, h('input', { name: 'sequence', type: 'number', min: 1, max: Number.MAX_SAFE_INTEGER, required: true, autofocus: true })),
+    h(Field, { label: 'Start at', hint }, h('select', { value: to, onChange: event => setTo(event.target.value) },
+      canMove && [h('option', { value: 'sequence' }, 'a sequence'), h('option', { value: 'time' }, 'a time')], h('option', { value: 'floor' }, 'the first unacknowledged message'))),
+    to === 'sequence' && h(Field, { label: 'Sequence', hint: range }, h('input', { name: 'sequence', type: 'number', min: startSequence ?? 1, max: Number.MAX_SAFE_INTEGER, required: true, autofocus: true })),
     to === 'time' && h(Field, { label: 'Time', hint: 'In your time zone.' }, h('input', { name: 'time', type: 'datetime-local', step: 1, required: true })));
 }

@@ -1,37 +1,71 @@
-// The forms for a new stream and a new consumer.
+// The forms for a new stream, bucket and consumer.
 
-import { Field, FormDialog, h } from './ui.js';
+import { Field, FormDialog, h, useState } from './ui.js';
+import { parseDuration, parseSize } from './units.js';
 import { forgetNames } from './catalog.js';
 import { live } from './server.js';
 
-const BILLION = 1e9;
+const PATIENCE = 30_000;
 
-const number = (text, factor = 1) => (text ? Math.round(Number(text) * factor) : -1);
+const durationIn = (label, text) => (text.trim() ? parseDuration(label, text) : 0);
+
+const Select = ({ label, name, options, onChange }) =>
+  h(Field, { label }, h('select', { name, onChange }, Object.entries(options).map(([value, title]) => h('option', { key: value, value }, title))));
+
+/** Three replicas survive the loss of a server. Two do not, so a smaller cluster gets one. */
+function Placement() {
+  const [replicas] = useState((live.varz.jetstream?.meta?.cluster_size ?? live.varz.remotes) >= 3 ? 3 : 1);
+  return [
+    h(Select, { label: 'Storage', name: 'storage', options: { file: 'File', memory: 'Memory' } }),
+    live.inCluster && h(Field, { label: 'Replicas' }, h('input', { name: 'replicas', type: 'number', min: 1, max: 5, required: true, defaultValue: replicas })),
+  ];
+}
+
+const Limits = ({ age }) => [
+  h(Field, { label: 'Max bytes', hint: 'Such as 10GB' }, h('input', { name: 'size', placeholder: 'unlimited' })),
+  h(Field, { label: age, hint: 'Such as 12h or 7d' }, h('input', { name: 'age', placeholder: 'unlimited' })),
+];
+
+async function addStream(client, fields, own) {
+  await client.api('STREAM.CREATE.' + own.name, {
+    description: fields.description, storage: fields.storage, num_replicas: Number(fields.replicas ?? 1), retention: 'limits', allow_direct: true,
+    max_bytes: parseSize('Max bytes', fields.size.trim() || '-1'), max_msgs: -1, max_consumers: -1, max_msg_size: -1, max_msgs_per_subject: -1, ...own,
+  }, PATIENCE);
+  forgetNames(client);
+}
 
 export function CreateStream({ client, onClose, again }) {
-  const send = async fields => {
-    const name = fields.name.trim();
-    await client.api('STREAM.CREATE.' + name, {
-      name, subjects: fields.subjects.split(/[\s,]+/).filter(Boolean), storage: fields.storage, retention: fields.retention,
-      description: fields.description, max_msgs: number(fields.messages), max_bytes: number(fields.size, 2 ** 20), max_age: Math.max(0, number(fields.age, 3600 * BILLION)),
-      max_consumers: -1, max_msg_size: -1, max_msgs_per_subject: -1, discard: 'old', num_replicas: Number(fields.replicas ?? 1), allow_direct: true,
-    });
-    forgetNames(client);
-    again();
-  };
+  const send = fields => addStream(client, fields, {
+    name: fields.name, subjects: fields.subjects.split(/[\s,]+/).filter(Boolean), retention: fields.retention, discard: 'old',
+    max_msgs: Number(fields.messages || -1), max_age: durationIn('Max age', fields.age),
+  }).then(again);
   return h(FormDialog, { title: `Create a stream in ${client.account}`, action: 'Create', send, onClose },
     h(Field, { label: 'Name' }, h('input', { name: 'name', required: true, autofocus: true, pattern: '[^\\s.*>\\/\\\\]+', placeholder: 'ORDERS' })),
-    h(Field, { label: 'Subjects', hint: 'What is published there is kept. With blanks between several.' }, h('input', { name: 'subjects', required: true, placeholder: 'orders.>' })),
+    h(Field, { label: 'Subjects', hint: 'Separated by spaces or commas.' }, h('input', { name: 'subjects', required: true, placeholder: 'orders.>' })),
     h(Field, { label: 'Description' }, h('input', { name: 'description' })),
-    live.varz?.cluster?.name && h(Field, { label: 'Replicas' }, h('input', { name: 'replicas', type: 'number', min: 1, max: 5, defaultValue: 1 })),
     h('div', { class: 'columns' },
-      h(Field, { label: 'Kept in' }, h('select', { name: 'storage' }, h('option', { value: 'file' }, 'files'), h('option', { value: 'memory' }, 'memory'))),
-      h(Field, { label: 'Kept until' }, h('select', { name: 'retention' },
-        h('option', { value: 'limits' }, 'a limit is reached'), h('option', { value: 'interest' }, 'all consumers have it'), h('option', { value: 'workqueue' }, 'it is acknowledged')))),
+      h(Select, { label: 'Retention', name: 'retention', options: { limits: 'Limits', interest: 'Interest', workqueue: 'Work queue' } }), h(Placement, {})),
     h('div', { class: 'columns' },
-      h(Field, { label: 'Max messages' }, h('input', { name: 'messages', type: 'number', min: 1, placeholder: 'any' })),
-      h(Field, { label: 'Max MB' }, h('input', { name: 'size', type: 'number', min: 1, placeholder: 'any' })),
-      h(Field, { label: 'Hours' }, h('input', { name: 'age', type: 'number', min: 0, step: 'any', placeholder: 'for ever' }))));
+      h(Field, { label: 'Max messages' }, h('input', { name: 'messages', type: 'number', min: 1, placeholder: 'unlimited' })), h(Limits, { age: 'Max age' })));
+}
+
+/** The streams of buckets, as the official clients configure them. */
+const BUCKETS = {
+  keys: ({ name, history }) => ({ name: 'KV_' + name, subjects: [`$KV.${name}.>`], max_msgs_per_subject: Number(history), deny_delete: true }),
+  objects: ({ name }) => ({ name: 'OBJ_' + name, subjects: [`$O.${name}.C.>`, `$O.${name}.M.>`] }),
+};
+
+export function CreateBucket({ client, onClose, again }) {
+  const [type, setType] = useState('keys');
+  const send = fields => addStream(client, fields, { ...BUCKETS[type](fields), discard: 'new', allow_rollup_hdrs: true, max_age: durationIn('TTL', fields.age) }).then(again);
+  return h(FormDialog, { title: `Create a bucket in ${client.account}`, action: 'Create', send, onClose },
+    h(Field, { label: 'Name', hint: 'Letters, digits, - and _' }, h('input', { name: 'name', required: true, autofocus: true, pattern: '[\\w\\-]+', placeholder: 'settings' })),
+    h(Field, { label: 'Description' }, h('input', { name: 'description' })),
+    h('div', { class: 'columns' },
+      h(Select, { label: 'Type', options: { keys: 'Key-value store', objects: 'Object store' }, onChange: event => setType(event.target.value) }), h(Placement, {})),
+    h('div', { class: 'columns' },
+      type === 'keys' && h(Field, { label: 'History', hint: 'Revisions of each key' }, h('input', { name: 'history', type: 'number', min: 1, max: 64, required: true, defaultValue: 1 })),
+      h(Limits, { age: 'TTL' })));
 }
 
 export function CreateConsumer({ client, stream, onClose, again }) {
@@ -39,14 +73,18 @@ export function CreateConsumer({ client, stream, onClose, again }) {
     const name = fields.name.trim();
     await client.api(`CONSUMER.DURABLE.CREATE.${stream}.${name}`, {
       stream_name: stream,
-      config: { durable_name: name, ack_policy: 'explicit', deliver_policy: fields.from, filter_subject: fields.filter.trim() || undefined, replay_policy: 'instant' },
+      config: {
+        durable_name: name, ack_policy: 'explicit', deliver_policy: fields.from, filter_subject: fields.filter.trim() || undefined, replay_policy: 'instant',
+        ack_wait: durationIn('Ack wait', fields.wait),
+      },
     });
     again();
   };
   return h(FormDialog, { title: `Create a consumer of ${stream}`, action: 'Create', send, onClose },
     h('p', { class: 'hint' }, 'A durable one, from which clients pull messages and acknowledge each.'),
     h(Field, { label: 'Name' }, h('input', { name: 'name', required: true, autofocus: true, pattern: '[^\\s.*>\\/\\\\]+' })),
-    h(Field, { label: 'Subjects', hint: 'Empty for all.' }, h('input', { name: 'filter', placeholder: 'orders.de.*' })),
-    h(Field, { label: 'Begins with' }, h('select', { name: 'from' },
-      h('option', { value: 'all' }, 'the first message'), h('option', { value: 'new' }, 'the next new message'), h('option', { value: 'last' }, 'the last message'))));
+    h(Field, { label: 'Filter subject', hint: 'Empty for all.' }, h('input', { name: 'filter', placeholder: 'orders.de.*' })),
+    h('div', { class: 'columns' },
+      h(Select, { label: 'Deliver policy', name: 'from', options: { all: 'All', new: 'New', last: 'Last' } }),
+      h(Field, { label: 'Ack wait' }, h('input', { name: 'wait', placeholder: '30s' }))));
 }

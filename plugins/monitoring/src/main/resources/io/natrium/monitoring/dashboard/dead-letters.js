@@ -1,9 +1,9 @@
 // The messages that a consumer has given up. Several consumers may share a stream for them, and only headers tell whose
 // each one is.
 
-import { Card, Confirm, Empty, Field, FormDialog, Trouble, h, useState } from './ui.js';
+import { Card, Confirm, Empty, Field, FormDialog, Trouble, h, useLifetime, useState } from './ui.js';
 import { deadLetterStream, describeStream, pathOf } from './catalog.js';
-import { header, readBackward } from './stored.js';
+import { header, readBackward, scan } from './stored.js';
 import { plural, whole } from './format.js';
 import { MessageItem } from './payload.js';
 import { session } from './session.js';
@@ -67,8 +67,46 @@ function sendAgain(client, from, letter, subject) {
     ...letter.headers.filter(([name]) => !/^(Nats|Natrium)-/.test(name)),
     ['Nats-Msg-Id', `again.${from}.${letter.seq}.${letter.time}`],
     ['Nats-Expected-Stream', header(letter, 'Nats-Stream')],
+    ['Natrium-Resent-For', header(letter, 'Natrium-Consumer')],
   ];
   return client.store(subject, letter.payload, headers);
+}
+
+const discard = (client, from, letter) => client.api('STREAM.MSG.DELETE.' + from, { seq: letter.seq, no_erase: true });
+
+const Audience = ({ stream, consumer }) => h('p', { class: 'hint' },
+  `A dead letter is published as a new message of ${stream.name}, so every consumer and subscriber of its subject gets it. `,
+  stream.state?.consumer_count > 1 && `${stream.name} has ${plural(stream.state.consumer_count - 1, 'other consumer')}: to reach ${consumer.name} alone, enter a subject that only its filter matches.`);
+
+/** Sends or discards all dead letters of a consumer, oldest first. Cancel and the first error stop it. */
+function Bulk({ client, stream, consumer, sends, report, finished, onClose }) {
+  const name = deadLetterStream(consumer);
+  const signal = useLifetime();
+  const [count, setCount] = useState(0);
+  const summary = done => `${plural(done, 'dead letter')} ${sends ? 'sent again' : 'discarded'}.`;
+  const send = async ({ filter, subject }) => {
+    // The end is fixed, or a message that fails again would go round for ever.
+    const { state } = await client.api('STREAM.INFO.' + name);
+    let done = count;
+    try {
+      for await (const letter of scan(client, name, filter.trim() || '>', { first: state.first_seq, last: state.last_seq }, signal)) {
+        if (ownerOf(letter) !== nameOf(consumer)) continue;
+        if (sends) await sendAgain(client, name, letter, subject.trim() || letter.subject);
+        await discard(client, name, letter);
+        setCount(++done);
+      }
+    } finally {
+      report(summary(done));
+      finished();
+    }
+  };
+  const title = sends ? `Send all dead letters of ${consumer.name} again?` : `Discard all dead letters of ${consumer.name}?`;
+  return h(FormDialog, { title, action: sends ? 'Send all again' : 'Discard all', danger: !sends, send, onClose },
+    sends && h(Audience, { stream, consumer }),
+    h('p', { class: 'hint' }, sends ? `Each is deleted from ${name} once it is stored.` : 'They will be gone for good.', ' Those of other consumers stay.'),
+    h(Field, { label: 'Only those on' }, h('input', { name: 'filter', placeholder: 'any subject' })),
+    sends && h(Field, { label: 'Publish on' }, h('input', { name: 'subject', placeholder: 'the subject of each' })),
+    count > 0 && h('p', { class: 'hint' }, `So far: ${summary(count)}`));
 }
 
 export function DeadLetters({ client, stream, consumer, changed }) {
@@ -77,18 +115,24 @@ export function DeadLetters({ client, stream, consumer, changed }) {
   const [{ action, letter }, setDialog] = useState({});
   const [done, setDone] = useState('');
   const { data, error, again } = usePolled(() => client && search(client, name, consumer, before), [client, name, before], Infinity);
-  const remove = () => client.api('STREAM.MSG.DELETE.' + name, { seq: letter.seq, no_erase: true });
+  const remove = () => discard(client, name, letter);
+  const finished = () => {
+    again();
+    changed();
+  };
   const onClose = () => setDialog({});
   const send = async fields => {
     const { seq, duplicate } = await sendAgain(client, name, letter, fields.subject);
     setDone(`Dead letter ${whole(letter.seq)} ${duplicate ? 'was already' : 'is now'} message ${whole(seq)} of ${stream.name}.`);
     if (fields.remove) await remove();
-    again();
-    changed();
+    finished();
   };
   const side = [
     h('a', { href: '#/' + pathOf('streams', stream.account, name) }, name),
     client && h('button', { onClick: () => (before ? setBefore(0) : again()) }, before ? 'Newest' : 'Refresh'),
+    client && Boolean(data?.letters.length || data?.older) && [
+      h('button', { onClick: () => setDialog({ action: 'send all' }) }, 'Send all again'),
+      h('button', { class: 'danger', onClick: () => setDialog({ action: 'discard all' }) }, 'Discard all')],
   ];
   return h(Card, { title: 'Dead letters', side },
     h(Trouble, { error }),
@@ -101,9 +145,10 @@ export function DeadLetters({ client, stream, consumer, changed }) {
       : h(Empty, {}, data.older ? `None among these ${SEARCHED} messages of ${name}.` : 'There are none.')),
     client && data?.older && h('nav', { class: 'pages' }, h('button', { onClick: () => setBefore(data.older) }, 'Older')),
     client && action === 'send' && h(FormDialog, { title: `Send dead letter ${whole(letter.seq)} again?`, action: 'Send again', send, onClose },
-      h('p', { class: 'hint' }, `It is published as a new message of ${stream.name}, so every consumer and subscriber of its subject gets it.`),
+      h(Audience, { stream, consumer }),
       h(Field, { label: 'Subject', hint: 'Change it if the stream transforms subjects.' }, h('input', { name: 'subject', required: true, defaultValue: letter.subject })),
       h('label', { class: 'check' }, h('input', { name: 'remove', type: 'checkbox', defaultChecked: true }), `Then delete it from ${name}`)),
+    client && action?.endsWith(' all') && h(Bulk, { client, stream, consumer, sends: action === 'send all', report: setDone, finished, onClose }),
     client && action === 'discard' && h(Confirm, { title: `Discard dead letter ${whole(letter.seq)}?`, action: 'Discard', run: remove, again, onClose },
       'It will be gone for good.'));
 }

@@ -54,3 +54,32 @@ export function members(json) {
   }
   return found;
 }
+
+export const isObject = value => Boolean(value) && typeof value === 'object' && !Array.isArray(value);
+
+/** A BigInt as a number, if that is exact. */
+export const narrowed = big => (Number.isSafeInteger(Number(big)) ? Number(big) : big);
+
+/** As JSON.parse, but an integer that a number would round is a BigInt. */
+export function decode(json) {
+  JSON.parse(json); // for its error, which has the position
+  const tokens = json.match(TOKEN).filter(token => token !== ',' && token !== ':');
+  let at = 0;
+  const value = level => {
+    const token = tokens[at++];
+    if (!opens(token)) return /^-?\d{16,20}$/.test(token) ? narrowed(BigInt(token)) : JSON.parse(token);
+    if (level > MAX_INDENT) throw new Error('The JSON is nested too deeply.');
+    const items = [];
+    while (!closes(tokens[at])) items.push(token === '[' ? value(level + 1) : [value(level + 1), value(level + 1)]);
+    at++;
+    return token === '[' ? items : Object.fromEntries(items);
+  };
+  return value(0);
+}
+
+/** The reverse of `decode`. */
+export function encode(value) {
+  if (Array.isArray(value)) return `[${value.map(encode).join()}]`;
+  if (!isObject(value)) return typeof value === 'bigint' ? String(value) : JSON.stringify(value);
+  return `{${Object.entries(value).filter(([, one]) => one !== undefined).map(([name, one]) => `${JSON.stringify(name)}:${encode(one)}`).join()}}`;
+}

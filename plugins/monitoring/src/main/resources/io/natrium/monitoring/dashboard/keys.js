@@ -1,6 +1,6 @@
 // The keys of a bucket, a page at a time. The server searches and sorts them.
 
-import { Card, Icon, Pill, Search, Table, Trouble, h, useState } from './ui.js';
+import { Card, Icon, Pill, Search, Table, Trouble, h, useRemembered, useState } from './ui.js';
 import { KeyDialog, PutKey, isRemoved } from './key.js';
 import { Pages, usePages } from './paging.js';
 import { ago, bytes, plural, whole } from './format.js';
@@ -36,7 +36,7 @@ async function listKeys({ client, stream, name }, search, offset) {
 const preview = ({ last }) => (isRemoved(last) ? h(Pill, {}, 'deleted') : h('code', { class: 'clipped' }, textOf(last.payload)?.slice(0, PREVIEW) ?? '(binary)'));
 
 export function Keys({ bucket, entry, open }) {
-  const [search, setSearch] = useState('');
+  const [search, setSearch] = useRemembered('filter', '');
   const [adding, setAdding] = useState(false);
   const pages = usePages(search);
   const { data, error, again } = usePolled(() => listKeys(bucket, search, pages.number * PAGE), [bucket.client, search, pages.number], Infinity);
@@ -45,7 +45,7 @@ export function Keys({ bucket, entry, open }) {
     bucket.changed();
   };
   const side = [
-    h(Search, { label: 'Search keys', placeholder: 'Text, or a filter with * and >', onSearch: setSearch }),
+    h(Search, { label: 'Search keys', placeholder: 'Text, or a filter with * and >', initial: search, onSearch: setSearch }),
     h('button', { onClick: changed }, 'Refresh'),
     bucket.writable && h('button', { class: 'primary', onClick: () => setAdding(true) }, h(Icon, { name: 'plus' }), 'Add'),
   ];

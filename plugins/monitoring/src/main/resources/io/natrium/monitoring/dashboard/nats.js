@@ -1,11 +1,14 @@
 // A client of the server: the NATS protocol over WebSocket, with the rights of whoever signs in.
 
-import { parse } from './json.js';
+import { encode, parse } from './json.js';
 import { read } from './server.js';
 import { sign } from './nkeys.js';
 
 const PATIENCE = 5000;
 const GATHER_PATIENCE = 2000;
+/** Close codes. A page that unloads sends neither, and so keeps its login. */
+const SIGN_OUT = 1000;
+const LOGIN_ENDED = 4001;
 const CR = 13;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
@@ -34,6 +37,8 @@ export class Client {
   accountId = '';
   user = '';
   info = null;
+  /** The credentials with which a reloaded page resumes this login: {ticket, inboxPrefix}. */
+  kept;
   onClose = () => {};
   #socket;
   #received = [];
@@ -47,12 +52,14 @@ export class Client {
   #failure = '';
 
   /**
-   * Connects with credentials: user and pass, token, nkey seed, or jwt and seed. An empty object stands for whoever
+   * Connects with credentials: user and pass, token, nkey seed, jwt and seed, or a ticket. An empty object stands for whoever
    * the server lets in without. `inboxPrefix` replaces _INBOX.
    */
   static async connect(credentials) {
     const client = new Client();
     client.#inbox = `${credentials.inboxPrefix || '_INBOX'}.${crypto.getRandomValues(new Uint32Array(4)).join('')}`;
+    const ticket = credentials.ticket ?? Array.from(crypto.getRandomValues(new Uint8Array(32)), byte => byte.toString(16).padStart(2, '0')).join('');
+    client.kept = { ticket, inboxPrefix: credentials.inboxPrefix };
     await client.#open(credentials).catch(error => {
       client.close();
       throw error;
@@ -66,7 +73,7 @@ export class Client {
 
   #open(credentials) {
     const url = new URL('dashboard/client', document.baseURI);
-    this.#socket = new WebSocket(url.href.replace(/^http/, 'ws'));
+    this.#socket = new WebSocket(url.href.replace(/^http/, 'ws'), `${credentials.ticket ? 'resume' : 'keep'}.${this.kept.ticket}`);
     this.#socket.binaryType = 'arraybuffer';
     this.#socket.onmessage = event => this.#take(new Uint8Array(event.data));
     return new Promise((resolve, reject) => {
@@ -79,7 +86,8 @@ export class Client {
         if (error) reject(error);
         else resolve();
       };
-      this.#socket.onclose = async () => {
+      this.#socket.onclose = async ({ code }) => {
+        if (code === LOGIN_ENDED) this.#failure = 'It has expired or was ended.';
         const reason = this.#failure || (this.info ? '' : await refusal(url));
         this.#settle(new Error(reason || 'The server closed the connection.'));
         this.#requests.forEach(({ fail }) => fail(new Error('The connection is closed.')));
@@ -90,11 +98,11 @@ export class Client {
   }
 
   close() {
-    this.#socket.close();
+    this.#socket.close(SIGN_OUT);
   }
 
   async #introduce() {
-    const { user, pass, token, jwt, seed } = this.credentials;
+    const { user, pass, token, jwt, seed, ticket } = this.credentials;
     delete this.credentials;
     const signed = seed ? await sign(seed, this.info.nonce) : {};
     const connect = {
@@ -102,7 +110,7 @@ export class Client {
       headers: true, no_responders: true, user, pass, auth_token: token, jwt, ...signed,
     };
     if (jwt) delete connect.nkey;
-    this.#send(`CONNECT ${JSON.stringify(connect)}\r\nSUB ${this.#inbox}.* 0\r\nPING\r\n`);
+    this.#send(ticket ? '' : `CONNECT ${JSON.stringify(connect)}\r\n`, `SUB ${this.#inbox}.* 0\r\nPING\r\n`);
   }
 
   #send(...parts) {
@@ -236,13 +244,13 @@ export class Client {
 
   /** Asks the JetStream API. The body is an object or its JSON. */
   async api(what, body, patience) {
-    const json = typeof body === 'object' ? JSON.stringify(body) : body ?? '';
+    const json = typeof body === 'object' ? encode(body) : body ?? '';
     return checked(await this.request('$JS.API.' + what, json, { patience }));
   }
 
   /** An answer of the API as it was written. */
-  async apiText(what) {
-    const answer = await this.request('$JS.API.' + what, '');
+  async apiText(what, body) {
+    const answer = await this.request('$JS.API.' + what, encode(body) ?? '');
     checked(answer);
     return answer.text();
   }

@@ -1,6 +1,6 @@
 // The objects of a bucket, and the versions of one.
 
-import { Card, Confirm, Dialog, Facts, Field, FormDialog, Icon, Pill, Search, Table, Trouble, h, useMemo, useState } from './ui.js';
+import { Card, Confirm, Dialog, Facts, Field, FormDialog, Icon, Pill, Search, Table, Trouble, h, useMemo, useRemembered, useState } from './ui.js';
 import { Pages, usePages } from './paging.js';
 import { ago, bytes, moment, plural, whole } from './format.js';
 import { deleteObject, describeObject, listObjects, listVersions, nameOf, putObject, readObject, restoreVersion, tokenOf, versionToken } from './object-store.js';
@@ -13,7 +13,7 @@ const sizeOf = info => (info.invalid ? h(Pill, { tone: 'bad', title: info.invali
   : info.deleted ? h(Pill, {}, 'deleted') : info.options?.link ? h(Pill, {}, 'link') : bytes(Number(info.size ?? 0)));
 
 export function Objects({ bucket, entry, open }) {
-  const [search, setSearch] = useState('');
+  const [search, setSearch] = useRemembered('filter', '');
   const [uploading, setUploading] = useState(false);
   const pages = usePages(search);
   const { data: all, error, again } = usePolled(() => listObjects(bucket), [bucket.client], Infinity);
@@ -25,7 +25,7 @@ export function Objects({ bucket, entry, open }) {
     bucket.changed();
   };
   const side = [
-    h(Search, { label: 'Search objects', onSearch: setSearch }),
+    h(Search, { label: 'Search objects', initial: search, onSearch: setSearch }),
     h('button', { onClick: changed }, 'Refresh'),
     bucket.writable && h('button', { class: 'primary', onClick: () => setUploading(true) }, h(Icon, { name: 'plus' }), 'Upload'),
   ];

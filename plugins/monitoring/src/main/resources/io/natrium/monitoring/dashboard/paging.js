@@ -1,6 +1,6 @@
 // One page of a list that several servers hold a part of.
 
-import { h, useState } from './ui.js';
+import { h, useRemembered } from './ui.js';
 import { serverName, whole } from './format.js';
 
 /**
@@ -30,7 +30,7 @@ export const sum = (all, field) => all.reduce((total, one) => total + (one[field
 
 /** The pages that were passed, each as its offsets. It starts again when `query` changes. */
 export function usePages(query) {
-  const [state, setState] = useState({ query, passed: [] });
+  const [state, setState] = useRemembered('pages', { query, passed: [] });
   if (state.query !== query) Object.assign(state, { query, passed: [] });
   const { passed } = state;
   return {

@@ -1,6 +1,7 @@
-// Finds the messages of a stream by subject, sequence or time, and shows them newest first.
+// Finds the messages of a stream by subject, sequence, time or content.
 
-import { Card, Confirm, Empty, Field, Trouble, h, useState } from './ui.js';
+import { Card, Confirm, Empty, Field, h, useRemembered, useState } from './ui.js';
+import { ReadTrouble, SearchResults } from './search.js';
 import { MessageItem } from './payload.js';
 import { readBackward, readForward, sequenceAt } from './stored.js';
 import { usePolled } from './poll.js';
@@ -12,7 +13,7 @@ const PAGE = 25;
 async function find(client, name, { subject, from, time, before }) {
   const { state } = await client.api('STREAM.INFO.' + name);
   const filter = subject || '>';
-  const start = time ? await sequenceAt(client, name, time, subject) : from;
+  const start = time ? await sequenceAt(client, name, new Date(time), subject) : from;
   if (start) {
     const found = await readForward(client, name, filter, start, PAGE + 1);
     const messages = found.slice(0, PAGE).reverse();
@@ -23,37 +24,47 @@ async function find(client, name, { subject, from, time, before }) {
   return { messages: found.slice(0, PAGE), older: found.length > PAGE && found[PAGE - 1].seq, newer: end <= state.last_seq && end };
 }
 
-export function Peek({ client, name, config, state, changed }) {
-  const [query, setQuery] = useState({ subject: '' });
-  const [deleting, setDeleting] = useState(null);
-  const isEmpty = state?.messages === 0;
-  const { data, error, busy, again } = usePolled(() => find(client, name, query), [client, query, isEmpty], Infinity);
+function Page({ client, stream, query, setQuery, version, list }) {
+  const { data, error, busy } = usePolled(() => find(client, stream, query), [query, version], Infinity);
   const { subject } = query;
-  const look = event => {
-    event.preventDefault();
-    const fields = Object.fromEntries(new FormData(event.target));
-    const from = Number(fields.from);
-    setQuery({ subject: fields.subject.trim(), from, time: !from && fields.time && new Date(fields.time) });
-  };
-  const removable = !config.deny_delete && !config.sealed;
-  return h(Card, { title: 'Messages' },
-    h('form', { class: 'finder', onSubmit: look },
-      h(Field, { label: 'Subject' }, h('input', { name: 'subject', placeholder: 'with * and >' })),
-      h(Field, { label: 'From sequence' }, h('input', { name: 'from', type: 'number', min: 1, max: Number.MAX_SAFE_INTEGER })),
-      h(Field, { label: 'Or from time' }, h('input', { name: 'time', type: 'datetime-local', step: 1 })),
-      h('button', {}, 'Find')),
-    h(Trouble, { error }),
-    /no permission to read/.test(error?.message ?? '') && h('p', { class: 'hint' }, 'Enter a subject that this user may read.'),
-    data && (data.messages.length
-      ? h('ul', { class: 'messages', 'aria-busy': Boolean(busy) }, data.messages.map(message => h(MessageItem, { key: message.seq, message, file: `${name}-${message.seq}` },
-        removable && h('button', { class: 'small danger', 'aria-label': `Delete message ${message.seq}`, onClick: () => setDeleting(message) }, 'Delete'))))
-      : h(Empty, { icon: 'messages' }, 'No message there.')),
+  return [
+    h(ReadTrouble, { error }),
+    data && (data.messages.length ? list(data.messages, busy) : h(Empty, { icon: 'messages' }, 'No message there.')),
     h('nav', { class: 'pages', 'aria-label': 'Messages' },
       h('button', { disabled: !data?.older, onClick: () => setQuery({ subject, before: data.older }) }, 'Older'),
       h('button', { disabled: !data?.newer, onClick: () => setQuery({ subject, from: data.newer }) }, 'Newer'),
       h('button', { onClick: () => setQuery({ subject }) }, 'Newest')),
+  ];
+}
+
+export function Peek({ client, name, config, state, changed }) {
+  const [query, setQuery] = useRemembered('messages', { subject: '' });
+  const [initial] = useState(query);
+  const [deleting, setDeleting] = useState(null);
+  const [deleted, setDeleted] = useState([]);
+  const look = event => {
+    event.preventDefault();
+    const { subject, from, time, text, header } = Object.fromEntries(new FormData(event.target));
+    setQuery({ subject: subject.trim(), from: Number(from), time: from ? '' : time, text, header: header.trim(), asked: Date.now() });
+  };
+  const field = (label, input) => h(Field, { label }, h('input', { ...input, defaultValue: initial[input.name] || '' }));
+  const removable = !config.deny_delete && !config.sealed;
+  const list = (messages, busy) => h('ul', { class: 'messages', 'aria-busy': Boolean(busy) },
+    messages.filter(({ seq }) => !deleted.includes(seq)).map(message => h(MessageItem, { key: message.seq, message, file: `${name}-${message.seq}` },
+      removable && h('button', { class: 'small danger', 'aria-label': `Delete message ${message.seq}`, onClick: () => setDeleting(message) }, 'Delete'))));
+  return h(Card, { title: 'Messages' },
+    h('form', { class: 'finder', onSubmit: look },
+      field('Subject', { name: 'subject', placeholder: 'with * and >' }),
+      field('From sequence', { name: 'from', type: 'number', min: 1, max: Number.MAX_SAFE_INTEGER }),
+      field('Or from time', { name: 'time', type: 'datetime-local', step: 1 }),
+      field('Payload contains', { name: 'text' }),
+      field('Header', { name: 'header', placeholder: 'Name: value' }),
+      h('button', {}, 'Find')),
+    query.text || query.header
+      ? h(SearchResults, { key: query.asked, client, stream: name, query, list })
+      : h(Page, { client, stream: name, query, setQuery, list, version: `${state?.messages === 0} ${deleted.length}` }),
     deleting && h(Confirm, {
-      title: `Delete message ${whole(deleting.seq)}?`, action: 'Delete', onClose: () => setDeleting(null), again,
+      title: `Delete message ${whole(deleting.seq)}?`, action: 'Delete', onClose: () => setDeleting(null), again: () => setDeleted([...deleted, deleting.seq]),
       run: () => client.api('STREAM.MSG.DELETE.' + name, { seq: deleting.seq }).then(changed),
     }, `The message on ${deleting.subject} will be gone for good, and its data is overwritten.`));
 }

@@ -1,14 +1,18 @@
-// The user's own connections to the server, one for each account. Credentials stay in this page and go with it.
+// The user's own connections to the server, one for each account. The tab stores no credentials, only a random
+// ticket for each login, which the server takes in their place after a reload.
 
 import { Client } from './nats.js';
 import { Store, useStore } from './poll.js';
 import { live } from './server.js';
+
+const KEPT = `natrium-logins ${new URL(document.baseURI).pathname}`;
 
 class Session extends Store {
   /** The latest login comes last. The array is replaced at each change. */
   clients = [];
   lost = '';
   asking = false;
+  resuming = true;
 
   /** The login of the system account, which sees every server. */
   get system() {
@@ -29,21 +33,49 @@ class Session extends Store {
     return this.clients.find(client => client.accountId === account);
   }
 
+  /** Takes up the logins from before a reload. */
+  async resume() {
+    try {
+      const kept = JSON.parse(sessionStorage.getItem(KEPT) ?? '[]');
+      const results = await Promise.allSettled(kept.map(login => Client.connect(login)));
+      results.forEach(({ value }) => value && this.#add(value));
+      this.lost = results.flatMap(({ reason }, i) => (reason && kept[i].user ? [`The login of ${kept[i].user} was not resumed. ${reason.message}`] : [])).join(' ');
+    } catch (error) {
+      this.lost = `The logins were not resumed. ${error.message}`;
+    }
+    this.resuming = false;
+    this.tell();
+    this.#keep();
+  }
+
+  #keep() {
+    sessionStorage.setItem(KEPT, JSON.stringify(this.clients.map(({ kept, user }) => ({ ...kept, user }))));
+  }
+
   async signIn(credentials) {
-    const client = await Client.connect(credentials);
-    this.signOut(this.of(client.accountId));
+    this.#add(await Client.connect(credentials));
+    this.#keep();
+  }
+
+  #add(client) {
+    this.#drop(this.of(client.accountId));
     this.clients = [...this.clients, client];
     this.lost = '';
     client.onClose = reason => {
       if (this.clients.includes(client)) {
         this.lost = `The connection of ${client.user || client.account} was closed. ${reason}`;
-        this.signOut(client);
+        this.#drop(client); // some browsers close sockets before they unload, so the server judges the ticket
       }
     };
     this.tell();
   }
 
   signOut(client) {
+    this.#drop(client);
+    this.#keep();
+  }
+
+  #drop(client) {
     this.clients = this.clients.filter(other => other !== client);
     client?.close();
     this.tell();

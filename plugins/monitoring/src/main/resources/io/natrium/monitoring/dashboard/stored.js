@@ -3,6 +3,8 @@
 import { Message } from './nats.js';
 
 const NO_MESSAGE = 10037;
+const MAX_GETS = 32;
+const MAX_GET_BYTES = 32 * 2 ** 20;
 
 export function fromBase64(text = '') {
   const letters = atob(text);
@@ -65,4 +67,25 @@ export async function readBackward(client, stream, subject, first, end, limit) {
   const probes = await Promise.all(Array.from({ length: Math.max(0, end - from) }, (_, i) => next(end - 1 - i)));
   const newest = probes.filter((message, i) => message?.seq === end - 1 - i);
   return [...newest, ...await within(Math.max(1, first), from, limit - newest.length)];
+}
+
+/** The messages of a subject from `first` to `last`, oldest first unless `backward`. Throws once the signal is aborted. */
+export async function* scan(client, stream, subject, { first, last, backward }, signal) {
+  // The answers must fit in max_pending, or the server would close the page as a slow consumer.
+  const atOnce = Math.max(1, Math.min(MAX_GETS, Math.floor(MAX_GET_BYTES / client.info.max_payload)));
+  for (let low = Math.max(1, first), high = last; low <= high;) {
+    signal.throwIfAborted();
+    const length = Math.min(atOnce, high - low + 1);
+    const from = backward ? high - length + 1 : low;
+    const answers = await Promise.all(Array.from({ length }, (_, i) => getMessage(client, stream, { seq: from + i, next_by_subj: subject })));
+    let part = [...new Map(answers.filter(one => one && one.seq <= high).map(one => [one.seq, one])).values()].sort((a, b) => (backward ? b.seq - a.seq : a.seq - b.seq));
+    if (backward && !part.length) part = await readBackward(client, stream, subject, low, from, 1);
+    if (!part.length) return;
+    if (backward) high = Math.min(from, part.at(-1).seq) - 1;
+    else low = part.at(-1).seq + 1;
+    for (const message of part) {
+      signal.throwIfAborted();
+      yield message;
+    }
+  }
 }

@@ -17,7 +17,7 @@ import { usePolled } from './poll.js';
 import { useSession } from './session.js';
 
 const BILLION = 1e9;
-const KEPT = { limits: 'until a limit is reached', interest: 'while consumers need them', workqueue: 'until acknowledged' };
+const RETENTION = { limits: 'Limits', interest: 'Interest', workqueue: 'Work queue' };
 
 function facts(stream) {
   const { config, state } = stream;
@@ -35,13 +35,13 @@ function facts(stream) {
       }),
       Sequences: state.messages ? `${whole(state.first_seq)} to ${whole(state.last_seq)}` : `next is ${whole(state.last_seq + 1)}`,
       'Last message': state.messages ? ago(state.last_ts) : 'none',
-      'Different subjects': whole(state.num_subjects ?? 0),
+      'Number of subjects': whole(state.num_subjects ?? 0),
       Created: moment(stream.created),
     }),
-    Kept: KEPT[config.retention],
-    In: config.storage === 'memory' ? 'memory' : archive ? 'files and an archive' : 'local files',
+    Retention: RETENTION[config.retention],
+    Storage: config.storage === 'memory' ? 'Memory' : archive ? 'File, with an archive' : 'File',
     Replicas: live.inCluster && h(Replicas, { group: stream.cluster, leads: stream.leads }),
-    Copies: originsOf(stream).map(one => `${one.name}: ${one.error?.description ?? whole(one.lag) + ' behind'}`).join(', '),
+    [config.mirror ? 'Mirror' : 'Sources']: originsOf(stream).map(one => `${one.name}: ${one.error?.description ?? whole(one.lag) + ' behind'}`).join(', '),
   };
 }
 
@@ -79,7 +79,7 @@ export function StreamPage({ account, name, go }) {
       h(Facts, { facts: facts(stream) }),
       state && h(Limits, { config, state })),
     state && h(Consumers, { stream, client, pages, again, go }),
-    client && h(Peek, { client, name, config, state, changed: again }),
+    client && h(Peek, { key: client.info.client_id, client, name, config, state, changed: again }),
     h(Configuration, {
       name, config, client, again,
       warning: 'Lower limits remove messages for good.',

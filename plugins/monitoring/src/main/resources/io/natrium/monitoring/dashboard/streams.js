@@ -1,6 +1,6 @@
 // The list of streams, and of buckets.
 
-import { Card, Choice, Empty, Icon, Pill, State, Table, Trouble, h, useState } from './ui.js';
+import { Card, Choice, Empty, Icon, Pill, State, Table, Trouble, h, useRemembered, useState } from './ui.js';
 import { Pages, usePages } from './paging.js';
 import { Scope, streamScope } from './scope.js';
 import { bytes, count, plural, rate, whole } from './format.js';
@@ -10,13 +10,15 @@ import { pauseFor, usePolled } from './poll.js';
 import { session, useSession } from './session.js';
 import { Bucket } from './bucket.js';
 import { ConsumerPage } from './consumer.js';
-import { CreateStream } from './create.js';
+import { CreateBucket, CreateStream } from './create.js';
+import { Export, Import } from './transfer.js';
 import { Replicas } from './replicas.js';
 import { Sparkline } from './charts.js';
 import { StreamPage } from './stream.js';
 import { streamProblems } from './diagnosis.js';
 
 const PAGE = 50;
+const DIALOGS = { stream: CreateStream, bucket: CreateBucket, export: Export, import: Import };
 const ORDERS = { name: 'by name', bytes: 'largest first', messages: 'most messages', lag: 'largest lag', attention: 'only with problems' };
 
 export function Streams({ path: [account, name, consumer], search, go, theme }) {
@@ -45,7 +47,7 @@ const streamColumns = rates => [
   ACCOUNT,
   { title: 'Messages', numeric: true, show: one => whole(one.state?.messages) },
   { ...SIZE, wide: true },
-  { title: 'New', numeric: true, wide: true, show: one => {
+  { title: 'Msgs in', numeric: true, wide: true, show: one => {
     const now = one.state ? rate(rates.of(one.key, one.state.last_seq, one.now)) : '–';
     return h('span', { class: 'trend' }, !live.inCluster && h(Sparkline, { values: rates.trend(one.key), width: 90, height: 26 }), now);
   } },
@@ -66,8 +68,8 @@ const bucketColumns = () => [
 
 function List({ search, go, buckets }) {
   const { clients, users } = useSession();
-  const [sort, setSort] = useState('name');
-  const [creating, setCreating] = useState(false);
+  const [sort, setSort] = useRemembered('order', 'name');
+  const [dialog, setDialog] = useState('');
   const pages = usePages(`${sort} ${search} ${clients.length}`);
   const { data, error, busy, again } = usePolled(
     () => listStreams({ search, sort, buckets }, pages.offsets, PAGE),
@@ -80,9 +82,10 @@ function List({ search, go, buckets }) {
   }
   const side = [
     (live.hasJetStream || session.system) && h(Choice, { label: 'Order', value: sort, options: ORDERS, onChange: setSort }),
-    !buckets && h('button', { class: 'primary', onClick: () => (users.length ? setCreating(true) : session.begin()) }, h(Icon, { name: 'plus' }), users.length ? 'Create' : 'Connect to create'),
+    users.length > 0 && [h('button', { onClick: () => setDialog('export') }, 'Export'), h('button', { onClick: () => setDialog('import') }, 'Import')],
+    h('button', { class: 'primary', onClick: () => (users.length ? setDialog(noun) : session.begin()) }, h(Icon, { name: 'plus' }), users.length ? 'Create' : 'Connect to create'),
   ];
-  const empty = search ? `No ${noun} has that.` : sort === 'attention' ? `No ${noun} has a problem.` : 'Nothing is kept yet.';
+  const empty = search ? `No ${noun} has that.` : sort === 'attention' ? `No ${noun} has a problem.` : `There are no ${noun}s yet.`;
   return h(Card, { title: data ? plural(data.total, noun) : 'Loading…', side },
     h(Trouble, { error }),
     data && [
@@ -90,5 +93,5 @@ function List({ search, go, buckets }) {
       h(Table, { columns: buckets ? bucketColumns() : streamColumns(rates), rows: data.rows, empty, onOpen: one => go(pathOf(noun + 's', one.account, one.name)) }),
       h(Pages, { pages, size: PAGE, total: data.total, next: data.next, busy }),
     ],
-    creating && users.length > 0 && h(CreateStream, { client: session.client, onClose: () => setCreating(false), again }));
+    dialog && users.length > 0 && h(DIALOGS[dialog], { key: session.client.accountId, client: session.client, onClose: () => setDialog(''), again }));
 }

@@ -24,15 +24,15 @@ export function System() {
 const about = varz => ({
   Name: varz.server_name,
   Version: `${varz.version}, Natrium ${varz.natrium}${varz.git_commit ? ` (${varz.git_commit})` : ''}`,
-  Runs: varz.go,
+  Runtime: varz.go,
   Clients: `${varz.host}:${varz.port}`,
   Started: moment(varz.start),
   Configuration: `read ${ago(varz.config_load_time)}`,
   Tags: (varz.tags ?? []).join(', '),
   Cluster: varz.cluster?.name,
-  'Largest message': bytes(varz.max_payload),
-  'Most connections': whole(varz.max_connections),
-  'Sign-in': varz.auth_required ? 'required' : 'not required',
+  'Max payload': bytes(varz.max_payload),
+  'Max connections': whole(varz.max_connections),
+  Authentication: varz.auth_required ? 'required' : 'not required',
   TLS: varz.tls_required ? 'required' : 'not required',
   Id: h('code', {}, varz.server_id),
 });
@@ -66,8 +66,11 @@ function Resources({ varz }) {
 
 const TONES = { active: 'good', started: 'good', running: 'good', failed: 'bad', refused: 'bad' };
 
+/** To the server, "configured" is the step of the life cycle before the start. */
+const stateOf = plugin => (plugin.state === 'configured' ? 'not started' : plugin.state);
+
 function Plugins({ plugins, error }) {
-  const rows = [...(plugins?.plugins ?? []), ...(plugins?.refused ?? []).map(one => ({ ...one, state: 'refused' }))].map(one => ({ ...one, key: one.id + one.source }));
+  const rows = [...(plugins?.plugins ?? []), ...(plugins?.refused ?? []).map(one => ({ ...one, state: 'refused' }))].map(one => ({ ...one, state: stateOf(one), key: one.id + one.source }));
   return h(Card, { title: rows.length ? plural(rows.length, 'plugin') : 'Plugins' },
     h(Trouble, { error }),
     plugins && h(Table, { rows, sort: ['id', false], empty: 'No plugin is loaded.', columns: [

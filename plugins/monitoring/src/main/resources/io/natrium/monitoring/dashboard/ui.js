@@ -7,6 +7,7 @@ const PATHS = {
   overview: 'M3 13h4l3-8 4 14 3-6h4',
   connections: 'M8 7h8a5 5 0 0 1 0 10h-1M16 17H8A5 5 0 0 1 8 7h1',
   accounts: 'M12 12a4 4 0 1 0 0-8 4 4 0 0 0 0 8ZM4 21a8 8 0 0 1 16 0',
+  users: 'M8 20a4 4 0 1 0 0-8 4 4 0 0 0 0 8Zm3-7 9-9M17 7l3 3M14 10l2 2',
   streams: 'M4 6c0-1.7 3.6-3 8-3s8 1.3 8 3-3.6 3-8 3-8-1.3-8-3Zm0 0v6c0 1.7 3.6 3 8 3s8-1.3 8-3V6M4 12v6c0 1.7 3.6 3 8 3s8-1.3 8-3v-6',
   buckets: 'M4 7h16l-2 13H6L4 7Zm4 0a4 4 0 0 1 8 0',
   info: 'M12 21a9 9 0 1 0 0-18 9 9 0 0 0 0 18Zm0-10v5M12 8h.01',
@@ -24,6 +25,22 @@ const PATHS = {
   pause: 'M8 5v14M16 5v14',
   play: 'M7 4l13 8-13 8V4Z',
 };
+
+/** State that the browser's history entry keeps under a name, so that it survives a reload and the back button. */
+export function useRemembered(name, initial) {
+  const [value, setValue] = useState(history.state?.[name] ?? initial);
+  return [value, next => {
+    history.replaceState({ ...history.state, [name]: next }, '');
+    setValue(next);
+  }];
+}
+
+/** A signal that is aborted when the component goes. */
+export function useLifetime() {
+  const [controller] = useState(() => new AbortController());
+  useLayoutEffect(() => () => controller.abort(), []);
+  return controller.signal;
+}
 
 export const Icon = ({ name }) =>
   h('svg', { class: 'icon', viewBox: '0 0 24 24', 'aria-hidden': 'true' }, h('path', { d: PATHS[name] }));
@@ -61,14 +78,14 @@ export const Choice = ({ label, value, options, onChange }) =>
     Object.entries(options).map(([name, title]) => h('option', { key: name, value: name }, title)));
 
 /** Reports its text once the user pauses. It has no `value`, which a refresh would write over what is being typed. */
-export function Search({ label, placeholder = 'Search', onSearch }) {
+export function Search({ label, placeholder = 'Search', initial, onSearch }) {
   const timer = useRef();
   useEffect(() => () => clearTimeout(timer.current), []);
   const onInput = ({ target }) => {
     clearTimeout(timer.current);
     timer.current = setTimeout(() => onSearch(target.value.trim()), 200);
   };
-  return h('input', { type: 'search', placeholder, 'aria-label': label, onInput });
+  return h('input', { type: 'search', placeholder, 'aria-label': label, defaultValue: initial, onInput });
 }
 
 /** A bar of how much of something is used, with a tone that warns. */
