@@ -1,4 +1,4 @@
-import { PASSWORD, startServer, until } from './servers.mjs';
+import { PASSWORD, startCluster, startServer, until } from './servers.mjs';
 import { button, enter, logIn, open, openAs, row, scenario, see, submit } from './browser.mjs';
 import { credsAuthenticator, nkeys } from '@nats-io/transport-node';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -127,4 +127,28 @@ scenario('the user of a credentials file is kept and listed until it is revoked'
   await nc.request('$SYS.REQ.CLAIMS.UPDATE', jwt(operator, shop, 'SHOP', { ...account, revocations: { [key.getPublicKey()]: ISSUED + 1 } }, ISSUED + 2), { timeout: 30_000 });
   await page.goBack();
   await isNotResumed(page);
+});
+
+scenario('a user is not told about the user with its connection id on another server', async () => {
+  const servers = await startCluster({ jetStream: false }, { jetStream: false });
+  const next = async i => (await servers[i].connect(['app', 'other'][i])).nc;
+  const pair = [await next(0), await next(1)];
+  while (pair[0].info.client_id !== pair[1].info.client_id) {
+    const behind = Number(pair[1].info.client_id < pair[0].info.client_id);
+    pair[behind] = await next(behind);
+  }
+  const [nc] = pair;
+  // Each server answers in order, so nothing is under way once both have answered this.
+  const bothAnswer = () => until(async () => {
+    const names = [];
+    for await (const answer of await nc.requestMany('$SYS.REQ.ACCOUNT.PING.CONNZ', '', { strategy: 'count', maxMessages: 2, maxWait: 5000 })) names.push(answer.json().server.name);
+    return names.length === 2;
+  });
+  const users = [];
+  nc.subscribe('who', { callback: (error, answer) => users.push(answer.json().data.user) });
+  await bothAnswer();
+  for (let i = 0; i < 20; i++) nc.publish('$SYS.REQ.USER.INFO', '', { reply: 'who' });
+  await bothAnswer();
+  await until(() => users.length >= 20);
+  assert.deepEqual(users, Array(20).fill('app'));
 });

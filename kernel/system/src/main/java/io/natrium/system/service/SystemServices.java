@@ -31,8 +31,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,10 +53,6 @@ public final class SystemServices implements AutoCloseable {
 
   /** Characters of a document. Every user may ask for some, with any {@code limit}. */
   private final int maxDocument;
-
-  /** The id of the requester, in a header that only servers set. */
-  private static final Pattern REQUESTER =
-      Pattern.compile("\r\nNats-Request-Info: \\{[^\r\n]*\"id\":(\\d{1,18})[,}]");
 
   /** Names of subjects that are no documents. */
   private static final Set<String> RESERVED = Set.of("STATSZ", "IDZ", "KICK", "LDM", "RELOAD");
@@ -202,15 +196,30 @@ public final class SystemServices implements AutoCloseable {
   }
 
   private void answerUser(Message message) {
-    byte[] headers = message.headers();
-    Matcher id = REQUESTER.matcher(headers == null ? "" : new String(headers, UTF_8));
-    ConnectionView session =
-        id.find() ? connections.byId(Long.parseLong(id.group(1))).orElse(null) : null;
+    ConnectionView session = requester(message).orElse(null);
     if (session != null && session.account().isPresent()) {
       JsonOut out = new JsonOut().beginObject();
       header.write(out);
       UserDocument.write(out.name("data"), session);
       client.publish(message.reply(), out.endObject().bytes());
+    }
+  }
+
+  /**
+   * The connection that has sent a request, by a header that only servers set. Every server of a
+   * cluster gets the request, and each may have a connection with that id, or even the same name.
+   */
+  private Optional<ConnectionView> requester(Message message) {
+    String described = HeaderBlock.value(HeaderBlock.of(message), "Nats-Request-Info");
+    try {
+      JsonObject info = JsonObject.read(Objects.requireNonNullElse(described, "{}"));
+      return connections
+          .byId(info.number("id"))
+          .filter(found -> info.text("server").equals(header.identity().name()))
+          .filter(found -> info.text("start").equals(found.snapshot().started().toString()));
+    } catch (JsonException malformed) {
+      LOG.debug("The request {} does not describe its sender", message.subject(), malformed);
+      return Optional.empty();
     }
   }
 

@@ -64,7 +64,7 @@ export class Client {
       client.close();
       throw error;
     });
-    const { data } = await client.request('$SYS.REQ.USER.INFO', '').then(m => m.json()).catch(() => identityInConnz(client));
+    const { data } = await client.userInfo().catch(() => identityInConnz(client));
     client.accountId = data?.account || '$G';
     client.account = data?.account_name || client.accountId;
     client.user = data?.user_name || data?.user || '';
@@ -235,6 +235,14 @@ export class Client {
 
   async request(subject, payload, options = {}) {
     return (await this.#collect(subject, payload, options, () => 0))[0];
+  }
+
+  /** Who this is. Other servers up to 0.3.0 answer too, about their own connection with the same id. */
+  async userInfo() {
+    const own = answers => answers.map(answer => answer.json()).find(one => one.server?.id === this.info.server_id);
+    const found = own(await this.#collect('$SYS.REQ.USER.INFO', '', {}, answers => (own(answers) ? 0 : undefined)));
+    if (!found?.data) throw new Error('The server does not say who this user is.');
+    return found;
   }
 
   /** The answers of several servers: the `expected` number, and those that follow within `quiet` milliseconds. */

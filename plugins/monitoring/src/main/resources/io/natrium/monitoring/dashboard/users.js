@@ -1,7 +1,7 @@
 // Users and their permissions: all of them for a system user, and its own for any other login.
 
 import { Card, Empty, Pill, Table, Trouble, h } from './ui.js';
-import { answering, ask, askServer } from './servers.js';
+import { answering, askServer } from './servers.js';
 import { duration, plural, serverName, whole } from './format.js';
 import { pauseFor, usePolled } from './poll.js';
 import { Scope } from './scope.js';
@@ -34,8 +34,8 @@ async function allUsers(system, search) {
 }
 
 async function ownUsers(clients, search) {
-  const answers = await Promise.allSettled(clients.map(client => ask(client, '$SYS.REQ.USER.INFO', {})));
-  const rows = answers.filter(({ value }) => value).map(({ value }) => ({ ...value, key: value.account }));
+  const answers = await Promise.allSettled(clients.map(client => client.userInfo()));
+  const rows = answers.filter(({ value }) => value).map(({ value }) => ({ ...value.data, key: value.data.account }));
   return {
     rows: rows.filter(one => [one.user, one.user_name, one.account_name].join(' ').toLowerCase().includes(search)),
     failed: answers.flatMap(({ reason }, i) => (reason ? [`${clients[i].user}: ${reason.message}`] : [])),
@@ -65,7 +65,7 @@ const columns = servers => [
 function List({ search, clients, system }) {
   const { data, error } = usePolled(() => (system ? allUsers(system, search) : ownUsers(clients, search)), [search], () => pauseFor(live.varz.connections));
   const text = system
-    ? `${data?.isCut ? 'Search to find the others. ' : ''}Users that are in no users list of the configuration, such as those of JWTs, are shown while they are connected.`
+    ? `${data?.isCut ? 'Search to find the others. ' : ''}Users of JWTs, auth callout and OIDC are listed only while they are connected.`
     : 'A user sees its own permissions. A system user sees all users.';
   return h(Card, { title: data && clients.length ? (data.isCut ? 'The first ' : '') + plural(data.rows.length, 'user') : 'Permissions' },
     h(Trouble, { error }),
