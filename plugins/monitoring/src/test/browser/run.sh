@@ -1,8 +1,9 @@
 #!/bin/bash
 # Runs the dashboard in headless Chromium against real servers.
 #   run.sh /path/to/bin/nats-server [FILE...]
-# FILE is one or more *.test.mjs (default: all), or scale.mjs, or screenshots.mjs. Needs Node.js 20, npm, the nats CLI,
-# and Chromium on the PATH or in $CHROMIUM. Pictures go to plugins/monitoring/target/browser/pictures.
+# FILE is one or more *.test.mjs or tasks.mjs (default: all of these), or attention.mjs, scale.mjs or screenshots.mjs.
+# Needs Node.js 20, npm, the nats CLI, and Chromium on the PATH or in $CHROMIUM. Pictures go to
+# plugins/monitoring/target/browser/pictures; PICTURES=1 adds some of passing tests.
 set -euo pipefail
 CHROMIUM=${CHROMIUM:-$(command -v chromium || command -v chromium-browser || command -v google-chrome || true)}
 if [ ! -x "${1:-}" ] || [ -z "$CHROMIUM" ]; then
@@ -25,7 +26,7 @@ if ! cmp -s "$here/package.json" installed.json; then
   cp package.json installed.json
 fi
 
-[ $# -gt 0 ] || set -- ./*.test.mjs
+[ $# -gt 0 ] || set -- ./*.test.mjs tasks.mjs
 status=0
 for file in "$@"; do
   node --test-reporter=spec "$file" || status=1

@@ -155,15 +155,17 @@ scenario('8 and 9: choose the format of a payload, and delete one message', asyn
 scenario('10: send 60 dead letters back at once', async () => {
   await replicated('BILLS', numbered(60, i => ['bills.new', `bill ${i}`]));
   for (const name of ['billing', 'audit']) {
-    await addConsumer('BILLS', name, { filter_subjects: ['bills.new', `bills.retry.${name}`], ack_wait: DAY, metadata: { 'natrium.dead_letter': 'DEAD' } });
+    await addConsumer('BILLS', name, { filter_subjects: ['*.new', 'nowhere.a', `bills.retry.${name}`], ack_wait: DAY, metadata: { 'natrium.dead_letter': 'DEAD' } });
     (await take(app, 'BILLS', name, 60)).forEach(message => message.term());
   }
   await until(async () => await stored('DEAD') === 120);
   const page = await atFollower('BILLS', 'billing');
   await button(page, 'Send all again').click();
-  await enter(page, { 'Publish on': 'nowhere' });
-  await button(page.getByRole('dialog'), 'Send all again').click();
-  await see(page, 'Nobody answers on nowhere');
+  for (const [subject, error] of [['bills.typo', 'does not match bills.typo'], ['nowhere.a', 'Nobody answers on nowhere.a']]) {
+    await enter(page, { 'Publish on': subject });
+    await button(page.getByRole('dialog'), 'Send all again').click();
+    await see(page, error);
+  }
   assert.equal(await stored('DEAD'), 120);
   await picture(page, 'dead-letters');
   await enter(page, { 'Publish on': 'bills.retry.billing' });
@@ -171,7 +173,7 @@ scenario('10: send 60 dead letters back at once', async () => {
   await see(page, '60 dead letters sent again.');
   const resent = await take(app, 'BILLS', 'billing', 60);
   assert.deepEqual(resent.map(message => message.string()).sort(), numbered(60, i => `bill ${i}`).sort());
-  assert.equal(resent[0].headers.get('Natrium-Resent-For'), 'billing');
+  assert.deepEqual(['Natrium-Resent-For', 'Natrium-Original-Subject'].map(name => resent[0].headers.get(name)), ['billing', 'bills.new']);
   assert.deepEqual([await stored('DEAD'), (await app.jsm.consumers.info('BILLS', 'audit')).num_pending], [60, 0]);
 
   // A worker that fails again must not keep the run going.

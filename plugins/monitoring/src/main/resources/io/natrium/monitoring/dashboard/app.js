@@ -5,10 +5,11 @@ import { Connections } from './connections.js';
 import { Messages } from './messages.js';
 import { Overview } from './overview.js';
 import { Buckets, Streams } from './streams.js';
+import { Status } from './health.js';
 import { System } from './system.js';
 import { Users } from './users.js';
-import { Dialog, Icon, Pill, Search, h, render, useEffect, useRef, useRemembered, useState } from './ui.js';
-import { ago, plural, serverName } from './format.js';
+import { Dialog, Icon, Search, h, render, useEffect, useRef, useRemembered, useState } from './ui.js';
+import { ago, serverName } from './format.js';
 import { Cluster } from './cluster.js';
 import { live, useLive } from './server.js';
 import { session, useSession } from './session.js';
@@ -82,13 +83,6 @@ function useKeys(keys) {
     addEventListener('keydown', pressed);
     return () => removeEventListener('keydown', pressed);
   }, []);
-}
-
-function Status() {
-  const { varz, health, error } = useLive();
-  if (error) return h(Pill, { tone: 'bad', title: error.message }, 'no answer');
-  const problems = health?.errors?.length ?? 0;
-  return varz && h('a', { href: '#/server' }, h(Pill, { tone: problems ? 'bad' : 'good' }, problems ? plural(problems, 'problem') : live.inCluster ? 'server healthy' : 'healthy'));
 }
 
 function Who() {

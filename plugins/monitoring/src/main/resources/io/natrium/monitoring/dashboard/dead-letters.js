@@ -68,8 +68,22 @@ function sendAgain(client, from, letter, subject) {
     ['Nats-Msg-Id', `again.${from}.${letter.seq}.${letter.time}`],
     ['Nats-Expected-Stream', header(letter, 'Nats-Stream')],
     ['Natrium-Resent-For', header(letter, 'Natrium-Consumer')],
+    ['Natrium-Original-Subject', header(letter, 'Natrium-Original-Subject') || letter.subject],
   ];
   return client.store(subject, letter.payload, headers);
+}
+
+function matches(filter, subject) {
+  const [wanted, tokens] = [filter.split('.'), subject.split('.')];
+  return (wanted.at(-1) === '>' ? tokens.length >= wanted.length : tokens.length === wanted.length)
+    && wanted.every((token, i) => token === '*' || token === '>' || token === tokens[i]);
+}
+
+/** The subject, unless the consumer would never get the message, which is deleted afterwards. */
+function deliverable(subject, stream, { name, config }) {
+  const filters = config.filter_subjects ?? [config.filter_subject || '>'];
+  if (!stream.config.subject_transform && !filters.some(filter => matches(filter, subject))) throw new Error(`The filter of ${name} does not match ${subject}.`);
+  return subject;
 }
 
 const discard = (client, from, letter) => client.api('STREAM.MSG.DELETE.' + from, { seq: letter.seq, no_erase: true });
@@ -85,13 +99,14 @@ function Bulk({ client, stream, consumer, sends, report, finished, onClose }) {
   const [count, setCount] = useState(0);
   const summary = done => `${plural(done, 'dead letter')} ${sends ? 'sent again' : 'discarded'}.`;
   const send = async ({ filter, subject }) => {
+    if (subject?.trim() && stream.config.max_msgs_per_subject > 0) throw new Error(`${stream.name} has max_msgs_per_subject, so messages on one subject would replace each other.`);
     // The end is fixed, or a message that fails again would go round for ever.
     const { state } = await client.api('STREAM.INFO.' + name);
     let done = count;
     try {
       for await (const letter of scan(client, name, filter.trim() || '>', { first: state.first_seq, last: state.last_seq }, signal)) {
         if (ownerOf(letter) !== nameOf(consumer)) continue;
-        if (sends) await sendAgain(client, name, letter, subject.trim() || letter.subject);
+        if (sends) await sendAgain(client, name, letter, deliverable(subject.trim() || letter.subject, stream, consumer));
         await discard(client, name, letter);
         setCount(++done);
       }

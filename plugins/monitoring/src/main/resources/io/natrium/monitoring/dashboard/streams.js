@@ -47,7 +47,7 @@ const streamColumns = rates => [
   ACCOUNT,
   { title: 'Messages', numeric: true, show: one => whole(one.state?.messages) },
   { ...SIZE, wide: true },
-  { title: 'Msgs in', numeric: true, wide: true, show: one => {
+  { title: 'Messages in', numeric: true, wide: true, show: one => {
     const now = one.state ? rate(rates.of(one.key, one.state.last_seq, one.now)) : '–';
     return h('span', { class: 'trend' }, !live.inCluster && h(Sparkline, { values: rates.trend(one.key), width: 90, height: 26 }), now);
   } },
