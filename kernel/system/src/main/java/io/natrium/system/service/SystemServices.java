@@ -2,6 +2,7 @@ package io.natrium.system.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.natrium.spi.account.UserDirectory;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
@@ -30,8 +31,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,10 +53,6 @@ public final class SystemServices implements AutoCloseable {
 
   /** Characters of a document. Every user may ask for some, with any {@code limit}. */
   private final int maxDocument;
-
-  /** The id of the requester, in a header that only servers set. */
-  private static final Pattern REQUESTER =
-      Pattern.compile("\r\nNats-Request-Info: \\{[^\r\n]*\"id\":(\\d{1,18})[,}]");
 
   /** Names of subjects that are no documents. */
   private static final Set<String> RESERVED = Set.of("STATSZ", "IDZ", "KICK", "LDM", "RELOAD");
@@ -167,6 +162,22 @@ public final class SystemServices implements AutoCloseable {
     listen(own + ".RELOAD", reloads, message -> answer(message, reloading));
   }
 
+  /** Serves {@code USER.LIST}, whose two tokens no plugin's document can have. */
+  public void serveUsers(UserDirectory configured) {
+    UserList users = new UserList(configured, connections);
+    Service listing =
+        (request, account, out) ->
+            data(
+                out,
+                data -> {
+                  users.write(request, data);
+                  return true;
+                });
+    for (String target : List.of(PING, header.identity().id())) {
+      serve(SERVER + target + ".USER.LIST", listing);
+    }
+  }
+
   /** Serves {@code $SYS.DEBUG.SUBSCRIBERS}. */
   public void serveCounts() {
     String inbox = "$SYS._INBOX." + header.identity().id() + ".NSUBS.";
@@ -185,15 +196,30 @@ public final class SystemServices implements AutoCloseable {
   }
 
   private void answerUser(Message message) {
-    byte[] headers = message.headers();
-    Matcher id = REQUESTER.matcher(headers == null ? "" : new String(headers, UTF_8));
-    ConnectionView session =
-        id.find() ? connections.byId(Long.parseLong(id.group(1))).orElse(null) : null;
+    ConnectionView session = requester(message).orElse(null);
     if (session != null && session.account().isPresent()) {
       JsonOut out = new JsonOut().beginObject();
       header.write(out);
       UserDocument.write(out.name("data"), session);
       client.publish(message.reply(), out.endObject().bytes());
+    }
+  }
+
+  /**
+   * The connection that has sent a request, by a header that only servers set. Every server of a
+   * cluster gets the request, and each may have a connection with that id, or even the same name.
+   */
+  private Optional<ConnectionView> requester(Message message) {
+    String described = HeaderBlock.value(HeaderBlock.of(message), "Nats-Request-Info");
+    try {
+      JsonObject info = JsonObject.read(Objects.requireNonNullElse(described, "{}"));
+      return connections
+          .byId(info.number("id"))
+          .filter(found -> info.text("server").equals(header.identity().name()))
+          .filter(found -> info.text("start").equals(found.snapshot().started().toString()));
+    } catch (JsonException malformed) {
+      LOG.debug("The request {} does not describe its sender", message.subject(), malformed);
+      return Optional.empty();
     }
   }
 

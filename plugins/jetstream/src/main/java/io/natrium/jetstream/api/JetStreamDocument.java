@@ -25,6 +25,7 @@ import io.natrium.spi.wire.Quoted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -76,7 +77,7 @@ final class JetStreamDocument implements MonitorEndpoint {
     this.queue = queue;
     this.disk = disk;
     this.streams = new StreamInfoJson(server, options.get().domain(), groups);
-    this.consumers = new ConsumerInfoJson(server, options, groups);
+    this.consumers = new ConsumerInfoJson(server, options, groups).withDelay();
   }
 
   @Override
@@ -91,7 +92,7 @@ final class JetStreamDocument implements MonitorEndpoint {
         accounts,
         asInApi,
         new StreamInfoJson(server, options.get().domain(), asInApi),
-        new ConsumerInfoJson(server, options, asInApi));
+        new ConsumerInfoJson(server, options, asInApi).withDelay());
   }
 
   /** An account with all its streams at one moment. */
@@ -326,12 +327,16 @@ final class JetStreamDocument implements MonitorEndpoint {
     }
     if (request.flag(BRIEF)) {
       out.name("config").beginObject().name("max_msgs").value(stream.config().maxMsgs());
+      out.name("discard").value(stream.config().discard().name().toLowerCase(Locale.ROOT));
       out.name("max_bytes").value(stream.config().maxBytes()).endObject();
     } else if (request.flag("config")) {
       StreamConfigJson.write(stream.config(), out.name("config"));
     }
     StreamInfoJson.state(stream.state(), StreamInfoJson.Details.NONE, out);
     stream.versions().ifPresent(counts -> versions(counts, out));
+    if (request.flag("delays") && stream.state().consumers() > 0 && leads(one, stream)) {
+      answer(one.served().consumers().survey(name, 0)).ifPresent(survey -> delays(survey, out));
+    }
     long most = request.number("max_consumers");
     if (showsConsumers(request) && (most <= 0 || stream.state().consumers() <= most)) {
       AccountConsumers here = one.served().consumers();
@@ -378,6 +383,11 @@ final class JetStreamDocument implements MonitorEndpoint {
           .endObject();
     }
     out.endArray();
+  }
+
+  private static void delays(AccountConsumers.Survey survey, JsonOut out) {
+    out.name("delays").beginObject().name("late").value(survey.late());
+    out.name("at_risk").value(survey.atRisk()).name("losing").value(survey.losing()).endObject();
   }
 
   private static void versions(VersionCounts counts, JsonOut out) {

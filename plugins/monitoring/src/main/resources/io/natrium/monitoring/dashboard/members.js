@@ -4,7 +4,8 @@ import { Card, Pill, State, Table, Trouble, h } from './ui.js';
 import { Pages, usePages } from './paging.js';
 import { Scope, ownName, streamScope } from './scope.js';
 import { ago, bytes, count, plural, rate, serverName, whole } from './format.js';
-import { answering, missing } from './servers.js';
+import { answering } from './servers.js';
+import { lostServers } from './health.js';
 import { live, useRates } from './server.js';
 import { pauseFor, usePolled } from './poll.js';
 import { replicationTrouble, streamProblems } from './diagnosis.js';
@@ -19,7 +20,7 @@ function serversOf(answers) {
   const meta = varz.jetstream?.meta;
   const names = [...live.peers.map(one => one.name), ...(meta?.replicas ?? []).map(one => one.name), meta?.leader].filter(Boolean);
   const all = new Map(names.map(name => [name, { name }]));
-  missing().forEach(one => all.set(one.name, { ...one, gone: true }));
+  lostServers().forEach(one => all.set(one.name, { ...one, gone: true }));
   for (const { server, statsz } of answers) {
     if (!all.get(server.name)?.gone) all.set(server.name, { ...statsz, name: server.name, version: server.ver, place: server.cluster, time: server.time, messages: statsz?.received.msgs });
   }
@@ -49,7 +50,7 @@ export function Servers() {
       { title: 'State', value: one => Number(!one.gone), name: 'gone', show: one => (one.gone
         ? h('span', {}, h(Pill, { tone: 'bad' }, 'missing'), one.seen && h('small', {}, `last seen ${ago(new Date(one.seen))}`)) : h(Pill, { tone: 'good' }, 'online')) },
       { name: 'connections', title: 'Connections', numeric: true, show: one => whole(one.connections) },
-      { title: 'In', numeric: true, wide: true, show: one => (one.time ? rate(rates.of(one.name + one.start, one.messages, Date.parse(one.time))) : '–') },
+      { title: 'Messages in', numeric: true, wide: true, show: one => (one.time ? rate(rates.of(one.name + one.start, one.messages, Date.parse(one.time))) : '–') },
       { name: 'cpu', title: 'CPU', numeric: true, wide: true, show: one => (one.time ? `${count(one.cpu)} %` : '–') },
       { name: 'mem', title: 'Memory', numeric: true, wide: true, show: one => bytes(one.mem) },
       { title: 'Stored', numeric: true, wide: true, show: one => bytes(one.jetstream?.stats?.storage) },
