@@ -49,6 +49,12 @@
       </includes>
     </fileSet>
     <fileSet>
+      <directory>../full/src/main/dist/monitoring</directory>
+      <outputDirectory>monitoring</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>../docs</directory>
       <outputDirectory>docs</outputDirectory>
       <fileMode>0644</fileMode>

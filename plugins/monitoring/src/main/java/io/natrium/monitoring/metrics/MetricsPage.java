@@ -178,8 +178,13 @@ public final class MetricsPage {
       }
     }
     LinkMetrics links = new LinkMetrics(gauges, server);
-    links.gateways(read("GATEWAYZ", Map.of()));
+    JsonObject gatewayz = read("GATEWAYZ", Map.of());
+    links.gateways(gatewayz);
     links.leafNodes(read("LEAFZ", Map.of()));
+    AlertMetrics alerts = new AlertMetrics(own, Labels.of("server_id", server));
+    alerts.gateways(varz, gatewayz);
+    alerts.certificates(varz);
+    alerts.problems(read("HEALTHZ", AlertMetrics.HEALTH_OPTIONS));
     HealthMetrics.add(gauges, "healthz", read("HEALTHZ", Map.of()), server);
     for (String scope : List.of("js-enabled-only", "js-server-only")) {
       HealthMetrics.add(
@@ -201,6 +206,7 @@ public final class MetricsPage {
         new JetStreamMetrics(gauges, varz, jsz).add(jsz);
         if (gauges.length() <= maxJetStreamBytes) {
           new ReplicaMetrics(own, varz.text("server_id"), varz.text("server_name")).add(jsz);
+          new AlertMetrics(own, server).streams(jsz);
           own.add("metrics_omitted_streams", server, detail.omittedStreams(jsz, wanted));
           own.add("metrics_omitted_consumers", server, detail.omittedConsumers(jsz, wanted));
           return gauges;
