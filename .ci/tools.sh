@@ -3,7 +3,7 @@
 
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/natrium-ci
 nats_cli_version=v0.5.1
-PATH=$PATH:$tools/bin:$tools/go/bin:$tools/node/bin
+PATH=$PATH:$tools/bin:$tools/go/bin:$tools/node/bin:$tools/prometheus/usr/bin
 
 # Prints the home of a JDK, given its feature release. JAVA_HOME_17 and JAVA_HOME_25 take precedence.
 jdk_home() {
@@ -32,6 +32,19 @@ from_conda_forge() { # folder package
   micromamba create --quiet --yes --prefix "$tools/$1" --channel conda-forge "$2"
 }
 
+# Only unpacked, because installing the package would start a service. promtool may be a package of its own.
+unpack_prometheus() (
+  mkdir -p "$tools/prometheus"
+  cd "$tools/prometheus" || exit
+  apt-get update -qq
+  for package in prometheus promtool; do
+    [ ! -x usr/bin/$package ] || continue
+    apt-get download -qq $package
+    dpkg --extract "$package"_*.deb .
+    rm "$package"_*.deb
+  done
+)
+
 install_tools() {
   local pair release packages=()
   for pair in mvn:maven python3:python3-venv strace:strace ip:iproute2 curl:curl unzip:unzip openssl:openssl "${CHROMIUM:-chromium}:chromium"; do
@@ -48,6 +61,7 @@ install_tools() {
   done
   command -v go >/dev/null || from_conda_forge go go-nocgo
   command -v npm >/dev/null || from_conda_forge node 'nodejs>=20'
+  { command -v prometheus && command -v promtool; } >/dev/null || unpack_prometheus
   command -v nats >/dev/null || GOBIN=$tools/bin go install "github.com/nats-io/natscli/nats@$nats_cli_version"
 
   # Without any of these, tests would skip themselves.
