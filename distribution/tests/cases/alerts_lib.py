@@ -36,7 +36,7 @@ def must(answer: dict[str, Any]) -> None:
 def hastened(rules: str, minute: int) -> str:
     """The rules with waits of at most `minute` seconds and windows of eight. Thresholds stay as they are."""
     rules = re.sub(r"for: (\d+)s", lambda found: f"for: {int(found[1]) * minute * 1000 // 60}ms", rules)
-    return re.sub(r"\[\d+m]", "[8s]", re.sub(r"for: \d+m", f"for: {minute}s", rules))
+    return re.sub(r"\[\d+m]", "[8s]", re.sub(r"for: \d+m\b", f"for: {minute}s", rules))
 
 
 class Single(peer.Server):
@@ -77,7 +77,8 @@ class Prometheus(peer.ServerProcess):
     def configure(self, ports: Iterable[int]) -> None:
         self.targets = [f"127.0.0.1:{each}" for each in ports]
         (self.folder / "prometheus.yml").write_text(json.dumps({
-            "global": {"scrape_interval": "1s", "evaluation_interval": "500ms"},
+            # The interval is also the time that a scrape may take.
+            "global": {"scrape_interval": "1s" if self.strict else "3s", "evaluation_interval": "500ms"},
             "rule_files": ["alerts.yml"],
             "scrape_configs": [{"job_name": "nats", "static_configs": [{"targets": self.targets}]}]}))
 
