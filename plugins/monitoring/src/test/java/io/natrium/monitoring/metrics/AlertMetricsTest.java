@@ -25,7 +25,8 @@ class AlertMetricsTest {
 
   @Test
   void shouldReportOnlyListenersWithACertificate() {
-    metrics.certificates(json("{'cluster':{},'leaf':{'tls_cert_not_after':'1970-01-02T00:00:00Z'}}"));
+    metrics.certificates(
+        json("{'cluster':{},'leaf':{'tls_cert_not_after':'1970-01-02T00:00:00Z'}}"));
 
     assertEquals(Map.of("leaf", 86_400.0), valuesBy("listener"));
   }
@@ -63,6 +64,7 @@ class AlertMetricsTest {
     gauges.addTo(all);
     return all.stream()
         .flatMap(metric -> ((GaugeSnapshot) metric).getDataPoints().stream())
-        .collect(Collectors.toMap(point -> point.getLabels().get(label), point -> point.getValue()));
+        .collect(
+            Collectors.toMap(point -> point.getLabels().get(label), point -> point.getValue()));
   }
 }
