@@ -266,6 +266,15 @@ public final class MessageIndex {
     return end - block.sequence(0) < block.live() ? end : sequence;
   }
 
+  /**
+   * Like {@link #endOfRun}, but a paged block counts as one run, so no lookup behind it is pending.
+   */
+  public long endOfRunOrPage(long sequence) {
+    return blocks.get(blocks.find(sequence)) instanceof PagedBlock paged
+        ? paged.last()
+        : endOfRun(sequence);
+  }
+
   /** Looks for the first message from a sequence on. */
   public Lookup next(long from, Entry into) {
     for (int number = blocks.find(from); number <= blocks.end(); number++) {

@@ -84,10 +84,18 @@ final class StreamSnapshot {
     return lost.write().toArray();
   }
 
-  /** The sequences that were removed or lost, without the erased ones. May wait for the disk. */
+  /**
+   * The sequences that were removed or lost, except erased ones and the gaps within paged chunks.
+   */
   byte[] gaps() {
-    Ranges all = new Ranges().add(1, messages.lastSequence());
-    return all.without(Ranges.of(messages)).without(messages.erased()).write().toArray();
+    MessageIndex index = messages.pages().index();
+    Ranges gaps = new Ranges();
+    long from = 1;
+    while (index.nextSequence(from, entry) != Lookup.ABSENT) {
+      gaps.add(from, entry.sequence - 1);
+      from = index.endOfRunOrPage(entry.sequence) + 1;
+    }
+    return gaps.add(from, messages.lastSequence()).without(messages.erased()).write().toArray();
   }
 
   /** The intact ones of the messages that another replica has lost. */
