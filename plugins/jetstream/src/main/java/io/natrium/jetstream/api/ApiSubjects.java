@@ -28,7 +28,7 @@ final class ApiSubjects {
   static final String PREFIX = "$JS.API.";
 
   private static final List<String> ANSWERED_BY_OTHERS =
-      List.of("CONSUMER.MSG.NEXT.>", "DIRECT.GET", "DIRECT.GET.>");
+      List.of("CONSUMER.MSG.NEXT.>", "DIRECT.GET", "DIRECT.GET.>", "STANDBY.APPEND.>");
 
   /** What else the prefix of a domain may stand before. */
   private static final List<String> BUCKETS = List.of("$KV.>", "$OBJ.>");

@@ -5,11 +5,13 @@ import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.cluster.StreamLeaders;
 import io.natrium.jetstream.config.AccountLimits;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.ControlThread;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.PeerCalls;
+import io.natrium.jetstream.stream.StandbyIntake;
 import io.natrium.spi.account.ReadLimit;
 import io.natrium.spi.json.JsonObject;
 import java.time.Duration;
@@ -38,7 +40,11 @@ final class ClusterResponder implements Responder {
       Set.of("stream_create", "stream_update", "consumer_create", "stream_restore");
   private static final List<String> DEFINING =
       List.of(
-          "CONSUMER.CREATE.", "CONSUMER.DURABLE.CREATE.", "CONSUMER.DELETE.", "CONSUMER.PAUSE.");
+          "CONSUMER.CREATE.",
+          "CONSUMER.DURABLE.CREATE.",
+          "CONSUMER.DELETE.",
+          "CONSUMER.PAUSE.",
+          "STANDBY.CONSUMERS.");
   private static final Duration LONGEST_INTEREST = Duration.ofMillis(500);
 
   private static final String MAX_STALL = "max_stall_millis";
@@ -124,7 +130,7 @@ final class ClusterResponder implements Responder {
     }
     Endpoint endpoint = found.endpoint();
     CompletionStage<Reply> answer =
-        anywhere.contains(endpoint.path())
+        anywhere.contains(endpoint.path()) || endpoint.type().equals(StandbyEndpoints.CHECK)
             ? local.answer(account, request, found)
             : elsewhere(local.call(account, request, found), endpoint);
     return SUBSCRIBING.contains(endpoint.type())
@@ -278,6 +284,9 @@ final class ClusterResponder implements Responder {
 
   private static List<String> subscribed(JsonObject response) {
     JsonObject config = response.object("config");
+    if (!response.has("stream_name") && config.object("metadata").has(Standby.KEY)) {
+      return List.of(StandbyIntake.SUBJECT + config.text("name"));
+    }
     List<String> subjects = new ArrayList<>();
     config
         .texts("subjects")

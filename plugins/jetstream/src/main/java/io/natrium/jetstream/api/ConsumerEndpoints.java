@@ -8,6 +8,7 @@ import io.natrium.jetstream.config.JsonFields;
 import io.natrium.jetstream.config.MaxDelay;
 import io.natrium.jetstream.config.MetadataKeys;
 import io.natrium.jetstream.config.OrderBy;
+import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.AccountConsumers.Action;
@@ -123,6 +124,9 @@ final class ConsumerEndpoints {
         new ConsumerRules(call.options().limits(), call.served().limits(), stream);
     ConsumerConfig named = wanted.config().toBuilder().name(name).build();
     ConsumerConfig config = rules.check(SourcingConsumers.adapt(named, stream), wanted.pedantic());
+    if (!config.sourcing() || config.direct()) {
+      Standby.requireOpen(stream); // a source must hold its messages from the first publish on
+    }
     rules.requireTier(config);
     OrderBy.check(config, stream);
     MaxDelay.check(config);

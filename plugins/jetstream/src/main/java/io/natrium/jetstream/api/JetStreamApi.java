@@ -6,6 +6,7 @@ import io.natrium.jetstream.backup.BackupWorkers;
 import io.natrium.jetstream.cluster.GroupJson;
 import io.natrium.jetstream.cluster.JetStreamCluster;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Feature;
 import io.natrium.jetstream.consumer.ConsumerDirectory.Address;
 import io.natrium.jetstream.messages.StallError;
 import io.natrium.jetstream.options.JetStreamOptions;
@@ -31,6 +32,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,6 +123,9 @@ public final class JetStreamApi {
     all.addAll(ofStreams.all());
     all.addAll(new BackupEndpoints(streams, ofStreams::rules, backups, memory).all());
     all.addAll(MessageEndpoints.all());
+    BooleanSupplier hasStandby =
+        () -> cluster.map(joined -> joined.isSupportedByAll(Feature.STANDBY)).orElse(true);
+    all.addAll(new StandbyEndpoints(ofStreams::rules, hasStandby).all());
     all.addAll(new ConsumerEndpoints(new ConsumerInfoJson(server, options, groups)).all());
     LocalResponder alone =
         new LocalResponder(new Endpoints(all), hosted::served, options, executor);

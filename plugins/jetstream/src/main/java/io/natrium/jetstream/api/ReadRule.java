@@ -57,7 +57,15 @@ enum ReadRule {
    * Needs a requester without a limit. A backup has all messages. What is restored or adopted
    * brings consumers and schedules that nobody has checked.
    */
-  READS_ALL("STREAM.SNAPSHOT", "STREAM.RESTORE", "ORPHAN.ADOPT"),
+  READS_ALL(
+      "STREAM.SNAPSHOT",
+      "STREAM.RESTORE",
+      "ORPHAN.ADOPT",
+      "STANDBY.CHECK",
+      "STANDBY.PRUNE",
+      "STANDBY.CHECKSUMS",
+      "STANDBY.CONSUMERS",
+      "STANDBY.SOURCES"),
 
   DEFINES_STREAM("STREAM.CREATE", "STREAM.UPDATE"),
   LISTS_SUBJECTS("STREAM.INFO"),

@@ -16,7 +16,6 @@ import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.CopyingStream;
 import io.natrium.shared.s2.S2InputStream;
 import io.natrium.spi.json.JsonObject;
-import io.natrium.spi.session.Message;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -176,7 +175,7 @@ public final class StreamRestore {
     if (entry.sequence() <= last || entry.sequence() > LAST_SEQUENCE) {
       throw new IOException("message " + entry.sequence() + " is out of order");
     }
-    if (!hasSubject(entry.message())) {
+    if (!CopyingStream.hasSubject(entry.message())) {
       throw new IOException("message " + entry.sequence() + " has an invalid subject");
     }
     last = entry.sequence();
@@ -185,17 +184,6 @@ public final class StreamRestore {
     if (size > PIECE) {
       flush();
     }
-  }
-
-  /** A subject with white space would break the line on which the message is delivered. */
-  private static boolean hasSubject(Message message) {
-    for (int i = 0; i < message.subjectLength(); i++) {
-      byte each = message.buffer()[message.subjectOffset() + i];
-      if (each == ' ' || each == '\t' || each == '\r' || each == '\n') {
-        return false;
-      }
-    }
-    return message.subjectLength() > 0;
   }
 
   private void flush() throws IOException {

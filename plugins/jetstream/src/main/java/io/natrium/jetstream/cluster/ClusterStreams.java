@@ -176,6 +176,11 @@ record ClusterStreams(
   }
 
   @Override
+  public CompletionStage<Long> prune(String name, String origin, long[] ranges) {
+    return local().prune(name, origin, ranges);
+  }
+
+  @Override
   public CompletionStage<Void> deleteMessage(String name, long sequence, boolean erase) {
     return local().deleteMessage(name, sequence, erase);
   }

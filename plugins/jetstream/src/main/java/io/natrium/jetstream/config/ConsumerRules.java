@@ -126,7 +126,13 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
   public List<ConsumerConfig> restore(List<ConsumerConfig> found) {
     List<ConsumerConfig> checked =
         found.stream().map(each -> check(scaled(each, stream), false)).toList();
-    List<ConsumerConfig> limited = checked.stream().filter(ConsumerRules::isLimited).toList();
+    requireRoom(checked);
+    return checked;
+  }
+
+  /** Rejects consumers that are too many for the stream together. */
+  public void requireRoom(List<ConsumerConfig> all) {
+    List<ConsumerConfig> limited = all.stream().filter(ConsumerRules::isLimited).toList();
     Map<Integer, Integer> byReplicas = new HashMap<>();
     for (ConsumerConfig each : limited) {
       boolean hasLimit = stream.maxConsumers() > 0 || tier(each).maxConsumers() > 0;
@@ -135,7 +141,6 @@ public record ConsumerRules(ServerLimits server, AccountLimits account, StreamCo
           hasLimit
               && (exceeds(limited.size(), maxConsumers(each)) || exceeds(inTier, maxInTier(each))));
     }
-    return checked;
   }
 
   /**

@@ -26,6 +26,9 @@ public enum Feature {
 
   /** A schedule ends when another one delivers to its subject. No metadata switches it on. */
   SCHEDULE_ENDS("natrium.schedule_ends", false),
+  /** Copies of a migration, which an earlier release would open to clients. */
+  STANDBY(Standby.KEY, true),
+
   /** Object buckets that keep former versions. */
   VERSIONS(KeptVersions.KEY, true);
 

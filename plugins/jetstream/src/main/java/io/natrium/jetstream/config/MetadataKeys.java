@@ -15,7 +15,7 @@ public enum MetadataKeys {
   STREAM(
       "stream",
       "natrium.archive natrium.compression natrium.direct_get natrium.local_age"
-          + " natrium.local_bytes natrium.versions"),
+          + " natrium.local_bytes natrium.standby natrium.versions"),
   CONSUMER(
       "consumer",
       "natrium.dead_letter natrium.look_ahead natrium.max_delay natrium.order_by"

@@ -44,7 +44,7 @@ final class StreamChange {
     refuse(
         changed.persistMode() != old.persistMode(),
         "stream configuration update can not change persist mode");
-    return changed.sealed() ? seal(changed) : changed;
+    return Standby.change(old, changed.sealed() ? seal(changed) : changed);
   }
 
   /** Nothing comes into a sealed stream, and nothing goes. */

@@ -102,6 +102,16 @@ public record StreamConfig(
     return subjects.isEmpty() && mirror.isEmpty() && sources.isEmpty();
   }
 
+  /** Whether it is the copy of a migration; see {@link Standby}. */
+  public boolean isStandby() {
+    return metadata.containsKey(Standby.KEY);
+  }
+
+  /** Whether it takes what another server has accepted, from a backup or a migration. */
+  public boolean isBeingFilled() {
+    return isRestoring() || isStandby();
+  }
+
   /** The same stream while it {@linkplain #isRestoring is restored}. */
   public StreamConfig closed() {
     return toBuilder()
@@ -117,7 +127,7 @@ public record StreamConfig(
    * Whether a message goes at once if no consumer wants it. A restore brings its consumers last.
    */
   public boolean dropsUnwanted() {
-    return retention == Retention.INTEREST && !isRestoring();
+    return retention == Retention.INTEREST && !isBeingFilled();
   }
 
   /** The same stream, sealed. */
@@ -133,12 +143,14 @@ public record StreamConfig(
 
   /** Rejects a purge that the configuration forbids. */
   public void requirePurgeable() {
+    Standby.requireOpen(this);
     ErrorCode.STREAM_SEALED.when(sealed);
     ErrorCode.STREAM_PURGE_FAILED.when(denyPurge, "stream purge not permitted");
   }
 
   /** Rejects the deletion of a message likewise. */
   public void requireMessageDeletable() {
+    Standby.requireOpen(this);
     ErrorCode.STREAM_SEALED.when(sealed);
     ErrorCode.MESSAGE_DELETE_FAILED.when(denyDelete, "message delete not permitted");
   }

@@ -60,6 +60,21 @@ public record StreamRules(
     return config;
   }
 
+  /** Checks a stream that would take the place of any with its name, as a migration's copy does. */
+  public StreamConfig replace(StreamConfig wanted) {
+    StreamConfig config = check(wanted, false);
+    ErrorCode.STREAM_REPLICAS_NOT_SUPPORTED.when(config.numReplicas() > 1 && reserved.isPresent());
+    List<StreamConfig> others = others(config);
+    enterTier(config, others);
+    resources(
+        config,
+        Math.max(0, streams.config(config.name()).map(ArchivePolicy::reservedBytes).orElse(0L)),
+        others);
+    // Other copies may have subjects that their origins have given up since.
+    overlap(config, others.stream().filter(other -> !other.isStandby()).toList());
+    return config;
+  }
+
   /**
    * Checks another configuration of a stream.
    *

@@ -105,6 +105,9 @@ public interface AccountConsumers {
   /** Creates the consumers of a backup, once the stream has its messages. */
   CompletionStage<Void> restore(String stream, List<ConsumerSnapshot> snapshots);
 
+  /** Creates or replaces consumers of a stream that is on standby for an origin. */
+  CompletionStage<Void> replace(String stream, String origin, List<ConsumerSnapshot> snapshots);
+
   /** Deletes a consumer. */
   CompletionStage<Void> delete(String stream, String name);
 

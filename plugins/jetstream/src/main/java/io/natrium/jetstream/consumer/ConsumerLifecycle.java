@@ -5,7 +5,10 @@ package io.natrium.jetstream.consumer;
  * effect at once, and its record is written again until it is stored.
  */
 enum ConsumerLifecycle {
-  /** Its stream is being restored. It neither delivers nor expires, and clients do not find it. */
+  /**
+   * Its stream is being restored or on standby. It neither delivers nor expires, and clients do not
+   * find it.
+   */
   RESTORING,
   /** It serves clients. */
   OPEN,

@@ -4,6 +4,7 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StoredMessages;
@@ -254,6 +255,22 @@ public final class ConsumerRequests implements AccountConsumers {
         stream,
         (on, now) -> {
           ErrorCode.STREAM_NAME_EXISTS_RESTORE_FAILED.when(!on.host().config().isRestoring());
+          new ConsumerAdmin(on).adopt(snapshots, now);
+          return null;
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> replace(
+      String stream, String origin, List<ConsumerSnapshot> snapshots) {
+    return change(
+        stream,
+        (on, now) -> {
+          Standby.requireCopyOf(origin, on.host().config());
+          snapshots.stream()
+              .map(each -> each.config().name())
+              .filter(on::has)
+              .forEach(name -> on.delete(name, now));
           new ConsumerAdmin(on).adopt(snapshots, now);
           return null;
         });

@@ -1,6 +1,7 @@
 package io.natrium.jetstream.consumer;
 
 import io.natrium.jetstream.advisory.Advisories;
+import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.messages.StreamListener;
 import io.natrium.jetstream.shard.Shard;
@@ -80,7 +81,7 @@ public final class HostedConsumers implements ShardConsumers {
     String name = config.name();
     ConsumerIndex index = new ConsumerIndex(stream.messages());
     RetentionCheck retention =
-        new RetentionCheck(stream.messages(), index, schedule, config.retention());
+        new RetentionCheck(stream.messages(), index, schedule, Standby.retention(config));
     AccountOutlet outlet =
         accounts.computeIfAbsent(
             stream.account(),
@@ -209,7 +210,7 @@ public final class HostedConsumers implements ShardConsumers {
     StreamConsumers consumers = streams.get(stream).consumers();
     StreamConfig former = consumers.host().config();
     consumers.configure(changed);
-    if (found == null && former.retention() != changed.retention()) {
+    if (found == null && Standby.retention(former) != Standby.retention(changed)) {
       consumers.retention().sweep();
     }
     if (found == null

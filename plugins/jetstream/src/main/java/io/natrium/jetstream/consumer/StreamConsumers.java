@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Retention;
+import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.ingest.ByteKey;
 import io.natrium.jetstream.messages.StoredMessages;
@@ -84,7 +85,7 @@ final class StreamConsumers implements StreamListener {
   /** Takes a changed configuration of the stream. */
   void configure(StreamConfig changed) {
     host.configure(changed);
-    retention.configure(changed.retention());
+    retention.configure(Standby.retention(changed));
     if (lifecycle == ConsumerLifecycle.RESTORING) {
       become(running());
     }
@@ -181,7 +182,7 @@ final class StreamConsumers implements StreamListener {
   }
 
   private ConsumerLifecycle running() {
-    return host.config().isRestoring() ? ConsumerLifecycle.RESTORING : ConsumerLifecycle.OPEN;
+    return host.config().isBeingFilled() ? ConsumerLifecycle.RESTORING : ConsumerLifecycle.OPEN;
   }
 
   private void become(ConsumerLifecycle next) {

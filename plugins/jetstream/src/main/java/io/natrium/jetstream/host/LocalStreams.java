@@ -21,6 +21,7 @@ import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.CopyingStream;
 import io.natrium.jetstream.stream.LimitPlan;
 import io.natrium.jetstream.stream.PurgePlan;
+import io.natrium.jetstream.stream.RangePlan;
 import io.natrium.jetstream.stream.RemovalPlan;
 import io.natrium.jetstream.stream.SourceRewind;
 import io.natrium.jetstream.stream.Stream;
@@ -277,7 +278,9 @@ final class LocalStreams implements AccountStreams {
                     waiter -> rewind.search(added.get(), waiter),
                     searched -> place.write(Kind.UPDATE, update));
     LimitPlan plan = new LimitPlan(stream, config);
-    return plan.isQuick() ? write.get() : BatchedRemoval.run(place, plan, write);
+    return config.isStandby() || plan.isQuick()
+        ? write.get()
+        : BatchedRemoval.run(place, plan, write);
   }
 
   @Override
@@ -369,6 +372,17 @@ final class LocalStreams implements AccountStreams {
   private static CompletionStage<Long> writePurge(StreamPlace place, Purge purge) {
     return place.write(
         Kind.REMOVAL, (stream, ticket, now) -> stream.changes().purge(purge, ticket, now));
+  }
+
+  @Override
+  public CompletionStage<Long> prune(String name, String origin, long[] ranges) {
+    return with(
+        name,
+        place ->
+            BatchedRemoval.run(
+                place,
+                new RangePlan(place.stream(), origin, ranges),
+                () -> CompletableFuture.completedStage(0L)));
   }
 
   @Override

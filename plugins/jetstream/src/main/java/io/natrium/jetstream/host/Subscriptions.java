@@ -11,6 +11,7 @@ import io.natrium.jetstream.ingest.StorageUsage;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.shard.Shard;
 import io.natrium.jetstream.stream.Replica;
+import io.natrium.jetstream.stream.StandbyIntake;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamState;
 import io.natrium.jetstream.stream.StreamTable;
@@ -51,6 +52,9 @@ final class Subscriptions implements StreamTable.Listener {
       StreamConfig config = stream.config();
       Replica replica = stream.replica();
       Map<String, MessageSink> wanted = new LinkedHashMap<>();
+      if (stream.lifecycle().isStandby() && (replica == null || replica.takesPublishes())) {
+        wanted.put(StandbyIntake.SUBJECT + config.name(), publishes);
+      }
       if (!stream.lifecycle().servesClients()) {
         return wanted;
       }
@@ -116,7 +120,7 @@ final class Subscriptions implements StreamTable.Listener {
     Outbox outbox = shard.outbox(stream.account());
     stream.outbox(outbox);
     subscribe(outbox.client(), stream, interest);
-    if (stream.decides()) {
+    if (stream.decides() && !stream.config().isStandby()) {
       shard.sources().changed(stream.copying());
     } else if (!stream.lifecycle().isEnding()) {
       shard.sources().paused(stream.copying());

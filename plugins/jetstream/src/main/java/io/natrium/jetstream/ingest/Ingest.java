@@ -13,6 +13,7 @@ import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes what clients publish to a stream: single messages, and those of batches. Owner: the shard.
@@ -51,7 +52,11 @@ public final class Ingest {
   }
 
   private static TransformedSubjects subjects(StreamConfig config) {
-    return config.subjectTransform().map(TransformedSubjects::new).orElse(null);
+    return config
+        .subjectTransform()
+        .filter(any -> !config.isStandby())
+        .map(TransformedSubjects::new)
+        .orElse(null);
   }
 
   public void configure(StreamConfig changed) {
@@ -238,6 +243,19 @@ public final class Ingest {
       answers.next().rejected(error);
       answers.add(stream, publish);
     }
+  }
+
+  /** Answers a request once a sequence is applied, or with an error. Also with {@code no_ack}. */
+  public void answer(Message request, long sequence, @Nullable ApiError error, Answers answers) {
+    if (request.replyLength() == 0) {
+      return;
+    }
+    if (error == null) {
+      answers.next().stored(sequence);
+    } else {
+      answers.next().rejected(error);
+    }
+    answers.add(stream, request);
   }
 
   /** Abandons batches for which nothing came in time; gives when to look again. */

@@ -270,7 +270,7 @@ public final class PublishCheck {
     }
     // A backup may hold messages from before a limit was lowered, and values that later ones
     // replace.
-    if (config.discard() == Discard.NEW && !config.isRestoring()) {
+    if (config.discard() == Discard.NEW && !config.isBeingFilled()) {
       String limit = limit(passed, size, headers, batch);
       if (!limit.isEmpty()) {
         return inFlight.count() == 0 && !removals.awaitAny()
@@ -320,7 +320,7 @@ public final class PublishCheck {
   ApiError size(Message message) {
     int headers = message.headerLength();
     int most = config.maxMsgSize();
-    if (most >= 0 && (long) headers + message.payloadLength() > most && !config.isRestoring()) {
+    if (most >= 0 && (long) headers + message.payloadLength() > most && !config.isBeingFilled()) {
       return ErrorCode.STREAM_MESSAGE_EXCEEDS_MAXIMUM.with();
     }
     if (headers > MOST_HEADERS) {

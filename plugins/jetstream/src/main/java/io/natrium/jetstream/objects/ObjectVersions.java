@@ -64,7 +64,7 @@ public final class ObjectVersions implements Publishing.Rule {
         KeptVersions.bucket(changed).isEmpty()
             || changed.mirror().isPresent()
             || !changed.sources().isEmpty()
-            || changed.isRestoring();
+            || changed.isBeingFilled();
     publishing.rule(isKnown ? null : this);
   }
 

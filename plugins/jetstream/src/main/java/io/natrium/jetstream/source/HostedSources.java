@@ -41,6 +41,11 @@ public final class HostedSources implements ShardSources {
     this.domain = domain;
   }
 
+  /** The name under which a stream keeps its position in a source. Thread: any. */
+  public static String nameOf(StreamSource source) {
+    return Origin.of(source, false).name();
+  }
+
   @Override
   public void changed(CopyingStream stream) {
     StreamConfig config = stream.config();

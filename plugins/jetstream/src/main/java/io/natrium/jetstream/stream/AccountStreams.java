@@ -111,6 +111,9 @@ public interface AccountStreams extends ConfiguredStreams {
   /** Removes messages and returns how many. */
   CompletionStage<Long> purge(String name, Purge purge);
 
+  /** Removes the messages of a {@link RangePlan} and returns how many. */
+  CompletionStage<Long> prune(String name, String origin, long[] ranges);
+
   /** Removes one message; with {@code erase} its data is overwritten. */
   CompletionStage<Void> deleteMessage(String name, long sequence, boolean erase);
 

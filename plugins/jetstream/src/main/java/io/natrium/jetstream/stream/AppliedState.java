@@ -1,6 +1,7 @@
 package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.Discard;
+import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.config.StreamConfig;
 import io.natrium.jetstream.index.DuplicateWindow;
@@ -39,6 +40,10 @@ public final class AppliedState {
   private StreamConfig config;
   private StoredConfig<StreamConfig> storedConfig;
 
+  // From the configuration, so that no message has to look at its metadata.
+  private boolean isStandby;
+  private long maxPerSubject;
+
   /** The configuration as JSON, kept for checkpoints; null until one needs it. */
   private byte @Nullable [] configJson;
 
@@ -71,9 +76,15 @@ public final class AppliedState {
     checkpoint = state;
     lastId = state.lastId();
     messages.erased(state.erased());
-    messages.subjects().maxPerSubject(config.maxMsgsPerSubject());
+    takeLimits();
     schedules.read(state.schedules());
     sources.read(state.sources());
+  }
+
+  private void takeLimits() {
+    isStandby = config.isStandby();
+    maxPerSubject = Standby.maxPerSubject(config);
+    messages.subjects().maxPerSubject(maxPerSubject);
   }
 
   SourcePositions sources() {
@@ -156,12 +167,12 @@ public final class AppliedState {
     } else if (lastId.length > 0) {
       lastId = new byte[0];
     }
-    if (config.maxMsgsPerSubject() > 0) {
+    if (maxPerSubject > 0) {
       // Nobody misses a value that a newer one has replaced.
-      messages.evicting(config.maxMsgsPerSubject() > 1 && !config.name().startsWith("KV_"));
-      messages.keep(subject, config.maxMsgsPerSubject());
+      messages.evicting(maxPerSubject > 1 && !config.name().startsWith("KV_"));
+      messages.keep(subject, maxPerSubject);
     }
-    if (config.discard() == Discard.OLD) {
+    if (config.discard() == Discard.OLD && !isStandby) {
       messages.evicting(true);
       messages.keepWithin(config.maxMsgs(), config.maxBytes());
     }
@@ -180,7 +191,10 @@ public final class AppliedState {
       sources.note(headers.bytes(), headers.offset(source), headers.length(source));
     }
     expiry.noteLife(stored, headers);
-    if (headers.has(PublishHeader.ROLLUP) && config.allowRollupHdrs() && !config.denyPurge()) {
+    if (headers.has(PublishHeader.ROLLUP)
+        && config.allowRollupHdrs()
+        && !config.denyPurge()
+        && !isStandby) {
       if (headers.rollsUpSubject()) {
         messages.rollUp(stored.message(), subject);
       } else {
@@ -222,13 +236,13 @@ public final class AppliedState {
     configJson = null;
     config = state.config();
     republisher = Republisher.of(config);
-    messages.subjects().maxPerSubject(config.maxMsgsPerSubject());
+    takeLimits();
     expiry.configure(config);
     schedules.configure(config);
-    if (isTighter && config.maxMsgsPerSubject() > 0) {
+    if (isTighter && config.maxMsgsPerSubject() > 0 && !isStandby) {
       messages.keepOfEach(config.maxMsgsPerSubject());
     }
-    if (config.discard() == Discard.OLD) {
+    if (config.discard() == Discard.OLD && !isStandby) {
       messages.keepWithin(config.maxMsgs(), config.maxBytes());
     }
   }

@@ -111,6 +111,11 @@ public final class Copying implements CopyingStream {
   }
 
   @Override
+  public void resumeAfter(String source, long sequence) {
+    stream.changes().note(SourcePositions.of(source, new SourcePosition(sequence, "")));
+  }
+
+  @Override
   public void caughtUp() {
     if (!isCaughtUp) {
       isCaughtUp = true;

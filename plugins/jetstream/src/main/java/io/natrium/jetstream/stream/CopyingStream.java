@@ -52,6 +52,9 @@ public interface CopyingStream {
   /** Notes which stream it is that this one mirrors, so that {@link #position} has it. */
   void identify(String mirror, String identity);
 
+  /** Has a source go on behind a sequence, in whichever stream has its name. */
+  void resumeAfter(String source, long sequence);
+
   /** Notes that a mirror has nearly all of its origin, so that it may answer direct gets for it. */
   void caughtUp();
 
@@ -79,4 +82,15 @@ public interface CopyingStream {
 
   /** Why the last copy was refused, null if it was not. */
   ApiError refusal();
+
+  /** A subject with white space would break the line on which the message is delivered. */
+  static boolean hasSubject(Message message) {
+    for (int i = 0; i < message.subjectLength(); i++) {
+      byte each = message.buffer()[message.subjectOffset() + i];
+      if (each == ' ' || each == '\t' || each == '\r' || each == '\n') {
+        return false;
+      }
+    }
+    return message.subjectLength() > 0;
+  }
 }

@@ -46,7 +46,11 @@ final class Republisher {
 
   /** What publishes the messages of a stream again, null if it does not want that. */
   static Republisher of(StreamConfig config) {
-    return config.republish().map(wanted -> new Republisher(config.name(), wanted)).orElse(null);
+    return config
+        .republish()
+        .filter(any -> !config.isStandby())
+        .map(wanted -> new Republisher(config.name(), wanted))
+        .orElse(null);
   }
 
   private static byte[] bytes(String name) {

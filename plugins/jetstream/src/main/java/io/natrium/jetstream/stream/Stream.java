@@ -63,6 +63,9 @@ public final class Stream implements PublishTarget {
 
   private StreamConfig config;
 
+  /** Null unless it has been on standby. It stays, for batches that are still queued. */
+  private StandbyIntake standby;
+
   /** Null unless the stream has a group. */
   private volatile Replica replica;
 
@@ -107,6 +110,13 @@ public final class Stream implements PublishTarget {
     timers = new StreamTimers(this, ingest, schedules, changes.pending());
 
     acknowledgement = Answer.start(config.name(), domain);
+    prepareStandby();
+  }
+
+  private void prepareStandby() {
+    if (standby == null && config.isStandby()) {
+      standby = new StandbyIntake(this);
+    }
   }
 
   public ScheduleEnds scheduleEnds() {
@@ -273,6 +283,9 @@ public final class Stream implements PublishTarget {
     if (changes.holdsPublishes()) {
       return false;
     }
+    if (standby != null && standby.takes(message)) {
+      return standby.take(message, now, answers);
+    }
     if (lifecycle.isOpen()) {
       return ingest.publish(message, now, answers);
     }
@@ -338,7 +351,8 @@ public final class Stream implements PublishTarget {
     if (lifecycle.state() == StreamLifecycle.State.DELETED) {
       check.heap().release();
     } else {
-      check.heap().count(expiry.memory() + schedules.memory() + check.counters().memory());
+      long staged = standby == null ? 0 : standby.memory();
+      check.heap().count(staged + expiry.memory() + schedules.memory() + check.counters().memory());
     }
   }
 
@@ -392,6 +406,7 @@ public final class Stream implements PublishTarget {
     ingest.configure(changed);
     versions.configure(changed);
     applied.configure(state);
+    prepareStandby();
   }
 
   private void delete() {

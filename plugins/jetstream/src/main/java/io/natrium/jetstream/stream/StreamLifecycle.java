@@ -2,19 +2,22 @@ package io.natrium.jetstream.stream;
 
 import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.config.StreamConfig;
 
 /**
  * The state of a stream on this server. Everything that reads or writes the stream asks here.
  *
  * <pre>
+ *   STANDBY ─────┐
+ *                ▼
  * RESTORING ──▶ OPEN ◀──▶ OFFLINE
  *     └──────────┼───────────┘
  *                ▼    ▲ the record of the deletion is not stored
  *               DELETING ──▶ DELETED
  * </pre>
  *
- * <p>The first three follow from the configuration, so a replica can go from any of them to any
+ * <p>The first four follow from the configuration, so a replica can go from any of them to any
  * other with its leader's snapshot. A recovery goes to {@code DELETED} directly.
  *
  * <p>Owner: the shard. Other threads may read the state and the reason.
@@ -25,6 +28,9 @@ public final class StreamLifecycle {
   public enum State {
     /** It gets its content from a backup or from its group, and exists for nobody else. */
     RESTORING,
+    /** A migration fills it. Clients find it, but cannot publish or consume. */
+    STANDBY,
+
     /** It serves clients. */
     OPEN,
     /** It keeps its data, but this server cannot or must not run it. */
@@ -67,10 +73,15 @@ public final class StreamLifecycle {
     return state == State.OPEN;
   }
 
+  /** Whether it takes the batches of a migration. */
+  public boolean isStandby() {
+    return state == State.STANDBY;
+  }
+
   /** Whether any record of it may be added to the log. */
   public boolean takesRecords() {
     State now = state;
-    return now == State.OPEN || now == State.RESTORING;
+    return now == State.OPEN || now == State.RESTORING || now == State.STANDBY;
   }
 
   /** Whether clients reach it. They do until its deletion is stored, because that may fail. */
@@ -91,9 +102,11 @@ public final class StreamLifecycle {
 
   /** What a client is told unless the stream is open. */
   public ApiError refusal() {
-    return state == State.OFFLINE
-        ? ErrorCode.STREAM_OFFLINE_REASON.with(offlineReason)
-        : ErrorCode.STREAM_NOT_FOUND.with();
+    return switch (state) {
+      case OFFLINE -> ErrorCode.STREAM_OFFLINE_REASON.with(offlineReason);
+      case STANDBY -> Standby.refusal();
+      default -> ErrorCode.STREAM_NOT_FOUND.with();
+    };
   }
 
   /** Takes the stream offline, or back with an empty reason. */
@@ -129,7 +142,10 @@ public final class StreamLifecycle {
     if (!offlineReason.isEmpty()) {
       return State.OFFLINE;
     }
-    return config.isRestoring() ? State.RESTORING : State.OPEN;
+    if (config.isRestoring()) {
+      return State.RESTORING;
+    }
+    return config.isStandby() ? State.STANDBY : State.OPEN;
   }
 
   private void require(boolean isAllowed, String transition) {

@@ -52,6 +52,11 @@ final class StreamTimers {
       schedules.tidy();
       return Math.min(due, expiry.forgetIds(now));
     }
+    if (stream.lifecycle().isStandby()) {
+      due = Math.min(due, expiry.forgetIds(now));
+      stream.count();
+      return due;
+    }
     isOverdue = awaitsChanges();
     if (isOverdue || !stream.lifecycle().isOpen()) {
       return due; // the end of a change runs them again

@@ -44,7 +44,7 @@ class ReadRuleTest {
   @Test
   void shouldKnowEveryRequestThatBypassesTheEndpoints() throws IOException {
     assertEquals(
-        Set.of("CONSUMER.MSG.NEXT.", "DIRECT.GET."),
+        Set.of("CONSUMER.MSG.NEXT.", "DIRECT.GET.", "STANDBY.APPEND."),
         found(SOURCES, "\"\\$JS\\.API\\.([A-Z][A-Z_.]*)\""),
         "whatever answers a new one has to apply the ReadLimit of the request");
   }

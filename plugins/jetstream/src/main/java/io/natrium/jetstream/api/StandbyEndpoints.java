@@ -1,0 +1,206 @@
+package io.natrium.jetstream.api;
+
+import io.natrium.jetstream.config.ConsumerConfig;
+import io.natrium.jetstream.config.ConsumerConfigJson;
+import io.natrium.jetstream.config.ConsumerRules;
+import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.JsonFields;
+import io.natrium.jetstream.config.Standby;
+import io.natrium.jetstream.config.StreamConfig;
+import io.natrium.jetstream.config.StreamConfigJson;
+import io.natrium.jetstream.config.StreamRules;
+import io.natrium.jetstream.config.StreamSource;
+import io.natrium.jetstream.consumer.AccountConsumers;
+import io.natrium.jetstream.consumer.ConsumerSnapshot;
+import io.natrium.jetstream.source.HostedSources;
+import io.natrium.jetstream.stream.CopyingStream;
+import io.natrium.spi.json.JsonOut;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The requests of {@code natrium migrate}, apart from its batches of messages. Thread: any.
+ *
+ * @param isSupported whether all servers keep a stream on standby
+ */
+@NullMarked
+record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier isSupported) {
+  /** The request that needs no stream, and so no leader. */
+  static final String CHECK = "standby_check";
+
+  private static final int MAX_RANGES = 4096;
+  private static final int MAX_CONSUMERS = 256;
+  private static final Consumer<JsonOut> SUCCESS = out -> out.name("success").value(true);
+
+  List<Endpoint> all() {
+    return List.of(
+        Endpoint.request("STANDBY.CHECK", 1, CHECK, this::check),
+        Endpoint.request("STANDBY.PRUNE", 1, "standby_prune", StandbyEndpoints::prune),
+        Endpoint.request("STANDBY.CHECKSUMS", 1, "standby_checksums", StandbyEndpoints::checksums),
+        Endpoint.request("STANDBY.CONSUMERS", 1, "standby_consumers", StandbyEndpoints::consumers),
+        Endpoint.request("STANDBY.SOURCES", 1, "standby_sources", StandbyEndpoints::sources));
+  }
+
+  /** Says whether a stream and its consumers would be accepted, and changes nothing. */
+  private CompletionStage<Consumer<JsonOut>> check(ApiCall call) {
+    ErrorCode.STREAM_FAILED.when(
+        call.served().streams().config(call.stream()).isEmpty() && !isSupported.getAsBoolean(),
+        "every server must be known to support " + Standby.KEY);
+    record Request(StreamConfig stream, List<ConsumerSnapshot> consumers) {}
+    Request request =
+        call.read(fields -> new Request(StreamConfigJson.read(config(fields)), snapshots(fields)));
+    StreamConfig stream = rules.apply(call).replace(request.stream());
+    checked(call, stream, request.consumers());
+    return CompletableFuture.completedStage(SUCCESS);
+  }
+
+  private static JsonFields config(JsonFields fields) {
+    return fields.object("config").orElseThrow(ErrorCode.BAD_REQUEST::exception);
+  }
+
+  private static CompletionStage<Consumer<JsonOut>> prune(ApiCall call) {
+    record Request(String origin, String ranges) {}
+    Request request =
+        call.read(fields -> new Request(fields.text("origin"), fields.text("ranges")));
+    return call.served()
+        .streams()
+        .prune(call.stream(), request.origin(), ranges(request.ranges()))
+        .thenApply(removed -> out -> out.name("removed").value(removed));
+  }
+
+  /** Reads ranges such as {@code 1-5,9-9}. */
+  private static long[] ranges(String text) {
+    String[] numbers = text.split("[-,]", 2 * MAX_RANGES);
+    ErrorCode.BAD_REQUEST.when(numbers.length % 2 != 0);
+    long[] ranges = new long[numbers.length];
+    for (int i = 0; i < ranges.length; i++) {
+      try {
+        ranges[i] = Long.parseLong(numbers[i]);
+      } catch (NumberFormatException invalid) {
+        throw ErrorCode.BAD_REQUEST.exception();
+      }
+      ErrorCode.BAD_REQUEST.when(ranges[i] < (i == 0 ? 1 : ranges[i - 1]));
+    }
+    return ranges;
+  }
+
+  private static CompletionStage<Consumer<JsonOut>> checksums(ApiCall call) {
+    ChecksumPage page = new ChecksumPage(call.read(fields -> fields.unsigned("seq")));
+    return call.served()
+        .streams()
+        .read(call.stream(), page, messages -> page.entries())
+        .thenApply(
+            all -> out -> out.name("entries").value(Base64.getEncoder().encodeToString(all)));
+  }
+
+  private static CompletionStage<Consumer<JsonOut>> consumers(ApiCall call) {
+    record Request(String origin, List<ConsumerSnapshot> consumers) {}
+    Request request = call.read(fields -> new Request(fields.text("origin"), snapshots(fields)));
+    StreamConfig stream = StreamEndpoints.config(call);
+    AccountConsumers consumers = call.served().consumers();
+    // In turn and together with the others, so that many requests cannot pass max_consumers.
+    return call.inTurn(
+            () ->
+                consumers
+                    .snapshots(call.stream())
+                    .thenCompose(
+                        present -> {
+                          List<ConsumerSnapshot> wanted =
+                              checked(call, stream, request.consumers());
+                          requireRoom(call, stream, present, wanted);
+                          return consumers.replace(call.stream(), request.origin(), wanted);
+                        }))
+        .thenApply(stored -> SUCCESS);
+  }
+
+  private static void requireRoom(
+      ApiCall call,
+      StreamConfig stream,
+      List<ConsumerSnapshot> present,
+      List<ConsumerSnapshot> wanted) {
+    Map<String, ConsumerConfig> all = new HashMap<>();
+    present.forEach(each -> all.put(each.config().name(), each.config()));
+    wanted.forEach(each -> all.put(each.config().name(), each.config()));
+    consumerRules(call, stream).requireRoom(List.copyOf(all.values()));
+  }
+
+  private static ConsumerRules consumerRules(ApiCall call, StreamConfig stream) {
+    return new ConsumerRules(call.options().limits(), call.served().limits(), stream);
+  }
+
+  private static List<ConsumerSnapshot> checked(
+      ApiCall call, StreamConfig stream, List<ConsumerSnapshot> consumers) {
+    List<ConsumerConfig> configs =
+        consumerRules(call, stream)
+            .restore(consumers.stream().map(ConsumerSnapshot::config).toList());
+    return IntStream.range(0, configs.size())
+        .mapToObj(i -> consumers.get(i).with(configs.get(i)))
+        .toList();
+  }
+
+  private static List<ConsumerSnapshot> snapshots(JsonFields fields) {
+    List<JsonFields> all = fields.objects("consumers");
+    ErrorCode.BAD_REQUEST.when(all.size() > MAX_CONSUMERS);
+    return all.stream().map(StandbyEndpoints::snapshot).toList();
+  }
+
+  /** A consumer that has settled everything up to a position, and has delivered nothing beyond. */
+  private static ConsumerSnapshot snapshot(JsonFields fields) {
+    ConsumerConfig config = ConsumerConfigJson.read(config(fields));
+    ErrorCode.CONSUMER_DURABLE_NAME_NOT_SET.when(config.durableName().isEmpty());
+    ConsumerSnapshot.Mark position =
+        new ConsumerSnapshot.Mark(fields.unsigned("consumer_seq"), fields.unsigned("stream_seq"));
+    return new ConsumerSnapshot(
+        config.toBuilder().name(config.durableName()).build(),
+        position,
+        position,
+        new TreeMap<>(),
+        new TreeMap<>());
+  }
+
+  /**
+   * Where a source goes on.
+   *
+   * @param isExact false if the stream's messages may show a later position
+   */
+  private record Position(long sequence, boolean isExact) {
+    static Position read(JsonFields fields) {
+      return new Position(fields.unsigned("seq"), fields.flag("exact"));
+    }
+  }
+
+  private static CompletionStage<Consumer<JsonOut>> sources(ApiCall call) {
+    record Request(String origin, List<Position> positions) {}
+    Request request =
+        call.read(
+            fields ->
+                new Request(
+                    fields.text("origin"),
+                    fields.objects("sources").stream().map(Position::read).toList()));
+    return call.served()
+        .streams()
+        .copy(call.stream(), stream -> resume(stream, request.origin(), request.positions()))
+        .thenApply(stored -> SUCCESS);
+  }
+
+  private static void resume(CopyingStream stream, String origin, List<Position> positions) {
+    Standby.requireCopyOf(origin, stream.config());
+    List<StreamSource> sources = stream.config().sources();
+    ErrorCode.BAD_REQUEST.when(sources.size() != positions.size());
+    for (int i = 0; i < sources.size(); i++) {
+      String name = HostedSources.nameOf(sources.get(i));
+      long known = positions.get(i).isExact() ? 0 : stream.position(name).sequence();
+      stream.resumeAfter(name, Math.max(known, positions.get(i).sequence()));
+    }
+  }
+}
