@@ -46,7 +46,15 @@ final class LoginKeeper extends ChannelDuplexHandler {
     RECORDING,
     PROVING,
     REPLAYING,
-    PASSING
+    PASSING;
+
+    State to(State next) {
+      boolean isLegal = next == PASSING || (this == RECORDING && next == PROVING);
+      if (!isLegal) {
+        throw new IllegalStateException("A login cannot go from " + this + " to " + next);
+      }
+      return next;
+    }
   }
 
   private final KeptLogins logins;
@@ -114,7 +122,7 @@ final class LoginKeeper extends ChannelDuplexHandler {
       char next = (char) bytes.getUnsignedByte(i);
       connect.append(next);
       if (next == '\n' && connect.indexOf("CONNECT ") == 0) {
-        state = State.PROVING;
+        state = state.to(State.PROVING);
       } else if (next == '\n' || connect.length() == MAX_CONNECT) {
         pass();
       }
@@ -170,7 +178,7 @@ final class LoginKeeper extends ChannelDuplexHandler {
   }
 
   private void pass() {
-    state = State.PASSING;
+    state = state.to(State.PASSING);
     connect = new StringBuilder(0);
   }
 }

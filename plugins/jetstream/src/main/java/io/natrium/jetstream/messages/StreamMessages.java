@@ -59,8 +59,7 @@ public final class StreamMessages {
   private long lastTime;
   private long lost;
 
-  private boolean isPurging;
-  private boolean isEvicting;
+  private RemovalCause cause = RemovalCause.ORDINARY;
 
   /** No messages yet. */
   public StreamMessages(RecordLog log, long stream, Storage storage) {
@@ -274,9 +273,9 @@ public final class StreamMessages {
     return true;
   }
 
-  /** Sets whether the removals that follow are {@linkplain StreamListener#onEvicted evictions}. */
-  public void evicting(boolean isOn) {
-    isEvicting = isOn;
+  /** Sets the cause of the removals that follow. The caller sets it back, also after a failure. */
+  public void removeFor(RemovalCause next) {
+    cause = cause.to(next);
   }
 
   /** Frees the place of a message that is detached or has moved. */
@@ -308,15 +307,15 @@ public final class StreamMessages {
     }
     removal.removed(sequence);
     search.counts().changed(sequence, subject, -1);
-    if (listener != StreamListener.NOBODY && !isPurging) {
+    if (listener != StreamListener.NOBODY && cause != RemovalCause.PURGE) {
       forListener.describe(removed, told);
     }
     subjects.removed(subject, sequence);
     if (sequence == totals.first) {
       advance();
     }
-    if (!withheld.remove(sequence) && !isPurging) {
-      if (isEvicting) {
+    if (!withheld.remove(sequence) && cause != RemovalCause.PURGE) {
+      if (cause == RemovalCause.EVICTION) {
         listener.onEvicted(told);
       } else {
         listener.onRemoved(told);
@@ -376,21 +375,24 @@ public final class StreamMessages {
   /** Removes all messages before a sequence; goes on with that if there is none behind. */
   public long purgeBefore(long before) {
     long former = totals.count;
-    isPurging = true;
-    if (before > totals.last) {
-      positions.releaseAll(pages.clear(this::release));
-      search.invalidate();
-      removal.forget();
-      subjects.clear();
-      withheld.clear();
-      totals.count = 0;
-      totals.bytes = 0;
-      totals.first = totals.last + 1;
-      skipTo(before - 1);
-    } else {
-      removeBefore(before);
+    removeFor(RemovalCause.PURGE);
+    try {
+      if (before > totals.last) {
+        positions.releaseAll(pages.clear(this::release));
+        search.invalidate();
+        removal.forget();
+        subjects.clear();
+        withheld.clear();
+        totals.count = 0;
+        totals.bytes = 0;
+        totals.first = totals.last + 1;
+        skipTo(before - 1);
+      } else {
+        removeBefore(before);
+      }
+    } finally {
+      removeFor(RemovalCause.ORDINARY);
     }
-    isPurging = false;
     listener.onPurged();
     return former - totals.count;
   }
@@ -403,23 +405,26 @@ public final class StreamMessages {
     SubjectFilter filter = new SubjectFilter(search, patterns, false);
     long max = keep == 0 ? totals.count : filter.count() - keep;
     long gone = 0;
-    isPurging = true;
-    // The record behind the last batch of a purge must not load the chunks again to find nothing.
-    Cursor cursor =
-        new Cursor().at(Math.max(totals.first, pages.hasPaged() ? filter.lowerBound() : 0));
-    while (gone < max) {
-      Lookup next = filter.seek(cursor, Long.MAX_VALUE);
-      if (next == Lookup.ABSENT || cursor.sequence >= before) {
-        break;
+    removeFor(RemovalCause.PURGE);
+    try {
+      // The record behind the last batch of a purge must not load the chunks again to find nothing.
+      Cursor cursor =
+          new Cursor().at(Math.max(totals.first, pages.hasPaged() ? filter.lowerBound() : 0));
+      while (gone < max) {
+        Lookup next = filter.seek(cursor, Long.MAX_VALUE);
+        if (next == Lookup.ABSENT || cursor.sequence >= before) {
+          break;
+        }
+        if (next == Lookup.PENDING) {
+          blocking.pageIn(cursor.sequence);
+        } else {
+          remove(cursor.sequence++, false);
+          gone++;
+        }
       }
-      if (next == Lookup.PENDING) {
-        blocking.pageIn(cursor.sequence);
-      } else {
-        remove(cursor.sequence++, false);
-        gone++;
-      }
+    } finally {
+      removeFor(RemovalCause.ORDINARY);
     }
-    isPurging = false;
     listener.onPurged();
     return gone;
   }

@@ -11,6 +11,7 @@ import io.natrium.jetstream.ingest.PublishHeaders;
 import io.natrium.jetstream.ingest.Removals;
 import io.natrium.jetstream.ingest.ScheduleEnds;
 import io.natrium.jetstream.messages.ArchivedMessages;
+import io.natrium.jetstream.messages.RemovalCause;
 import io.natrium.jetstream.messages.StreamMessages;
 import io.natrium.shared.log.Record;
 import io.natrium.spi.session.Message;
@@ -156,16 +157,20 @@ public final class AppliedState {
     } else if (lastId.length > 0) {
       lastId = new byte[0];
     }
-    if (config.maxMsgsPerSubject() > 0) {
-      // Nobody misses a value that a newer one has replaced.
-      messages.evicting(config.maxMsgsPerSubject() > 1 && !config.name().startsWith("KV_"));
-      messages.keep(subject, config.maxMsgsPerSubject());
+    try {
+      if (config.maxMsgsPerSubject() > 0) {
+        // Nobody misses a value that a newer one has replaced.
+        boolean replaces = config.maxMsgsPerSubject() == 1 || config.name().startsWith("KV_");
+        messages.removeFor(replaces ? RemovalCause.ORDINARY : RemovalCause.EVICTION);
+        messages.keep(subject, config.maxMsgsPerSubject());
+      }
+      if (config.discard() == Discard.OLD) {
+        messages.removeFor(RemovalCause.EVICTION);
+        messages.keepWithin(config.maxMsgs(), config.maxBytes());
+      }
+    } finally {
+      messages.removeFor(RemovalCause.ORDINARY);
     }
-    if (config.discard() == Discard.OLD) {
-      messages.evicting(true);
-      messages.keepWithin(config.maxMsgs(), config.maxBytes());
-    }
-    messages.evicting(false);
     expiry.noteAge(stored.time());
     return !isWithheld;
   }
@@ -196,10 +201,14 @@ public final class AppliedState {
   long remove(Record stored, boolean isReplaying) {
     if (stored.sequence() == Expiry.TICKET) {
       expiry.applied();
+      messages.removeFor(RemovalCause.EVICTION);
     }
-    messages.evicting(stored.sequence() == Expiry.TICKET);
-    long gone = removals.apply(stored);
-    messages.evicting(false);
+    long gone;
+    try {
+      gone = removals.apply(stored);
+    } finally {
+      messages.removeFor(RemovalCause.ORDINARY);
+    }
     Message id = stored.message(); // see Removal.finishSkipped
     long last = messages.lastSequence();
     expiry.noteId(
