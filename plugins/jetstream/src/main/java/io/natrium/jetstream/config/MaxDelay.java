@@ -4,20 +4,22 @@ import io.natrium.spi.config.GoDuration;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
-/** The metadata key for the delay that is normal for a consumer. Pure. */
+/** Reads from a consumer's metadata how far behind it may be before it counts as late. Pure. */
 @NullMarked
 public final class MaxDelay {
 
   public static final String KEY = "natrium.max_delay";
 
-  private static final Pattern DAYS = Pattern.compile("[0-9]{1,5}d");
+  /** Go's durations end at hours, so days are split off: {@code 7d}, {@code 1d12h}. */
+  private static final Pattern DAYS = Pattern.compile("([0-9]{1,5})d([0-9].*[a-z])?");
 
   private MaxDelay() {}
 
-  /** Empty without the key, and if an earlier release has stored an invalid value. */
+  /** Empty if the key is absent or invalid. Releases before 0.4.0 stored any value unchecked. */
   public static Optional<Duration> of(Map<String, String> metadata) {
     return Optional.ofNullable(metadata.get(KEY))
         .flatMap(MaxDelay::parse)
@@ -26,10 +28,13 @@ public final class MaxDelay {
 
   private static Optional<Duration> parse(String text) {
     try {
-      return Optional.of(
-          DAYS.matcher(text).matches()
-              ? Duration.ofDays(Long.parseLong(text, 0, text.length() - 1, 10))
-              : GoDuration.parse(text));
+      Matcher days = DAYS.matcher(text);
+      if (!days.matches()) {
+        return Optional.of(GoDuration.parse(text));
+      }
+      String rest = days.group(2);
+      Duration hours = rest == null ? Duration.ZERO : GoDuration.parse(rest);
+      return Optional.of(hours.plusDays(Long.parseLong(days.group(1))));
     } catch (IllegalArgumentException | ArithmeticException malformed) {
       return Optional.empty();
     }
