@@ -152,3 +152,34 @@ scenario('a dead letter is sent again with its payload and headers, or discarded
   await see(page, 'There are none.');
   assert.equal((await app.jsm.streams.info('GRAVE')).state.messages, 2);
 });
+
+scenario('a dead letter is kept if its consumer would not get it on another subject', async () => {
+  await fill(app, 'RETURNS');
+  await fill(app, 'PARCELS', {}, [['parcels.de', 'x']]);
+  await add('PARCELS', 'courier', { filter_subject: 'parcels.de', metadata: { 'natrium.dead_letter': 'RETURNS' } });
+  (await take(app, 'PARCELS', 'courier', 1))[0].term();
+  await until(async () => (await app.jsm.streams.info('RETURNS')).state.messages === 1);
+  const page = await openAs(server, 'app', 'streams/APP/PARCELS/courier');
+  await button(page, 'Send again').click();
+  const form = page.getByRole('dialog');
+  await form.getByLabel('Subject').fill('parcels.fr');
+  await button(form, 'Send again').click();
+  await see(form, 'The filter of courier does not match parcels.fr');
+  for (const name of ['RETURNS', 'PARCELS']) assert.equal((await app.jsm.streams.info(name)).state.messages, 1);
+});
+
+scenario('a new consumer gets its max delay, and one of the same name is kept', async () => {
+  await fill(app, 'SALES');
+  await add('SALES', 'taken', { filter_subject: 'sales.de' });
+  const page = await openAs(server, 'app', 'streams/APP/SALES');
+  await page.getByRole('button', { name: /^Create/ }).click();
+  const form = page.getByRole('dialog');
+  await form.getByLabel('Name').fill('taken');
+  await form.getByLabel('Max delay').fill('1d12h');
+  await button(form, 'Create').click();
+  await see(form, 'already exists');
+  assert.equal((await app.jsm.consumers.info('SALES', 'taken')).config.filter_subject, 'sales.de');
+  await form.getByLabel('Name').fill('daily');
+  await submit(page, /Create a consumer/, 'Create');
+  assert.equal((await app.jsm.consumers.info('SALES', 'daily')).config.metadata['natrium.max_delay'], '1d12h');
+});

@@ -71,11 +71,13 @@ export function CreateBucket({ client, onClose, again }) {
 export function CreateConsumer({ client, stream, onClose, again }) {
   const send = async fields => {
     const name = fields.name.trim();
+    const maxDelay = fields.delay.trim();
     await client.api(`CONSUMER.DURABLE.CREATE.${stream}.${name}`, {
       stream_name: stream,
+      action: 'create', // or a consumer of that name would be updated
       config: {
         durable_name: name, ack_policy: 'explicit', deliver_policy: fields.from, filter_subject: fields.filter.trim() || undefined, replay_policy: 'instant',
-        ack_wait: durationIn('Ack wait', fields.wait),
+        ack_wait: durationIn('Ack wait', fields.wait), metadata: maxDelay ? { 'natrium.max_delay': maxDelay } : undefined,
       },
     });
     again();
@@ -86,5 +88,6 @@ export function CreateConsumer({ client, stream, onClose, again }) {
     h(Field, { label: 'Filter subject', hint: 'Empty for all.' }, h('input', { name: 'filter', placeholder: 'orders.de.*' })),
     h('div', { class: 'columns' },
       h(Select, { label: 'Deliver policy', name: 'from', options: { all: 'All', new: 'New', last: 'Last' } }),
-      h(Field, { label: 'Ack wait' }, h('input', { name: 'wait', placeholder: '30s' }))));
+      h(Field, { label: 'Ack wait' }, h('input', { name: 'wait', placeholder: '30s' }))),
+    h(Field, { label: 'Max delay', hint: 'It is reported as late beyond this, such as 2h for an hourly job.' }, h('input', { name: 'delay', placeholder: '30s' })));
 }

@@ -137,7 +137,8 @@ export function DeadLetters({ client, stream, consumer, changed }) {
   };
   const onClose = () => setDialog({});
   const send = async fields => {
-    const { seq, duplicate } = await sendAgain(client, name, letter, fields.subject);
+    const subject = fields.subject.trim();
+    const { seq, duplicate } = await sendAgain(client, name, letter, fields.remove ? deliverable(subject, stream, consumer) : subject);
     setDone(`Dead letter ${whole(letter.seq)} ${duplicate ? 'was already' : 'is now'} message ${whole(seq)} of ${stream.name}.`);
     if (fields.remove) await remove();
     finished();

@@ -33,7 +33,7 @@ export const Buckets = ({ path: [account, name, entry], search, go }) =>
 function Problems({ stream }) {
   const [tone, text] = streamProblems(stream)[0] ?? [];
   if (text) return h(State, { tone, text });
-  if (stream.troubled_consumers) return h(State, { tone: 'warn', text: plural(stream.troubled_consumers, 'consumer') });
+  if (stream.troubled_consumers) return h(State, { tone: 'warn', text: plural(stream.troubled_consumers, 'consumer problem') });
   return !stream.state && h(Pill, { title: stream.refusal }, 'on other servers');
 }
 
