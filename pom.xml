@@ -62,6 +62,7 @@
     <module>plugins/quotas</module>
     <module>plugins/store-s3</module>
     <module>distribution/server/launcher</module>
+    <module>distribution/server/migrate</module>
     <module>distribution/authoring/maven-plugin</module>
     <module>distribution/authoring/archetype</module>
     <module>distribution/full</module>
@@ -274,6 +275,11 @@
       <dependency>
         <groupId>io.natrium</groupId>
         <artifactId>natrium-launcher</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.natrium</groupId>
+        <artifactId>natrium-migrate</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

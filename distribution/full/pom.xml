@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>io.natrium</groupId>
+      <artifactId>natrium-migrate</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.natrium</groupId>
       <artifactId>natrium-plugin-tcp</artifactId>
     </dependency>
     <dependency>
@@ -151,7 +155,7 @@
             </goals>
             <configuration>
               <includeGroupIds>io.natrium</includeGroupIds>
-              <excludeArtifactIds>natrium-launcher,natrium-plugin-tcp</excludeArtifactIds>
+              <excludeArtifactIds>natrium-launcher,natrium-migrate,natrium-plugin-tcp</excludeArtifactIds>
               <excludeTransitive>true</excludeTransitive>
               <classifier>plugin</classifier>
               <failOnMissingClassifierArtifact>true</failOnMissingClassifierArtifact>

@@ -100,6 +100,7 @@
       <scope>runtime</scope>
       <includes>
         <include>io.natrium:natrium-launcher</include>
+        <include>io.natrium:natrium-migrate</include>
         <include>org.pf4j:pf4j</include>
         <!-- For the system plugin. Maven reaches it through other plugins first. -->
         <include>io.natrium:natrium-s2</include>

@@ -84,6 +84,10 @@ final class OfflineCommands {
       err.println("natrium " + name + ": it needs the plugin jetstream, which this build lacks");
       return OptionalInt.of(FAILED);
     }
+    if (name.equals("migrate")) {
+      err.println("natrium migrate: only the full build has this command");
+      return OptionalInt.of(FAILED);
+    }
     return OptionalInt.empty();
   }
 

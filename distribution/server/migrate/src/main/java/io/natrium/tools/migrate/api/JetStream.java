@@ -1,0 +1,235 @@
+package io.natrium.tools.migrate.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.subject.Subjects;
+import io.natrium.tools.migrate.client.Client;
+import io.natrium.tools.migrate.client.Inbox;
+import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.client.Reply;
+import io.natrium.tools.migrate.client.Setting;
+import io.natrium.tools.migrate.client.Settings;
+import io.natrium.tools.migrate.client.UnavailableException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/** The API of one side. Requests are repeated, so each must be idempotent. Thread: any. */
+public final class JetStream {
+  /** Errors of elections, of servers that are away and of overload. */
+  private static final Set<Integer> PASSING =
+      Set.of(10004, 10008, 10009, 10023, 10041, 10104, 10118, 10119, 10164, 10167);
+
+  private final Client client;
+  private final String prefix;
+  private final Duration timeout;
+
+  /** Gives up on a request after a time without an answer. */
+  public JetStream(Client client, Settings settings, Duration timeout) {
+    this.client = client;
+    this.timeout = timeout;
+    Setting setting = settings.has(Setting.JS_DOMAIN) ? Setting.JS_DOMAIN : Setting.JS_API_PREFIX;
+    String given =
+        setting == Setting.JS_DOMAIN
+            ? "$JS." + settings.get(setting) + ".API"
+            : settings.get(setting).replaceFirst("\\.$", "");
+    prefix = given.isEmpty() ? "$JS.API" : given;
+    if (!Subjects.isValidLiteral(prefix)) {
+      throw settings.invalid(setting, "it does not make a valid subject");
+    }
+  }
+
+  public Client client() {
+    return client;
+  }
+
+  public Retry retry() {
+    return new Retry(timeout);
+  }
+
+  public JsonObject serverInfo() {
+    return retry().run(any -> client.info());
+  }
+
+  public String subject(String request) {
+    return prefix + '.' + request;
+  }
+
+  /** Sends a message to any subject once, and waits for the answer. A header is optional. */
+  public JsonObject exchange(String subject, String header, String body, Duration answerTime) {
+    try (Inbox inbox = client.inbox()) {
+      inbox.send(
+          subject,
+          0,
+          header.isEmpty() ? "" : "NATS/1.0\r\n" + header + "\r\n\r\n",
+          ByteBuffer.wrap(body.getBytes(UTF_8)));
+      return answer(subject, inbox.take(answerTime));
+    }
+  }
+
+  /** Reads an answer, and throws its error. */
+  public JsonObject answer(String subject, Reply reply) {
+    if (!reply.status().isEmpty()) {
+      throw new UnavailableException("the " + client.side() + " has no responders for " + subject);
+    }
+    JsonObject answer = reply.json();
+    if (!answer.has("error")) {
+      return answer;
+    }
+    JsonObject error = answer.object("error");
+    int code = (int) error.number("err_code");
+    String reason =
+        "the "
+            + client.side()
+            + " rejects "
+            + subject.replace(prefix + '.', "")
+            + " ("
+            + code
+            + "): "
+            + error.text("description");
+    throw PASSING.contains(code)
+        ? new UnavailableException(reason)
+        : new RejectedException(code, reason);
+  }
+
+  public JsonObject attempt(String request, Map<String, ?> body, Duration answerTime) {
+    return exchange(subject(request), "", body.isEmpty() ? "" : Json.text(body), answerTime);
+  }
+
+  public JsonObject request(String request, Map<String, ?> body) {
+    return retry().run(answerTime -> attempt(request, body, answerTime));
+  }
+
+  /** Empty if the answer is the error which says that something does not exist. */
+  public Optional<JsonObject> request(String request, Map<String, ?> body, int absent) {
+    try {
+      return Optional.of(request(request, body));
+    } catch (RejectedException e) {
+      e.expect(absent);
+      return Optional.empty();
+    }
+  }
+
+  public List<String> streamNames() {
+    return pages("STREAM.NAMES", page -> page.texts("streams"));
+  }
+
+  /** A server that has just started may deny a stream that its cluster has. */
+  public Optional<StreamInfo> findStream(String name, Map<String, ?> question) {
+    return retry()
+        .run(
+            answerTime -> {
+              long askedAt = System.nanoTime();
+              try {
+                JsonObject info = attempt("STREAM.INFO." + name, question, answerTime);
+                return Optional.of(new StreamInfo(fromLeader(name, info), askedAt));
+              } catch (RejectedException e) {
+                e.expect(RejectedException.STREAM_NOT_FOUND);
+                if (streamNames().contains(name)) {
+                  throw new UnavailableException(e.reason());
+                }
+                return Optional.empty();
+              }
+            });
+  }
+
+  public Optional<StreamInfo> findStream(String name) {
+    return findStream(name, Map.of());
+  }
+
+  public StreamInfo stream(String name) {
+    return findStream(name)
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    RejectedException.STREAM_NOT_FOUND,
+                    "stream " + name + " was deleted at the " + client.side()));
+  }
+
+  /** Without a leader, any replica answers with what it has. */
+  private JsonObject fromLeader(String name, JsonObject info) {
+    JsonObject cluster = info.object("cluster");
+    if (cluster.has("replicas") && cluster.text("leader").isEmpty()) {
+      throw new UnavailableException(name + " has no leader at the " + client.side());
+    }
+    return info;
+  }
+
+  public void update(JsonObject config) {
+    request("STREAM.UPDATE." + config.text("name"), config.members());
+  }
+
+  public List<String> consumerNames(String stream) {
+    return pages("CONSUMER.NAMES." + stream, page -> page.texts("consumers"));
+  }
+
+  /** The consumers of a stream, without those of this command. */
+  public List<ConsumerInfo> consumers(StreamInfo of) {
+    String stream = of.name();
+    boolean isReplicated = of.json().object("cluster").has("replicas");
+    // A list would wait for seconds for a reader whose server has been lost.
+    List<String> names =
+        consumerNames(stream).stream()
+            .filter(name -> !name.startsWith(ConsumerInfo.READER))
+            .toList();
+    return Workers.map(names, name -> consumer(stream, name, isReplicated)).stream()
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private Optional<ConsumerInfo> consumer(String stream, String name, boolean isReplicated) {
+    return retry()
+        .run(
+            answerTime -> {
+              try {
+                JsonObject info =
+                    attempt("CONSUMER.INFO." + stream + '.' + name, Map.of(), answerTime);
+                // A member that has not started the consumer yet answers with its configuration
+                // alone.
+                if (!info.has("cluster") && isReplicated) {
+                  throw new UnavailableException(
+                      "consumer " + name + " of " + stream + " is not running");
+                }
+                return Optional.of(new ConsumerInfo(fromLeader(stream + " > " + name, info)));
+              } catch (RejectedException e) {
+                if (consumerNames(stream).contains(name) && e.code() != RejectedException.DENIED) {
+                  throw new UnavailableException(e.reason());
+                }
+                e.expect(RejectedException.CONSUMER_NOT_FOUND);
+                return Optional.empty();
+              }
+            });
+  }
+
+  /** Pages overlap, so that no name is skipped when an earlier one is removed in between. */
+  private List<String> pages(String request, Function<JsonObject, List<String>> names) {
+    Set<String> all = new TreeSet<>();
+    long offset = 0;
+    while (true) {
+      JsonObject page = request(request, Map.of("offset", offset));
+      List<String> found = names.apply(page);
+      all.addAll(found);
+      if (found.isEmpty() || offset + found.size() >= page.number("total")) {
+        return List.copyOf(all);
+      }
+      offset += (found.size() + 1) / 2;
+    }
+  }
+
+  /** The message that a get asks for, from the leader. */
+  public Optional<StoredMessage> get(String stream, Map<String, ?> which) {
+    return request("STREAM.MSG.GET." + stream, which, RejectedException.NO_MESSAGE)
+        .map(StoredMessage::of);
+  }
+
+  /** The first message behind a sequence. */
+  public Optional<StoredMessage> next(String stream, long after) {
+    return get(stream, Map.of("seq", after + 1, "next_by_subj", ">"));
+  }
+}

@@ -1,0 +1,91 @@
+package io.natrium.tools.migrate.api;
+
+import io.natrium.spi.json.JsonObject;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * A stream as its leader describes it.
+ *
+ * @param askedAt the {@code System.nanoTime()} before the request
+ */
+public record StreamInfo(JsonObject json, long askedAt) {
+  /** The metadata key of a copy. Its value is the creation time of the origin's stream. */
+  public static final String STANDBY = "natrium.standby";
+
+  public JsonObject config() {
+    return Json.stored(json.object("config"));
+  }
+
+  public String name() {
+    return json.object("config").text("name");
+  }
+
+  /** What tells it from an earlier stream of its name. */
+  public String created() {
+    return Instant.parse(json.text("created")).toString();
+  }
+
+  /** The {@link #created} of the stream that it is a copy of; empty if it is open. */
+  public String copyOf() {
+    return config().object("metadata").text(STANDBY);
+  }
+
+  public boolean hasRetention(String retention) {
+    return config().text("retention").equals(retention);
+  }
+
+  public long messages() {
+    return json.object("state").number("messages");
+  }
+
+  public long bytes() {
+    return json.object("state").number("bytes");
+  }
+
+  public long averageSize() {
+    return 1 + bytes() / Math.max(1, messages());
+  }
+
+  /** The first message; one more than the last sequence if there is none. */
+  public long first() {
+    return messages() == 0 ? last() + 1 : json.object("state").number("first_seq");
+  }
+
+  public long last() {
+    return json.object("state").number("last_seq");
+  }
+
+  /** Sequences without a message from the first one on. */
+  public long gaps() {
+    return last() + 1 - first() - messages();
+  }
+
+  /** The mirror or the sources of a configuration. */
+  public static List<JsonObject> upstreams(JsonObject config) {
+    return config.has("mirror") ? List.of(config.object("mirror")) : config.objects("sources");
+  }
+
+  /** The stream of the same account and domain that a source names; empty if it is elsewhere. */
+  public static String localName(JsonObject source) {
+    return source.has("external") ? "" : source.text("name");
+  }
+
+  /** How far a source of its configuration is. The order of both lists may differ. */
+  public JsonObject stateOf(JsonObject source) {
+    return upstreams(json).stream()
+        .filter(state -> key(state).equals(key(source)))
+        .findFirst()
+        .orElse(Json.EMPTY);
+  }
+
+  private static List<Object> key(JsonObject source) {
+    return List.of(
+        source.text("name"),
+        source.object("external").text("api"),
+        source.text("filter_subject"),
+        source.objects("subject_transforms").stream()
+            .map(each -> each.text("src") + ' ' + each.text("dest"))
+            .toList());
+  }
+}

@@ -1,0 +1,118 @@
+package io.natrium.tools.migrate.client;
+
+import io.natrium.spi.json.JsonException;
+import io.natrium.spi.json.JsonObject;
+import io.natrium.spi.subject.Subjects;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The connection to one side, which is made again when it is lost. Thread: any. */
+public final class Client implements AutoCloseable {
+  private static final int MAX_ADVERTISED = 16;
+
+  private final String side;
+  private final List<ServerUrl> servers;
+  private final Login login;
+  private final Tls tls;
+  private final String inboxPrefix;
+  private List<ServerUrl> advertised = List.of();
+  private @Nullable Connection connection;
+
+  /** Reads the credentials. The side is "origin" or "target". */
+  public Client(String side, Settings settings) {
+    this.side = side;
+    servers =
+        Arrays.stream(settings.get(Setting.URL).split(",", -1))
+            .map(
+                text ->
+                    ServerUrl.parse(text)
+                        .orElseThrow(
+                            () ->
+                                settings.invalid(
+                                    Setting.URL,
+                                    "expected nats://HOST:PORT or tls://HOST:PORT, with commas between several")))
+            .toList();
+    login = new Login(settings);
+    tls = new Tls(settings);
+    inboxPrefix =
+        settings.has(Setting.INBOX_PREFIX) ? settings.get(Setting.INBOX_PREFIX) : "_INBOX";
+    if (!Subjects.isValidLiteral(inboxPrefix)) {
+      throw settings.invalid(Setting.INBOX_PREFIX, "it is not a valid subject");
+    }
+  }
+
+  public String side() {
+    return side;
+  }
+
+  /** The hosts and ports that the user has named. */
+  public String address() {
+    return String.join(",", servers.stream().map(ServerUrl::toString).sorted().toList());
+  }
+
+  /** The server's INFO. */
+  public JsonObject info() {
+    return connection().info();
+  }
+
+  /** An inbox for replies. */
+  public Inbox inbox() {
+    return connection().inbox(false);
+  }
+
+  /** An inbox for the deliveries of a consumer. Its requests have the tag 0. */
+  public Inbox deliveries() {
+    return connection().inbox(true);
+  }
+
+  /** A first failure is final: it is more often a wrong flag than a server that will return. */
+  private synchronized Connection connection() {
+    if (connection != null && connection.isOpen()) {
+      return connection;
+    }
+    List<String> reasons = new ArrayList<>();
+    for (ServerUrl server :
+        Stream.concat(servers.stream(), advertised.stream()).distinct().toList()) {
+      try {
+        connection = connect(server);
+        return connection;
+      } catch (IOException | JsonException e) {
+        reasons.add(
+            server + ": " + (e instanceof UnknownHostException ? "unknown host" : e.getMessage()));
+      }
+    }
+    String reason = "cannot connect to the " + side + ": " + String.join("; ", reasons);
+    throw connection == null ? new MigrationException(reason) : new UnavailableException(reason);
+  }
+
+  private Connection connect(ServerUrl server) throws IOException {
+    Socket socket = new Socket();
+    try {
+      Connection made = new Connection(side, Handshake.of(socket, server, tls), inboxPrefix);
+      made.start(server, login);
+      advertised =
+          made.info().texts("connect_urls").stream()
+              .limit(MAX_ADVERTISED)
+              .flatMap(text -> ServerUrl.parse(text).stream())
+              .map(server::sibling)
+              .toList();
+      return made;
+    } catch (IOException | RuntimeException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    if (connection != null) {
+      connection.close("the command has ended");
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.natrium.tools.migrate.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests and collects their replies. It fails with its connection. Owner: one thread, for
+ * which the connection's reader fills it.
+ */
+public final class Inbox implements AutoCloseable {
+  /** Above this, beside one more reply, the reader drops replies and the owner asks again. */
+  private static final int MAX_BYTES = 16 << 20;
+
+  private final Connection connection;
+  private final String side;
+  private final String prefix;
+  private final Runnable onClose;
+  private final Queue<Reply> replies = new ArrayDeque<>();
+  private long bytes;
+  private String asked = "";
+  private @Nullable MigrationException failure;
+
+  Inbox(Connection connection, String side, String prefix, Runnable onClose) {
+    this.connection = connection;
+    this.side = side;
+    this.prefix = prefix;
+    this.onClose = onClose;
+  }
+
+  public int maxPayload() {
+    return connection.maxPayload();
+  }
+
+  /** Sends a request whose replies will have a tag. */
+  public void send(String subject, int tag, String body) {
+    send(subject, tag, "", ByteBuffer.wrap(body.getBytes(UTF_8)));
+  }
+
+  /** Likewise, with a header block in ASCII. The payload must not change afterwards. */
+  public synchronized void send(String subject, int tag, String headers, ByteBuffer payload) {
+    asked = subject;
+    connection.publish(subject, prefix + tag, headers, payload);
+  }
+
+  synchronized void add(Reply reply) {
+    if (bytes > MAX_BYTES) {
+      fail(new UnavailableException("the " + side + " sends more than expected for " + asked));
+    } else if (failure == null) {
+      replies.add(reply);
+      bytes += reply.size();
+      notifyAll();
+    }
+  }
+
+  synchronized void fail(MigrationException reason) {
+    failure = reason;
+    notifyAll();
+  }
+
+  synchronized void failIfDenied(String error) {
+    if (error.contains('"' + asked + '"')) {
+      fail(
+          new RejectedException(
+              RejectedException.DENIED,
+              "the user at the " + side + " may not publish to " + asked));
+    }
+  }
+
+  /** Waits for the next reply. */
+  public synchronized Reply take(Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (replies.isEmpty()) {
+      long left = deadline - System.nanoTime();
+      if (failure != null) {
+        throw failure;
+      }
+      if (left <= 0) {
+        throw new UnavailableException("the " + side + " does not answer " + asked);
+      }
+      try {
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+      } catch (InterruptedException e) {
+        throw MigrationException.interrupted(e);
+      }
+    }
+    bytes -= replies.element().size();
+    return replies.remove();
+  }
+
+  @Override
+  public void close() {
+    onClose.run();
+  }
+}

@@ -1,0 +1,127 @@
+package io.natrium.tools.migrate.copy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.natrium.tools.migrate.api.JetStream;
+import io.natrium.tools.migrate.api.StoredMessage;
+import io.natrium.tools.migrate.api.StreamInfo;
+import io.natrium.tools.migrate.client.Inbox;
+import io.natrium.tools.migrate.client.MigrationException;
+import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.client.UnavailableException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.zip.CRC32C;
+
+/** Sends messages to a copy, with several batches in flight. Owner: one thread. */
+final class BatchWriter implements AutoCloseable {
+  private static final int MAX_BYTES = 256 << 10;
+  private static final int MAX_MESSAGES = 1024;
+  private static final int MAX_BYTES_IN_FLIGHT = 2 << 20;
+  private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
+
+  /** Room for the headers that servers add on the way. */
+  private static final int SLACK = 256;
+
+  private static final int PART_HEADER = 1 + Integer.BYTES;
+  private static final int ENTRY_HEADER = 2 * Long.BYTES + 3 * Integer.BYTES;
+  private static final byte WHOLE = 0;
+  private static final byte FIRST_PART = 1;
+  private static final byte SECOND_PART = 2;
+
+  private final JetStream target;
+  private final String subject;
+  private final byte[] origin;
+  private final Inbox inbox;
+  private final int maxPart;
+  private final List<StoredMessage> batch = new ArrayList<>();
+  private final Queue<Integer> inFlight = new ArrayDeque<>();
+  private long bytesInFlight;
+  private int bytes;
+  private long sent;
+
+  BatchWriter(JetStream target, StreamInfo copy) {
+    this.target = target;
+    subject = target.subject("STANDBY.APPEND." + copy.name());
+    origin = copy.copyOf().getBytes(UTF_8);
+    sent = copy.last();
+    inbox = target.client().inbox();
+    maxPart = inbox.maxPayload() - SLACK;
+  }
+
+  void add(StoredMessage message) {
+    int size = ENTRY_HEADER + message.size();
+    // A source's header may make a stored message a little larger than a publish can be.
+    if (message.content().length > inbox.maxPayload() + SLACK) {
+      throw new MigrationException(
+          "%s: message %d has %d bytes; raise max_payload at the target"
+              .formatted(
+                  subject.substring(subject.lastIndexOf('.') + 1),
+                  message.sequence(),
+                  message.content().length));
+    }
+    if (!batch.isEmpty()
+        && (batch.size() == MAX_MESSAGES || bytes + size > Math.min(MAX_BYTES, maxPart))) {
+      flush(message.sequence() - 1);
+    }
+    batch.add(message);
+    bytes += size;
+  }
+
+  /** Waits until the copy has all that was added, and has reached a sequence. */
+  void finish(long last) {
+    flush(last);
+    awaitInFlight(0);
+  }
+
+  private void flush(long last) {
+    ByteBuffer out = ByteBuffer.allocate(PART_HEADER + 1 + origin.length + 2 * Long.BYTES + bytes);
+    out.position(PART_HEADER).put((byte) origin.length).put(origin).putLong(sent).putLong(last);
+    for (StoredMessage each : batch) {
+      out.putLong(each.sequence()).putLong(each.time()).putInt(each.subject().length);
+      out.putInt(each.headerLength()).putInt(each.content().length - each.headerLength());
+      out.put(each.subject()).put(each.content());
+    }
+    CRC32C crc = new CRC32C();
+    crc.update(out.flip().slice(PART_HEADER, out.limit() - PART_HEADER));
+    awaitInFlight(MAX_BYTES_IN_FLIGHT);
+    if (out.limit() <= maxPart) {
+      send(WHOLE, crc, out);
+    } else {
+      int half = out.limit() / 2;
+      ByteBuffer rest = out.slice(half - PART_HEADER, out.limit() - half + PART_HEADER);
+      send(FIRST_PART, crc, out.slice(0, half));
+      send(SECOND_PART, crc, ByteBuffer.allocate(rest.limit()).put(rest).flip());
+    }
+    batch.clear();
+    bytes = 0;
+    sent = last;
+  }
+
+  private void send(byte kind, CRC32C crc, ByteBuffer part) {
+    inFlight.add(part.limit());
+    bytesInFlight += part.limit();
+    inbox.send(subject, 0, "", part.put(0, kind).putInt(1, (int) crc.getValue()));
+  }
+
+  private void awaitInFlight(long max) {
+    while (bytesInFlight > max) {
+      try {
+        target.answer(subject, inbox.take(ANSWER_TIME));
+      } catch (RejectedException e) {
+        e.expect(RejectedException.WRONG_LAST_SEQUENCE); // an earlier batch was lost
+        throw new UnavailableException(e.reason());
+      }
+      bytesInFlight -= inFlight.remove();
+    }
+  }
+
+  @Override
+  public void close() {
+    inbox.close();
+  }
+}

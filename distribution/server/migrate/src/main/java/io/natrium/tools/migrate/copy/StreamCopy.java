@@ -1,0 +1,177 @@
+package io.natrium.tools.migrate.copy;
+
+import io.natrium.spi.json.JsonObject;
+import io.natrium.tools.migrate.api.JetStream;
+import io.natrium.tools.migrate.api.Json;
+import io.natrium.tools.migrate.api.Retry;
+import io.natrium.tools.migrate.api.StoredMessage;
+import io.natrium.tools.migrate.api.StreamInfo;
+import io.natrium.tools.migrate.client.MigrationException;
+import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.client.UnavailableException;
+import io.natrium.tools.migrate.read.OriginReader;
+import io.natrium.tools.migrate.state.Configs;
+import io.natrium.tools.migrate.state.StreamRecord;
+import java.time.Duration;
+
+/** The copy of one stream. Each step can be repeated. Owner: one thread at a time. */
+public final class StreamCopy {
+  /** A new leader may not have applied all that it has, so it is asked for about five seconds. */
+  private static final int ATTEMPTS_WHILE_BEHIND = 20;
+
+  private final Migration migration;
+  private final JetStream target;
+  private final String name;
+  private StreamInfo origin;
+  private JsonObject defined = Json.EMPTY;
+  private long last;
+
+  /** Begins with a stream that has a record. */
+  public StreamCopy(Migration migration, StreamInfo origin) {
+    this.migration = migration;
+    this.origin = origin;
+    target = migration.target();
+    name = origin.name();
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** The origin's stream at the last {@link #refresh}. */
+  public StreamInfo origin() {
+    return origin;
+  }
+
+  public StreamRecord record() {
+    return migration.ledger().get(name);
+  }
+
+  /** The origin's configuration, without a fence. */
+  public JsonObject config() {
+    return Configs.unfenced(origin.config(), record());
+  }
+
+  /** The copy's last sequence, as last seen. */
+  public long last() {
+    return last;
+  }
+
+  /** Asks the origin for its stream, which must be the one that was copied. */
+  public StreamInfo refresh() {
+    for (int attempt = 0; attempt < ATTEMPTS_WHILE_BEHIND; attempt++) {
+      origin = migration.origin().stream(name);
+      if (!origin.created().equals(record().created())) {
+        throw new DivergedException(name, "it was created again at the origin");
+      }
+      if (origin.last() >= last) {
+        return origin;
+      }
+      Retry.sleep(Duration.ofMillis(250));
+    }
+    throw new DivergedException(name, "the origin has lost its last messages");
+  }
+
+  private StreamInfo copy() {
+    StreamInfo copy = target.stream(name);
+    if (!copy.copyOf().equals(record().created())) {
+      throw new MigrationException("stream " + name + " at the target is no longer on standby");
+    }
+    last = copy.last();
+    return copy;
+  }
+
+  /** Creates the copy, or gives it the origin's configuration. */
+  public void define() {
+    define(Configs.standby(origin, record()));
+  }
+
+  private void define(JsonObject config) {
+    if (!config.equals(defined)) {
+      String verb = target.findStream(name).isPresent() ? "UPDATE" : "CREATE";
+      target.request("STREAM." + verb + '.' + name, config.members());
+      defined = config;
+      copy();
+    }
+  }
+
+  /** Likewise, but gives its subjects up for now if another copy still has one of the new ones. */
+  void defineOrYield() {
+    refresh();
+    try {
+      define();
+    } catch (RejectedException e) {
+      e.expect(RejectedException.SUBJECT_OVERLAP);
+      JsonObject config = Configs.standby(origin, record());
+      define(Configs.fenced(config, migration.ledger().run(), config.objects("sources")));
+    }
+  }
+
+  /** Copies the configuration and the messages that the origin has now. */
+  public void append() {
+    refresh();
+    define(); // before the messages, because the copy may apply the limit per subject
+    Retry retry = target.retry();
+    while (last < origin.last()) {
+      long before = last;
+      StreamInfo copy = copy();
+      if (last > before) {
+        retry.onProgress();
+      }
+      try {
+        if (last < origin.last()) {
+          transfer(copy);
+        }
+      } catch (UnavailableException e) {
+        retry.after(e);
+      }
+    }
+  }
+
+  private void transfer(StreamInfo copy) {
+    try (OriginReader reader =
+            migration.read(origin, copy.last(), origin.last(), OriginReader.Need.MESSAGES);
+        BatchWriter writer = new BatchWriter(target, copy)) {
+      for (StoredMessage next = reader.next(); next != null; next = reader.next()) {
+        writer.add(next);
+      }
+      writer.finish(origin.last());
+    }
+    last = origin.last();
+  }
+
+  /** Removes what the origin has removed, and fails if the copy then has too few messages. */
+  public void prune() {
+    StreamInfo before = copy();
+    new Pruning(migration, before).run(refresh());
+    StreamInfo after = copy();
+    refresh();
+    if (after.messages() + origin.last() - after.last() < origin.messages()) {
+      verify(OriginReader.Need.LEADER); // the origin may only have miscounted
+    }
+  }
+
+  /** Compares all messages, and says how many. */
+  String verify(OriginReader.Need need) {
+    Comparison result = Comparison.of(migration, refresh(), copy(), need);
+    if (!result.isEqual()) {
+      throw new DivergedException(name, result.summary());
+    }
+    return result.summary();
+  }
+
+  /** Replaces the copy with an empty one. */
+  void restart() {
+    migration.deleteCopy(record());
+    origin = migration.origin().stream(name);
+    migration.ledger().update(record().created(origin.created()));
+    defined = Json.EMPTY;
+    last = 0;
+    defineOrYield();
+  }
+
+  /** About how many bytes are left to copy. */
+  long lagBytes() {
+    return Math.min(origin.bytes(), Math.max(0, origin.last() - last) * origin.averageSize());
+  }
+}

@@ -1,0 +1,201 @@
+package io.natrium.tools.migrate.cutover;
+
+import io.natrium.spi.json.JsonObject;
+import io.natrium.tools.migrate.api.ConsumerInfo;
+import io.natrium.tools.migrate.api.JetStream;
+import io.natrium.tools.migrate.api.Json;
+import io.natrium.tools.migrate.api.Retry;
+import io.natrium.tools.migrate.api.StreamInfo;
+import io.natrium.tools.migrate.api.Workers;
+import io.natrium.tools.migrate.client.MigrationException;
+import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.copy.Migration;
+import io.natrium.tools.migrate.copy.StreamCopy;
+import io.natrium.tools.migrate.state.Configs;
+import io.natrium.tools.migrate.state.StreamRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Stops and restores the traffic of streams at the origin. Thread: any, one at a time for each
+ * stream.
+ */
+public record Fence(Migration migration) {
+  private static final Pattern LAST_SEQUENCE = Pattern.compile("sequence: (\\d{1,18})$");
+
+  /** nats-server confirms a pause before its cluster has it. */
+  private static final Duration SETTLING = Duration.ofMillis(300);
+
+  /** Records the configuration, pauses the consumers and replaces the subjects. */
+  void raise(StreamCopy copy, Set<String> moved) {
+    pause(copy);
+    StreamInfo origin = copy.refresh();
+    JsonObject config = copy.config();
+    if (Configs.fencedBy(origin.config()).isEmpty()) {
+      migration
+          .ledger()
+          .update(
+              copy.record()
+                  .config(config)
+                  .sources(config.objects("sources").stream().map(origin::stateOf).toList()));
+    }
+    if (!isRaised(copy, moved)) {
+      migration
+          .origin()
+          .update(Configs.fenced(config, migration.ledger().run(), innerSources(config, moved)));
+    }
+  }
+
+  /**
+   * Sources among the fenced streams run dry by themselves, so they stay until the switch is
+   * decided. Removing one drops what an interest stream holds for it, and may lose its position.
+   */
+  private static List<JsonObject> innerSources(JsonObject config, Set<String> moved) {
+    return config.objects("sources").stream()
+        .filter(source -> moved.contains(StreamInfo.localName(source)))
+        .toList();
+  }
+
+  /** Whether nothing from outside the fence could enter the stream at its last refresh. */
+  boolean isRaised(StreamCopy copy, Set<String> moved) {
+    JsonObject config = copy.origin().config();
+    boolean hasNoPublishers =
+        config.texts("subjects").isEmpty()
+            || Configs.fencedBy(config).equals(migration.ledger().run());
+    return config.flag("sealed")
+        || (hasNoPublishers && innerSources(config, moved).equals(config.objects("sources")));
+  }
+
+  private void pause(StreamCopy copy) {
+    List<ConsumerInfo> running =
+        migration.origin().consumers(copy.origin()).stream().filter(Fence::isRunning).toList();
+    JsonObject pauses = copy.record().pauses();
+    for (ConsumerInfo each : running) {
+      pauses =
+          Json.with(pauses, each.name(), each.pauseUntil().isEmpty() ? null : each.pauseUntil());
+    }
+    if (!pauses.equals(copy.record().pauses())) {
+      migration.ledger().write(copy.record().pauses(pauses));
+    }
+    Workers.each(running, each -> pause(copy.name(), each, Configs.FENCE_PAUSE));
+  }
+
+  private void pause(String stream, ConsumerInfo consumer, String until) {
+    migration
+        .origin()
+        .request(
+            "CONSUMER.PAUSE." + stream + '.' + consumer.name(),
+            until.isEmpty() ? Map.of() : Map.of("pause_until", until),
+            RejectedException.CONSUMER_NOT_FOUND);
+  }
+
+  static boolean isRunning(ConsumerInfo consumer) {
+    return consumer.needsPause() && !consumer.pauseUntil().equals(Configs.FENCE_PAUSE);
+  }
+
+  /**
+   * The last sequence that the origin has given to a publish, also if that is still in flight; 0 if
+   * it does not say. A publish with an impossible expectation follows them, and is never stored.
+   */
+  long lastGiven(StreamInfo fenced) {
+    JsonObject config = fenced.config();
+    if (Configs.fencedBy(config).isEmpty() || config.flag("no_ack")) {
+      return 0;
+    }
+    JetStream origin = migration.origin();
+    String impossible = "Nats-Expected-Last-Sequence: 999999999999999999";
+    try {
+      return origin
+          .retry()
+          .run(time -> origin.exchange(config.texts("subjects").get(0), impossible, "", time))
+          .number("seq");
+    } catch (RejectedException e) {
+      Matcher last = LAST_SEQUENCE.matcher(e.reason());
+      return e.code() == RejectedException.WRONG_LAST_SEQUENCE && last.find()
+          ? Long.parseLong(last.group(1))
+          : 0;
+    }
+  }
+
+  /** Removes the remaining sources of a stream whose switch is decided. */
+  void complete(StreamRecord record) {
+    if (record.config().has("sources") && !record.config().flag("sealed")) {
+      find(record)
+          .ifPresent(
+              origin ->
+                  migration
+                      .origin()
+                      .update(Configs.fenced(origin.config(), record.run(), List.of())));
+    }
+  }
+
+  private Optional<StreamInfo> find(StreamRecord record) {
+    return migration
+        .origin()
+        .findStream(record.stream())
+        .filter(
+            origin ->
+                origin.created().equals(record.created())
+                    || !Configs.fencedBy(origin.config()).isEmpty());
+  }
+
+  /**
+   * Restores subjects, sources and pauses, and needs only the origin for it.
+   *
+   * @param isOurs whether the fence of a run may be lifted
+   */
+  public void lift(List<StreamRecord> records, Predicate<String> isOurs) {
+    Queue<String> failures = new ConcurrentLinkedQueue<>();
+    Workers.each(
+        records,
+        record -> {
+          try {
+            lift(record, isOurs);
+          } catch (MigrationException e) { // the other streams must not stay fenced for this one
+            failures.add(e.reason());
+          }
+        });
+    if (!failures.isEmpty()) {
+      throw new MigrationException(
+          String.join("; ", failures.stream().distinct().limit(3).toList()));
+    }
+  }
+
+  private void lift(StreamRecord record, Predicate<String> isOurs) {
+    Retry retry = migration.origin().retry();
+    restore(record, isOurs);
+    Retry.sleep(SETTLING);
+    while (restore(record, isOurs)) {
+      retry.after(new MigrationException("stream " + record.stream() + " stays fenced"));
+    }
+  }
+
+  /** False if there was nothing to restore. */
+  private boolean restore(StreamRecord record, Predicate<String> isOurs) {
+    StreamInfo origin = find(record).orElse(null);
+    if (origin == null) {
+      return false;
+    }
+    String run = Configs.fencedBy(origin.config());
+    if (!run.isEmpty()) {
+      if (!isOurs.test(run)) {
+        throw new MigrationException("another run of the command has fenced " + record.stream());
+      }
+      migration.origin().update(Configs.unfenced(origin.config(), record));
+    }
+    List<ConsumerInfo> paused =
+        migration.origin().consumers(origin).stream()
+            .filter(each -> each.pauseUntil().equals(Configs.FENCE_PAUSE))
+            .toList();
+    Workers.each(paused, each -> pause(record.stream(), each, record.pauses().text(each.name())));
+    return !run.isEmpty() || !paused.isEmpty();
+  }
+}

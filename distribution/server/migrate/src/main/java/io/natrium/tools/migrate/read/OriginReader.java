@@ -1,0 +1,125 @@
+package io.natrium.tools.migrate.read;
+
+import io.natrium.tools.migrate.api.JetStream;
+import io.natrium.tools.migrate.api.Retry;
+import io.natrium.tools.migrate.api.StoredMessage;
+import io.natrium.tools.migrate.api.StreamInfo;
+import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.client.UnavailableException;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a range of a stream in order. A fast way may end early at a replica that lags, so gets take
+ * over wherever it stops. Owner: one thread.
+ */
+public final class OriginReader implements AutoCloseable {
+  /** What the caller needs. */
+  public enum Need {
+    MESSAGES,
+    /** Only which messages there are. */
+    SEQUENCES,
+    /** The messages as the leader has them. */
+    LEADER
+  }
+
+  /** Below both, a range is not worth a consumer. */
+  private static final int FEW_MESSAGES = 256;
+
+  private static final int FEW_BYTES = 512 << 10;
+
+  /** Pages that gets read before a fast way is tried again. */
+  private static final int DETOUR = 4;
+
+  private final Throttle throttle;
+  private final Pages gets;
+  private final long last;
+  private final long averageSize;
+  private final boolean isLong;
+  private @Nullable Pages fast;
+  private int detour;
+  private long cursor;
+  private Iterator<StoredMessage> page = Collections.emptyIterator();
+
+  /** Reads the messages behind one sequence, up to another. Waits for its turn if they are many. */
+  public OriginReader(
+      JetStream origin, Throttle throttle, StreamInfo stream, long after, long last, Need need) {
+    this.throttle = throttle;
+    this.last = last;
+    cursor = Math.max(after, stream.first() - 1);
+    averageSize = stream.averageSize();
+    gets = new GetPages(origin, stream.name());
+    long count = Math.min(last - cursor, stream.messages());
+    isLong = count > FEW_MESSAGES || count * averageSize > FEW_BYTES;
+    if (isLong) {
+      fast = need == Need.LEADER ? null : fastWay(origin, stream, need);
+      throttle.enter();
+    }
+  }
+
+  private static @Nullable Pages fastWay(JetStream origin, StreamInfo stream, Need need) {
+    // A reader must not take the last place from an application.
+    if (stream.hasRetention("limits") && stream.config().number("max_consumers") <= 0) {
+      return new ConsumerPages(origin, stream.name(), need == Need.SEQUENCES);
+    }
+    return stream.config().flag("allow_direct") ? new DirectPages(origin, stream.name()) : null;
+  }
+
+  /** Null at the end of the range. */
+  public @Nullable StoredMessage next() {
+    if (cursor < last && !page.hasNext()) {
+      List<StoredMessage> messages = readPage();
+      Retry.sleep(throttle.pay(messages.stream().mapToLong(StoredMessage::size).sum()));
+      page = messages.iterator();
+    }
+    StoredMessage message = cursor < last && page.hasNext() ? page.next() : null;
+    if (message == null || message.sequence() > last) {
+      cursor = last;
+      return null;
+    }
+    if (message.sequence() <= cursor) {
+      throw new UnavailableException(
+          "the origin has sent message " + message.sequence() + " out of order");
+    }
+    cursor = message.sequence();
+    return message;
+  }
+
+  private List<StoredMessage> readPage() {
+    int bytes = throttle.pageBytes();
+    int messages =
+        (int) Math.min(Math.min(Pages.MAX_MESSAGES, last - cursor), 1 + bytes / averageSize);
+    Pages way = fast;
+    if (way != null && detour-- <= 0) {
+      List<StoredMessage> found = attempt(way, messages, bytes);
+      if (!found.isEmpty()) {
+        return found;
+      }
+      way.release();
+      detour = DETOUR;
+    }
+    return gets.after(cursor, messages, bytes);
+  }
+
+  /** Whatever stops the fast way for good stops the gets too, which then report it. */
+  private List<StoredMessage> attempt(Pages way, int messages, int bytes) {
+    try {
+      return way.after(cursor, messages, bytes);
+    } catch (UnavailableException | RejectedException e) {
+      fast = e instanceof RejectedException ? null : way;
+      return List.of();
+    }
+  }
+
+  @Override
+  public void close() {
+    if (isLong) {
+      throttle.leave();
+    }
+    if (fast != null) {
+      fast.release();
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.natrium.tools.migrate.state;
+
+import io.natrium.spi.json.JsonObject;
+import io.natrium.tools.migrate.api.ConsumerInfo;
+import io.natrium.tools.migrate.api.Json;
+import io.natrium.tools.migrate.api.StreamInfo;
+import io.natrium.tools.migrate.client.MigrationException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The configurations that a stream and its consumers have at either side during a migration. */
+public final class Configs {
+  /** The time until which a fence pauses consumers, and by which it knows them. */
+  public static final String FENCE_PAUSE = "2200-01-01T00:00:00Z";
+
+  private static final String FENCE = "_NATRIUM.FENCE.";
+
+  private Configs() {}
+
+  /** The run that has fenced a stream; empty if it is not fenced. */
+  public static String fencedBy(JsonObject config) {
+    List<String> subjects = config.texts("subjects");
+    return subjects.size() == 1 && subjects.get(0).startsWith(FENCE)
+        ? subjects.get(0).split("\\.", -1)[2]
+        : "";
+  }
+
+  /** With a subject that nobody publishes to, and only these sources. */
+  public static JsonObject fenced(JsonObject config, String run, List<JsonObject> sources) {
+    JsonObject changed =
+        Json.with(config, "subjects", List.of(FENCE + run + '.' + config.text("name")));
+    return Json.with(
+        changed,
+        "sources",
+        sources.isEmpty() ? null : sources.stream().map(JsonObject::members).toList());
+  }
+
+  /** Without a fence. Other changes since it was recorded stay. */
+  public static JsonObject unfenced(JsonObject config, StreamRecord record) {
+    if (fencedBy(config).isEmpty()) {
+      return config;
+    }
+    if (!record.config().has("name")) {
+      throw new MigrationException(
+          "stream "
+              + record.stream()
+              + " is fenced by another migration; give it its subjects back");
+    }
+    JsonObject restored = config;
+    // A stream gets a default duplicate window when it loses its sources.
+    for (String field : List.of("subjects", "sources", "duplicate_window")) {
+      restored = Json.with(restored, field, record.config().members().get(field));
+    }
+    return restored;
+  }
+
+  /** A consumer without the pause of a fence. */
+  public static JsonObject unfenced(ConsumerInfo consumer, StreamRecord record) {
+    return consumer.pauseUntil().equals(FENCE_PAUSE)
+        ? Json.with(
+            consumer.config(), "pause_until", record.pauses().members().get(consumer.name()))
+        : consumer.config();
+  }
+
+  /** The copy of a stream. It gets a seal only when it opens. */
+  public static JsonObject standby(StreamInfo origin, StreamRecord record) {
+    JsonObject config = unfenced(origin.config(), record);
+    Map<String, Object> fields = new LinkedHashMap<>(config.members());
+    fields.putAll(record.overrides().members());
+    fields.remove("sealed");
+    if (config.flag("allow_msg_counter") || config.flag("allow_msg_schedules")) {
+      fields.put("discard", "old"); // only a seal gives them another one
+    }
+    if (!config.has("mirror")) {
+      fields.remove(
+          "mirror_direct"); // a promoted mirror keeps it, and a new stream may not have it
+    }
+    return withStandby(new JsonObject(fields), origin.created());
+  }
+
+  /** The update that opens a copy. */
+  public static JsonObject opened(StreamInfo copy, StreamRecord record) {
+    return withStandby(Json.with(copy.config(), "sealed", record.config().flag("sealed")), "open");
+  }
+
+  private static JsonObject withStandby(JsonObject config, String value) {
+    return Json.with(
+        config,
+        "metadata",
+        Json.with(config.object("metadata"), StreamInfo.STANDBY, value).members());
+  }
+}

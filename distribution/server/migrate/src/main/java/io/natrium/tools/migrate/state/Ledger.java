@@ -1,0 +1,171 @@
+package io.natrium.tools.migrate.state;
+
+import io.natrium.spi.json.JsonObject;
+import io.natrium.tools.migrate.api.JetStream;
+import io.natrium.tools.migrate.api.Json;
+import io.natrium.tools.migrate.api.StoredMessage;
+import io.natrium.tools.migrate.api.StreamInfo;
+import io.natrium.tools.migrate.client.MigrationException;
+import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.client.Reply;
+import io.natrium.tools.migrate.client.UnavailableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+
+/**
+ * The records of all streams, in a stream at the target. Each write is a compare-and-set, so a run
+ * takes a migration over by writing its records, and needs no lock that a crash would leave behind.
+ * Thread: any, one at a time for each stream.
+ */
+public final class Ledger {
+  public static final String STREAM = "NATRIUM_MIGRATION";
+
+  private static final String PREFIX = "_NATRIUM.MIGRATION.";
+  private static final String WRITER = "writer";
+  private static final long RESERVED_BYTES = 16 << 20;
+
+  private final JetStream target;
+  private final String run = UUID.randomUUID().toString().substring(0, 8);
+  private final Map<String, StreamRecord> records = new ConcurrentSkipListMap<>();
+  private final Map<String, Long> revisions = new ConcurrentHashMap<>();
+
+  /** Reads the records. */
+  public Ledger(JetStream target) {
+    this.target = target;
+    if (exists()) {
+      Optional<StoredMessage> next = target.next(STREAM, 0);
+      while (next.isPresent()) {
+        StreamRecord record = new StreamRecord(Json.with(body(next.get()), WRITER, null));
+        records.put(record.stream(), record);
+        revisions.put(record.stream(), next.get().sequence());
+        next = target.next(STREAM, next.get().sequence());
+      }
+    }
+    // One record decides a switch for all of its streams.
+    Set<String> decided =
+        all().stream()
+            .filter(each -> each.phase().isDecided())
+            .map(StreamRecord::run)
+            .collect(Collectors.toSet());
+    records.replaceAll(
+        (name, each) ->
+            each.phase() == Phase.FENCED && decided.contains(each.run())
+                ? each.phase(Phase.OPENING)
+                : each);
+  }
+
+  private boolean exists() {
+    Optional<StreamInfo> stream = target.findStream(STREAM);
+    if (stream.isPresent()
+        && !stream.get().config().texts("subjects").equals(List.of(PREFIX + '*'))) {
+      throw new MigrationException(
+          "the target has a stream " + STREAM + " that is not the command's");
+    }
+    return stream.isPresent();
+  }
+
+  private static JsonObject body(StoredMessage message) {
+    return new Reply("", "", message.content(), message.headerLength()).json();
+  }
+
+  /** The ID of this run of the command. */
+  public String run() {
+    return run;
+  }
+
+  /** All records, by name. */
+  public List<StreamRecord> all() {
+    return List.copyOf(records.values());
+  }
+
+  public Optional<StreamRecord> find(String stream) {
+    return Optional.ofNullable(records.get(stream));
+  }
+
+  public StreamRecord get(String stream) {
+    return find(stream).orElseThrow();
+  }
+
+  /** Creates the stream of the records if it is missing. */
+  public void create(long replicas) {
+    if (exists()) {
+      return;
+    }
+    JsonObject config =
+        new JsonObject(
+            Map.of(
+                "name",
+                STREAM,
+                "description",
+                "The progress of natrium migrate",
+                "subjects",
+                List.of(PREFIX + '*'),
+                "max_msgs_per_subject",
+                1,
+                "discard",
+                "new",
+                "num_replicas",
+                replicas));
+    if (target
+        .request("STREAM.CREATE." + STREAM, config.members(), RejectedException.MAX_BYTES_REQUIRED)
+        .isEmpty()) {
+      target.request(
+          "STREAM.CREATE." + STREAM, Json.with(config, "max_bytes", RESERVED_BYTES).members());
+    }
+  }
+
+  /** Writes a record unless it is known already. */
+  public void update(StreamRecord record) {
+    if (!record.equals(records.get(record.stream()))) {
+      write(record);
+    }
+  }
+
+  /** Stores a record. After a failure it may be stored or not. */
+  public void write(StreamRecord record) {
+    String stream = record.stream();
+    String body = Json.text(Json.with(record.json(), WRITER, run).members());
+    revisions.put(
+        stream, target.retry().run(answerTime -> compareAndSet(stream, body, answerTime)));
+    records.put(stream, record);
+  }
+
+  private long compareAndSet(String stream, String body, Duration answerTime) {
+    String expected = "Nats-Expected-Last-Subject-Sequence: " + revisions.getOrDefault(stream, 0L);
+    try {
+      return target.exchange(PREFIX + stream, expected, body, answerTime).number("seq");
+    } catch (RejectedException e) {
+      e.expect(RejectedException.WRONG_LAST_SEQUENCE);
+      // An earlier attempt may have lost only its PubAck.
+      StoredMessage own =
+          target
+              .get(STREAM, Map.of("last_by_subj", PREFIX + stream))
+              .filter(last -> body(last).text(WRITER).equals(run))
+              .orElseThrow(() -> new TakenOverException(stream));
+      revisions.put(stream, own.sequence());
+      throw new UnavailableException(e.reason());
+    }
+  }
+
+  /** Removes a record, but none that another run has written since. */
+  public void remove(String stream) {
+    target.request(
+        "STREAM.PURGE." + STREAM,
+        Map.of("filter", PREFIX + stream, "seq", revisions.getOrDefault(stream, 0L) + 1));
+    records.remove(stream);
+    revisions.remove(stream);
+  }
+
+  public void deleteIfEmpty() {
+    if (target.findStream(STREAM).filter(info -> info.messages() == 0).isPresent()) {
+      target.request("STREAM.DELETE." + STREAM, Map.of(), RejectedException.STREAM_NOT_FOUND);
+    }
+  }
+}

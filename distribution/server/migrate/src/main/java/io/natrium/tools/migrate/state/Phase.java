@@ -1,0 +1,35 @@
+package io.natrium.tools.migrate.state;
+
+/** How far the migration of a stream is. */
+public enum Phase {
+  /** The origin serves clients, and the target has a copy on standby or none yet. */
+  COPYING,
+  /** The origin may be fenced, and its configuration is recorded. */
+  FENCED,
+  /** The switch is decided. The copy may be open, so the fence must stay. */
+  OPENING,
+  /** The target serves clients. */
+  SWITCHED,
+  /** The origin is being restored, and the copy removed. */
+  ABORTING;
+
+  /** Returns the next phase, or throws if that cannot follow. */
+  Phase to(Phase next) {
+    boolean isAllowed =
+        switch (this) {
+          case COPYING -> next == FENCED || next == ABORTING;
+          case FENCED -> next != SWITCHED;
+          case OPENING -> next == SWITCHED;
+          case SWITCHED, ABORTING -> false;
+        };
+    if (!isAllowed && next != this) {
+      throw new IllegalStateException("A stream that is " + this + " cannot become " + next);
+    }
+    return next;
+  }
+
+  /** Whether the stream belongs to the target. */
+  public boolean isDecided() {
+    return this == OPENING || this == SWITCHED;
+  }
+}

@@ -1,0 +1,113 @@
+package io.natrium.tools.migrate.state;
+
+import io.natrium.spi.json.JsonObject;
+import io.natrium.tools.migrate.api.Json;
+import io.natrium.tools.migrate.client.MigrationException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What is recorded of the migration of one stream. Fields of a later release are kept. */
+public record StreamRecord(JsonObject json) {
+  private static final long FORMAT = 1;
+
+  public StreamRecord {
+    if (json.number("format") != FORMAT) {
+      throw new MigrationException("the migration was begun by another release of the command");
+    }
+  }
+
+  /** A migration that begins. */
+  public static StreamRecord of(String stream, String created, String origin) {
+    return new StreamRecord(
+        new JsonObject(
+            Map.of(
+                "format",
+                FORMAT,
+                "stream",
+                stream,
+                "created",
+                created,
+                "origin",
+                origin,
+                "phase",
+                Phase.COPYING.name())));
+  }
+
+  private StreamRecord with(String field, Object value) {
+    return new StreamRecord(Json.with(json, field, value));
+  }
+
+  public String stream() {
+    return json.text("stream");
+  }
+
+  /** When the origin's stream was created. */
+  public String created() {
+    return json.text("created");
+  }
+
+  public StreamRecord created(String time) {
+    return with("created", time);
+  }
+
+  /** The account and address of the origin, without credentials. */
+  public String origin() {
+    return json.text("origin");
+  }
+
+  public Phase phase() {
+    return Phase.valueOf(json.text("phase"));
+  }
+
+  public StreamRecord phase(Phase next) {
+    return with("phase", phase().to(next).name());
+  }
+
+  /** The run of the command that has begun the switch. Its streams are decided together. */
+  public String run() {
+    return json.text("run");
+  }
+
+  public StreamRecord run(String id) {
+    return with("run", id);
+  }
+
+  /** Fields that the configuration at the target has in place of the origin's. */
+  public JsonObject overrides() {
+    return json.object("overrides");
+  }
+
+  public StreamRecord override(Map<String, Object> fields) {
+    Map<String, Object> all = new HashMap<>(overrides().members());
+    all.putAll(fields);
+    return with("overrides", all);
+  }
+
+  /** The origin's configuration before the fence. */
+  public JsonObject config() {
+    return json.object("config");
+  }
+
+  public StreamRecord config(JsonObject config) {
+    return with("config", config.members());
+  }
+
+  /** Until when consumers were paused before the fence, by name. */
+  public JsonObject pauses() {
+    return json.object("pauses");
+  }
+
+  public StreamRecord pauses(JsonObject pauses) {
+    return with("pauses", pauses.members());
+  }
+
+  /** How far the sources were before the fence removed any, in the order of the configuration. */
+  public List<JsonObject> sources() {
+    return json.objects("sources");
+  }
+
+  public StreamRecord sources(List<JsonObject> states) {
+    return with("sources", states.stream().map(JsonObject::members).toList());
+  }
+}
