@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The messages that an origin has in a range of sequences. The layout is in {@code formats.md}.
+ * The messages that an origin has in a range of sequences. The layout is in {@code migration.md}.
  *
  * @param origin the value of the stream's standby key
  * @param after the sequence before the range

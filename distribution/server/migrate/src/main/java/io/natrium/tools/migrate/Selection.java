@@ -48,7 +48,7 @@ final class Selection {
   /** The streams of unfinished switches that the pattern touches. Those are never split. */
   private final Set<String> bound = new HashSet<>();
 
-  /** Streams that were switched and still exist at the target. */
+  /** Streams that are being opened, or were switched and still exist at the target. */
   private final Set<String> switched = new TreeSet<>();
 
   Selection(Migration migration, Options options) {
@@ -71,6 +71,7 @@ final class Selection {
         .filter(each -> each.phase().isDecided())
         .forEach(each -> switched.add(each.stream()));
     switched.retainAll(new HashSet<>(migration.target().streamNames()));
+    records(Phase.OPENING).forEach(each -> switched.add(each.stream()));
   }
 
   private boolean includes(String stream) {

@@ -49,9 +49,15 @@ record Steps(Migration migration, Options options, Selection selection) {
     List<StreamRecord> decided = selection.records(Phase.OPENING);
     if (!decided.isEmpty()) {
       Opening opening = new Opening(migration, decided);
+      opening.refill();
       opening.open();
       opening.finish();
       return;
+    }
+    if (!selection.records(Phase.FENCED).isEmpty()) {
+      migration
+          .report()
+          .say("Resuming a switch; the origin may stay fenced until 'switch' or 'abort' succeeds");
     }
     List<StreamCopy> copies = catchUp();
     if (!copies.isEmpty()) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The API of one side. Requests are repeated, so each must be idempotent. Thread: any. */
@@ -25,6 +26,8 @@ public final class JetStream {
   /** Errors of elections, of servers that are away and of overload. */
   private static final Set<Integer> PASSING =
       Set.of(10004, 10008, 10009, 10023, 10041, 10104, 10118, 10119, 10164, 10167);
+
+  private static final int NO_PEERS = 10005;
 
   private final Client client;
   private final String prefix;
@@ -93,7 +96,8 @@ public final class JetStream {
             + code
             + "): "
             + error.text("description");
-    throw PASSING.contains(code)
+    boolean lacksServer = code == NO_PEERS && reason.contains("offline");
+    throw PASSING.contains(code) || lacksServer
         ? new UnavailableException(reason)
         : new RejectedException(code, reason);
   }
@@ -171,6 +175,11 @@ public final class JetStream {
 
   /** The consumers of a stream, without those of this command. */
   public List<ConsumerInfo> consumers(StreamInfo of) {
+    return consumers(of, any -> {});
+  }
+
+  /** Likewise, and passes each one on at once, even if another one does not answer. */
+  public List<ConsumerInfo> consumers(StreamInfo of, Consumer<ConsumerInfo> onFound) {
     String stream = of.name();
     boolean isReplicated = of.json().object("cluster").has("replicas");
     // A list would wait for seconds for a reader whose server has been lost.
@@ -178,7 +187,14 @@ public final class JetStream {
         consumerNames(stream).stream()
             .filter(name -> !name.startsWith(ConsumerInfo.READER))
             .toList();
-    return Workers.map(names, name -> consumer(stream, name, isReplicated)).stream()
+    return Workers.map(
+            names,
+            name -> {
+              Optional<ConsumerInfo> found = consumer(stream, name, isReplicated);
+              found.ifPresent(onFound);
+              return found;
+            })
+        .stream()
         .flatMap(Optional::stream)
         .toList();
   }

@@ -36,6 +36,7 @@ public record Fence(Migration migration) {
 
   /** Records the configuration, pauses the consumers and replaces the subjects. */
   void raise(StreamCopy copy, Set<String> moved) {
+    migration.ledger().write(copy.record()); // fails if a later run has the stream
     pause(copy);
     StreamInfo origin = copy.refresh();
     JsonObject config = copy.config();
@@ -48,6 +49,14 @@ public record Fence(Migration migration) {
                   .sources(config.objects("sources").stream().map(origin::stateOf).toList()));
     }
     if (!isRaised(copy, moved)) {
+      if (config.has("subjects")) { // the operator needs them if the target is lost
+        migration
+            .report()
+            .say(
+                copy.name()
+                    + ": replacing its subjects "
+                    + String.join(" ", config.texts("subjects")));
+      }
       migration
           .origin()
           .update(Configs.fenced(config, migration.ledger().run(), innerSources(config, moved)));
@@ -98,7 +107,11 @@ public record Fence(Migration migration) {
   }
 
   static boolean isRunning(ConsumerInfo consumer) {
-    return consumer.needsPause() && !consumer.pauseUntil().equals(Configs.FENCE_PAUSE);
+    return consumer.needsPause() && !isHeld(consumer);
+  }
+
+  private static boolean isHeld(ConsumerInfo consumer) {
+    return consumer.pauseUntil().equals(Configs.FENCE_PAUSE);
   }
 
   /**
@@ -191,11 +204,16 @@ public record Fence(Migration migration) {
       }
       migration.origin().update(Configs.unfenced(origin.config(), record));
     }
-    List<ConsumerInfo> paused =
-        migration.origin().consumers(origin).stream()
-            .filter(each -> each.pauseUntil().equals(Configs.FENCE_PAUSE))
-            .toList();
-    Workers.each(paused, each -> pause(record.stream(), each, record.pauses().text(each.name())));
-    return !run.isEmpty() || !paused.isEmpty();
+    List<ConsumerInfo> consumers =
+        migration
+            .origin()
+            .consumers(
+                origin,
+                each -> {
+                  if (isHeld(each)) {
+                    pause(record.stream(), each, record.pauses().text(each.name()));
+                  }
+                });
+    return !run.isEmpty() || consumers.stream().anyMatch(Fence::isHeld);
   }
 }

@@ -31,6 +31,7 @@ final class FencedStream {
   private long stillAt = -1;
   private long stillSince;
   private JsonObject finalConfig = Json.EMPTY;
+  private long finalCount;
   private List<ConsumerInfo> finalConsumers = List.of();
 
   FencedStream(Migration migration, StreamCopy copy, Set<String> moved) {
@@ -112,6 +113,7 @@ final class FencedStream {
    */
   void finish() {
     finalConfig = copy.origin().config();
+    finalCount = copy.origin().messages();
     finalConsumers = migration.origin().consumers(copy.origin());
     new ConsumerCopies(migration).store(copy, finalConsumers);
     copy.prune();
@@ -127,6 +129,14 @@ final class FencedStream {
     if (consumers.stream().anyMatch(Fence::isRunning)
         || !definitions(consumers).equals(definitions(finalConsumers))) {
       return Optional.of("a client changes the consumers of " + copy.name());
+    }
+    boolean keepsAll =
+        copy.origin().hasRetention("limits")
+            && finalConfig.number("max_age") == 0
+            && !finalConfig.flag("allow_msg_ttl")
+            && StreamInfo.upstreams(finalConfig).isEmpty();
+    if (keepsAll && copy.origin().messages() < finalCount) {
+      return Optional.of("a client removes messages from " + copy.name());
     }
     return hasGrown() ? Optional.of(growth()) : Optional.empty();
   }

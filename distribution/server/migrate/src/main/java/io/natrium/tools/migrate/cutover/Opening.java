@@ -10,12 +10,16 @@ import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.client.UnavailableException;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.Report;
+import io.natrium.tools.migrate.copy.StreamCopy;
 import io.natrium.tools.migrate.state.Configs;
 import io.natrium.tools.migrate.state.Phase;
 import io.natrium.tools.migrate.state.StreamRecord;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -45,6 +49,26 @@ public record Opening(Migration migration, List<StreamRecord> records) {
           });
       closed.removeAll(new HashSet<>(next));
     }
+  }
+
+  /** Copies again what a restart of the target has taken from memory streams since the decision. */
+  public void refill() {
+    Workers.each(
+        records,
+        record -> {
+          Optional<StreamInfo> found = migration.target().findStream(record.stream());
+          if (found.map(Opening::mayBeEmptied).orElse(true)) {
+            StreamCopy copy = new StreamCopy(migration, migration.origin().stream(record.stream()));
+            FencedStream stream = new FencedStream(migration, copy, Set.of());
+            copy.append();
+            stream.finish();
+            new SourcePositions(migration, Map.of(copy.name(), stream)).store();
+          }
+        });
+  }
+
+  private static boolean mayBeEmptied(StreamInfo copy) {
+    return !copy.copyOf().isEmpty() && copy.config().text("storage").equals("memory");
   }
 
   private static List<StreamRecord> readers(StreamRecord upstream, List<StreamRecord> among) {

@@ -113,8 +113,9 @@ record SourcePositions(Migration migration, Map<String, FencedStream> streams) {
           "exact",
           true);
     }
-    // An upstream that was created again is empty, while the headers are from the former one.
+    // The headers may be from a former stream with the name of the upstream.
+    JsonObject state = copy.origin().stateOf(source);
     return Map.of(
-        "seq", copy.origin().stateOf(source).number("seq"), "exact", upstream.copy().last() == 0);
+        "seq", state.number("seq"), "exact", state.has("seq") || upstream.copy().last() == 0);
   }
 }

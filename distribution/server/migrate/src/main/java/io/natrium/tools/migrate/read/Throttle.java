@@ -21,6 +21,7 @@ public final class Throttle {
   /** Ends the limit, because publishers wait. */
   public synchronized void lift() {
     bytesPerSecond = Long.MAX_VALUE;
+    paidUntil = System.nanoTime();
   }
 
   /** All that was read so far. */
