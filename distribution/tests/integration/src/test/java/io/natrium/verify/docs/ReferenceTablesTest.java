@@ -1,46 +1,82 @@
 package io.natrium.verify.docs;
 
+import static java.util.Map.entry;
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toMap;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.natrium.jetstream.config.BatchLimits;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.kernel.options.LimitOptions;
+import io.natrium.shared.config.account.AccountOptions;
+import io.natrium.shared.raft.LocalPeer;
+import io.natrium.testkit.Certificates;
 import io.natrium.verify.docs.KeyScanner.Key;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The tables of keys and errors say what the code says. Each stands below a comment that names its
- * source. With {@code -Dnatrium.docs.write=true} these tests write the tables anew.
+ * The tables of keys and errors say what the code says. Each stands below a comment that names it.
+ * With {@code -Dnatrium.docs.write=true} these tests write the tables anew.
  */
 class ReferenceTablesTest {
   private static final Path KEYS =
       Repository.ROOT.resolve("distribution/docs/reference/configuration.md");
   private static final Path ERRORS =
       Repository.ROOT.resolve("distribution/docs/reference/errors.md");
-  private static final Pattern TABLE = Pattern.compile("(<!-- from: (.*) -->\n\n)((?:\\|.*\n)++)");
-  private static final Pattern SOURCES = Pattern.compile("<!-- (?:from|not from): (.*) -->");
+  private static final Pattern TABLE = Pattern.compile("(<!-- table: (.*) -->\n\n)((?:\\|.*\n)++)");
+
+  /** What the errors mean whose whole description depends on the case. */
+  private static final Map<Integer, String> VARYING =
+      Map.ofEntries(
+          entry(10005, "Too few servers qualify for the replicas"),
+          entry(10012, "The consumer cannot be created or updated"),
+          entry(10029, "A mirror cannot create its consumer on the origin"),
+          entry(10041, "A Raft operation has failed"),
+          entry(10045, "A source cannot create its consumer on the origin"),
+          entry(10049, "The stream cannot be created"),
+          entry(10051, "An operation on the stream, such as a read, has failed"),
+          entry(10052, "The stream's configuration is invalid"),
+          entry(10057, "The message cannot be deleted"),
+          entry(10069, "The stream cannot be updated"),
+          entry(10077, "The message was not stored, for example because the stream is full"),
+          entry(10094, "A policy of the consumer is invalid"),
+          entry(10110, "The stream cannot be purged"),
+          entry(10111, "The rollup is invalid or not permitted"));
+
+  private final ConfigProbe probe = new ConfigProbe();
 
   @Test
-  void shouldListEveryConfigurationKey() throws IOException {
-    List<String> named =
-        SOURCES
-            .matcher(Files.readString(KEYS))
-            .results()
-            .flatMap(comment -> words(comment.group(1)))
-            .toList();
+  void shouldListEveryConfigurationKey(@TempDir Path certificates) throws IOException {
+    Properties sources = properties("key-sources");
+    Properties samples = properties("key-samples");
+    samples.setProperty("CERTS", certificates.toString());
+    for (String name : List.of("ca-cert", "ec-cert", "ec-key", "server-cert", "server-key")) {
+      Files.write(certificates.resolve(name + ".pem"), Certificates.bytes(name + ".pem"));
+    }
+    List<String> named = sources.values().stream().flatMap(list -> words((String) list)).toList();
     Map<String, List<Key>> bySource = new TreeMap<>();
     for (Key key : KeyScanner.scanSources()) {
       String method = key.reader() + "#" + key.method();
@@ -52,16 +88,72 @@ class ReferenceTablesTest {
 
     compare(
         KEYS,
-        (sources, old) ->
-            keyTable(
-                words(sources)
-                    .flatMap(source -> bySource.getOrDefault(source, List.of()).stream())
-                    .toList(),
-                old));
+        (id, old) ->
+            new KeyTable(id, samples, probe)
+                .write(
+                    words((String) sources.remove(id))
+                        .flatMap(source -> bySource.getOrDefault(source, List.of()).stream())
+                        .toList(),
+                    old));
+    assertEquals(Set.of("elsewhere"), sources.stringPropertyNames(), "the page lacks tables");
     assertEquals(
         List.of(),
         bySource.keySet().stream().filter(source -> !named.contains(source)).toList(),
-        "these read keys; name them in a comment of " + KEYS);
+        "these read keys; name them in key-sources.properties");
+  }
+
+  /** The options tell these apart from the same value in a file, so KeyTable cannot try them. */
+  @Test
+  void shouldGiveTheDefaultsThatAreAppliedLater() throws IOException {
+    BatchLimits batches = BatchLimits.DEFAULT;
+    Map<String, String> wanted =
+        Map.of(
+            "limits.batch.max_inflight_per_stream",
+                batches.atomicOfStream() + " atomic, " + batches.fastOfStream() + " fast",
+            "limits.batch.max_inflight_total",
+                batches.atomic() + " atomic, " + batches.fast() + " fast",
+            "limits.batch.max_msgs", String.valueOf(batches.atomicMessages()),
+            "limits.batch.timeout", Duration.ofNanos(batches.timeoutNanos()).toSeconds() + " s",
+            "max_control_line", LimitOptions.defaults().maxControlLine() / 1024 + " KiB",
+            "raft_heartbeat", LocalPeer.HEARTBEAT.toMillis() + " ms",
+            "system_account", AccountOptions.defaults().systemAccount());
+
+    assertEquals(
+        wanted,
+        TABLE
+            .matcher(Files.readString(KEYS))
+            .results()
+            .flatMap(table -> KeyRow.parse(table.group(3)).stream())
+            .filter(row -> wanted.containsKey(row.path()))
+            .collect(toMap(KeyRow::path, KeyRow::defaultValue)));
+  }
+
+  @Test
+  void shouldRefuseAWrongDefault() throws IOException {
+    Properties samples = properties("key-samples");
+    samples.setProperty("CERTS", "");
+    KeyTable table = new KeyTable("top", samples, probe);
+    List<Key> keys = List.of(new Key("", "", List.of("port"), "integer"));
+    String page = "| Key | Type | Default | Meaning |\n|---|\n| `port` | integer | `4222` | x |";
+
+    assertTrue(table.write(keys, page).endsWith("| `4222` | no | x |\n"));
+    assertThrows(AssertionError.class, () -> table.write(keys, page.replace("4222", "4223")));
+  }
+
+  @Test
+  void shouldListEveryMetadataKey() throws IOException {
+    Path source = Repository.files("**/MetadataKeys.java", "plugins/jetstream/src/main").get(0);
+    String page = Files.readString(KEYS.resolveSibling("metadata.md"));
+    List<String> keys =
+        Pattern.compile("[\" ](natrium\\.\\w+)")
+            .matcher(Files.readString(source))
+            .results()
+            .map(key -> key.group(1))
+            .toList();
+
+    assertFalse(keys.isEmpty());
+    assertEquals(
+        List.of(), keys.stream().filter(key -> !page.contains("| `" + key + "`")).toList());
   }
 
   @Test
@@ -72,38 +164,26 @@ class ReferenceTablesTest {
             .map(ReferenceTablesTest::errorRow)
             .collect(joining());
 
-    compare(
-        ERRORS, (source, old) -> "| `err_code` | `code` | `description` |\n|---|---|---|\n" + rows);
+    compare(ERRORS, (id, old) -> "| `err_code` | `code` | `description` |\n|---|---|---|\n" + rows);
   }
 
   private static String errorRow(ErrorCode code) {
     String text = code.with().description();
     String shown =
         text.equals("{}")
-            ? "the cause of: " + code.name().toLowerCase(Locale.ROOT).replace('_', ' ')
+            ? requireNonNull(VARYING.get(code.number()), "describe " + code)
             : "`" + text.replace("{}", "…") + "`";
     return "| <a id=\"%s\"></a>%<s | %s | %s |\n"
         .formatted(code.number(), code.with().code(), shown);
   }
 
-  /** The column of meanings is written by hand, so each row takes it from the old table. */
-  private static String keyTable(List<Key> keys, String old) {
-    Map<String, Key> distinct = new TreeMap<>();
-    for (Key key : keys) {
-      distinct.merge(
-          key.names().get(0), key, (first, later) -> first.type().isEmpty() ? later : first);
+  private static Properties properties(String name) throws IOException {
+    Properties properties = new Properties();
+    try (InputStream in =
+        ReferenceTablesTest.class.getResourceAsStream("/docs/" + name + ".properties")) {
+      properties.load(in);
     }
-    StringBuilder table =
-        new StringBuilder("| key and aliases | type | meaning |\n|---|---|---|\n");
-    distinct.forEach(
-        (name, key) -> {
-          Matcher row = Pattern.compile("(?m)^\\| `" + name + "`.*\\|(.*)\\|$").matcher(old);
-          String meaning = row.find() ? row.group(1).strip() : "";
-          table.append(
-              "| `%s` | %s | %s |\n"
-                  .formatted(String.join("`, `", key.names()), key.type(), meaning));
-        });
-    return table.toString();
+    return properties;
   }
 
   private static Stream<String> words(String text) {
@@ -111,13 +191,16 @@ class ReferenceTablesTest {
   }
 
   private static void compare(Path page, BinaryOperator<String> table) throws IOException {
+    Matcher tables = TABLE.matcher(Files.readString(page));
+    Map<String, String> written = new TreeMap<>();
+    assertAll(
+        tables
+            .results()
+            .map(old -> () -> written.put(old.group(2), table.apply(old.group(2), old.group(3)))));
+    assertFalse(written.isEmpty(), page + " has no table");
     String wanted =
-        TABLE
-            .matcher(Files.readString(page))
-            .replaceAll(
-                old ->
-                    Matcher.quoteReplacement(
-                        old.group(1) + table.apply(old.group(2), old.group(3))));
+        tables.replaceAll(
+            old -> Matcher.quoteReplacement(old.group(1) + written.get(old.group(2))));
     if (Boolean.getBoolean("natrium.docs.write")) {
       Files.writeString(page, wanted);
     }
