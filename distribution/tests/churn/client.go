@@ -31,6 +31,7 @@ func (r *refusal) Error() string { return fmt.Sprint(r.Code, " ", r.Description)
 
 const (
 	codeUnavailable    = 10008
+	codeNoMessage      = 10037
 	codeStreamNotFound = 10059
 )
 

@@ -25,7 +25,7 @@ type deployment struct {
 	idleClients []*nats.Conn
 	authority   authority // only with -logins
 	leaf        *server   // only in a supercluster
-	wan         wan
+	wan         rig.Relay
 	// declared has the jetstream blocks of the accounts that declare a stream. The serverLock guards it.
 	declared map[string]string
 }
@@ -123,7 +123,7 @@ func (d *deployment) close(keepEvidence bool) {
 	for _, connection := range d.idleClients {
 		connection.Close()
 	}
-	err := d.wan.close()
+	err := d.wan.Close()
 	for _, s := range d.processes() {
 		if s.isRunning() {
 			err = errors.Join(err, s.kill())

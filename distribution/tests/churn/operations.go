@@ -60,6 +60,9 @@ func availableOperations() []operation {
 		{"account", 2, wholeServer, isAway, turn.removeAccount},
 		{"account-jetstream", 2, wholeServer, isAway, turn.disableJetStream},
 		{"crash", 1, wholeServer, nil, turn.crash},
+		{"migrate-delete", 1, wholeServer, kind.isPublishedTo, migrating(inTurn(turn.deleteStream))},
+		{"migrate-restore", 1, wholeServer, kind.isPublishedTo, migrating(inTurn(turn.restore))},
+		{"migrate-plugin", 1, wholeServer, kind.isPublishedTo, migrating(turn.reloadPlugin)},
 	}
 	if !isCluster() {
 		all = append(all, []operation{

@@ -47,9 +47,9 @@ func (t turn) cutGateway() error {
 	defer t.beginOutage(allAccounts)()
 	defer inBackground(t.ctx, t.surge)()
 	t.pause()
-	t.wan.cut()
+	t.wan.Cut()
 	sleep(t.ctx, pick[time.Duration](t.choices, 50, 1000, 6000)*time.Millisecond)
-	t.wan.mend()
+	t.wan.Mend()
 	t.awaitHealth()
 	return nil
 }

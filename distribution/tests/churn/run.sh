@@ -14,9 +14,11 @@ server=$1 campaign=$2 flags=("${@:3}")
 
 case $campaign in
   ci)
+    quick="-ops -migrate-delete,-migrate-restore,-migrate-plugin" # each of these starts three JVMs
     runs=(
-      "-servers 1 -seeds 8 -sample 8 -shards 3"
-      "-servers 3 -seed 4 -seeds 5 -sample 6 -turns 10" # 8 is the first seed with the archive
+      "-servers 1 -seeds 8 -sample 8 -shards 3 $quick"
+      "-servers 3 -seed 4 -seeds 5 -sample 6 -turns 10 $quick" # 8 is the first seed with the archive
+      "-servers 1 -ops migrate-restore -streams FILE -turns 1 -operators 1"
       "-logins oidc -servers 1 -ops -crash,-reload -turns 5"
       "-logins operator -servers 3 -ops -crash -turns 5" # "missed" restarts a server too
     )

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -64,6 +65,14 @@ func (s *server) config() []byte {
 	return text
 }
 
+func (d *deployment) command(ctx context.Context, program string, arguments ...string) *exec.Cmd {
+	command := exec.CommandContext(ctx, d.path("natrium/bin/"+program), arguments...)
+	command.Env = append(os.Environ(), "NATRIUM_CACHE=off", "TMPDIR="+d.directory,
+		"NATRIUM_JAVA_OPTS="+javaOptions+os.Getenv("NATRIUM_JAVA_OPTS"))
+	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	return command
+}
+
 func (s *server) start() error {
 	d := s.deployment
 	if err := os.WriteFile(d.path(s.tag+".conf"), s.config(), 0o644); err != nil {
@@ -73,10 +82,7 @@ func (s *server) start() error {
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	command := exec.Command(d.path("natrium/bin/nats-server"), "-c", d.path(s.tag+".conf"))
-	command.Env = append(os.Environ(), "NATRIUM_CACHE=off", "TMPDIR="+d.directory,
-		"NATRIUM_JAVA_OPTS="+javaOptions+os.Getenv("NATRIUM_JAVA_OPTS"))
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	command := d.command(context.Background(), "nats-server", "-c", d.path(s.tag+".conf"))
 	if s.process, err = rig.Start(command, d.path(s.tag+".log")); err != nil {
 		return err
 	}

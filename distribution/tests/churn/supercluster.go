@@ -48,7 +48,7 @@ func (d *deployment) joinClusters() error {
 		if err := d.ports.Assign(&s.gateway, &s.relay, &s.leafnodes); err != nil {
 			return err
 		}
-		if err := d.wan.relay(s.relay, s.gateway); err != nil {
+		if err := d.wan.Forward(s.relay, s.gateway); err != nil {
 			return err
 		}
 	}

@@ -1,0 +1,48 @@
+// Command migration checks the guarantee of `natrium migrate` from the clients' side. See README.md.
+package main
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"time"
+)
+
+var (
+	home          = flag.String("home", "", "the Natrium installation that has the command and runs the target")
+	originProgram = flag.String("origin", "nats-server", "the origin's executable, or natrium")
+	originServers = flag.Int("origin-servers", 3, "1 or 3")
+	targetServers = flag.Int("target-servers", 3, "1 or 3, and no fewer than the origin has")
+	megabytes     = flag.Int("size", 8, "megabytes that the origin holds before the first copy")
+	messageSize   = flag.Int("message", 2048, "mean payload in bytes")
+	pace          = flag.Duration("pace", 50*time.Millisecond, "pause of each stream's publisher between two messages")
+	firstSeed     = flag.Uint64("seed", 1, "the first seed")
+	seedCount     = flag.Uint64("seeds", 1, "number of seeds")
+	withFaults    = flag.Bool("faults", false, "kill the command and leaders, and cut connections")
+	liveMarkers   = flag.Bool("markers", false, "have the origin write delete markers during the switch too")
+	maxDowntime   = flag.Duration("downtime", 0, "fail if a stream's first PubAck comes later after the fence; default no limit")
+	speedRounds   = flag.Int("speed", 0, "only compare copy with backup and restore, in so many rounds")
+	patience      = flag.Duration("patience", 2*time.Minute, "how long a check waits; a command may take five times as long")
+	keep          = flag.Bool("keep", false, "keep the logs and stores of runs that pass")
+)
+
+func main() {
+	flag.Parse()
+	isSize := func(servers int) bool { return servers == 1 || servers == 3 }
+	if *home == "" || flag.NArg() > 0 || !isSize(*originServers) || !isSize(*targetServers) ||
+		*targetServers < *originServers || *megabytes < 1 || *messageSize < 1 {
+		flag.Usage()
+		os.Exit(2)
+	}
+	status := 0
+	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
+		r := newRun(seed)
+		if r.play() {
+			fmt.Printf("passed seed %d in %.0f s\n", seed, time.Since(r.begin).Seconds())
+		} else {
+			fmt.Printf("FAILED seed %d; the logs, the stores and the diary are in %s\n", seed, r.dir)
+			status = 1
+		}
+	}
+	os.Exit(status)
+}

@@ -1,0 +1,41 @@
+#!/bin/bash
+# Checks `natrium migrate` with a copy of an installation. See README.md.
+set -euo pipefail
+reference_version=${NATS_VERSION:-2.15.4}
+
+usage() {
+  echo "usage: $0 HOME/bin/nats-server ci|faults|speed|one [FLAG...]" >&2
+  exit 2
+}
+if [ $# -lt 2 ] || [ ! -f "$1" ] || [ ! -x "$1" ]; then usage; fi
+home=$(dirname "$(dirname "$(realpath "$1")")")
+
+# Short runs do not earn back the CPU time of the optimizing compiler.
+short_run="-XX:TieredStopAtLevel=1 ${NATRIUM_JAVA_OPTS:-}"
+case $2 in
+  ci)
+    flags=(-size 4 -pace 200ms)
+    export NATRIUM_JAVA_OPTS=$short_run
+    ;;
+  faults)
+    flags=(-faults -seeds 10 -pace 100ms)
+    export NATRIUM_JAVA_OPTS=$short_run
+    ;;
+  speed) flags=(-speed 3 -size 1024) ;;
+  one) flags=() ;;
+  *) usage ;;
+esac
+
+reference=${NATS_REFERENCE:-$(command -v nats-server || true)}
+# The one on the PATH may be another version, or Natrium itself.
+if [ -z "${NATS_REFERENCE:-}" ] && ! go version -m "$reference" 2>/dev/null | grep -w "v$reference_version" >/dev/null; then
+  tools=${XDG_CACHE_HOME:-$HOME/.cache}/natrium-reference/$reference_version
+  reference=$tools/nats-server
+  [ -x "$reference" ] || GOBIN=$tools GOTOOLCHAIN=go1.27.3 go install "github.com/nats-io/nats-server/v2@v$reference_version"
+fi
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+go -C "$(dirname "$0")" build -buildvcs=false -o "$work/migration" .
+cp -a "$home" "$work/home"
+NATRIUM_CACHE=off "$work/migration" -home "$work/home" -origin "$reference" "${flags[@]}" "${@:3}"
