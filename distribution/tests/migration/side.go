@@ -48,7 +48,7 @@ func (r *run) newSide(name, program string, size int) *side {
 	for _, n := range s.nodes {
 		config := fmt.Sprintf(serverConfig, n.name, n.client, n.monitor, s.path(n, ".store"), s.password)
 		if size > 1 {
-			config += rig.ClusterBlock(name, n.route, routes)
+			config += rig.ClusterBlock(name, n.route, routes, "no_advertise: true") // or the command would go around the relay
 		}
 		must(os.WriteFile(s.path(n, ".conf"), []byte(config), 0o600))
 	}
