@@ -79,7 +79,7 @@ func (r *run) catalog() []kind {
 	if r.originHas(12) {
 		kinds = append(kinds, kind{name: "COUNTER", shape: increments, settings: object{"allow_msg_counter": true}})
 	}
-	ring := object{"max_msgs": 300}
+	ring := object{"max_msgs": 120}
 	if *speedRounds == 0 && (*originServers > 1 || !*withFaults) { // memory is not backed up, and one replica dies with its server
 		ring["storage"] = "memory"
 	}

@@ -34,7 +34,7 @@ func (c configs) add(path string, value any) {
 	switch value := value.(type) {
 	case object:
 		for key, member := range value {
-			if !strings.HasPrefix(key, "_nats.") && !strings.HasPrefix(key, "natrium.") {
+			if !strings.HasPrefix(key, "_nats.") && key != "natrium.waits_for" {
 				c.add(path+"."+key, member)
 			}
 		}

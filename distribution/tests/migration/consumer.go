@@ -127,7 +127,7 @@ func (c *consumer) handle(at *side, m *nats.Msg) (isDelivery bool) {
 			if !s.mayBeOpen.Load() {
 				s.findings.add(premature, "%v delivered %d", c, sequence)
 			}
-		} else if p != nil && p.isLive && p.number%31 == 0 {
+		} else if p != nil && p.isLive && p.number%5 == 0 {
 			isDone = c.habit != stuck && metadata.NumDelivered > 1
 		}
 		if isDone {

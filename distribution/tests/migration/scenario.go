@@ -136,7 +136,7 @@ func (r *run) reportDowntime(live []*stream) {
 
 func (r *run) checkTarget() {
 	inParallel(r, r.streams, func(s *stream) {
-		if s.isPublishedTo() {
+		for i := 0; i < 3*keyCount && s.isPublishedTo(); i++ { // enough for the filtered consumers
 			s.publish(true)
 		}
 	})
