@@ -74,7 +74,7 @@ var trials = map[string]trial{
 	"deletion":                deletion(false),
 }
 
-// onPurpose has the outcomes that distribution/docs/reference/differences.md explains.
+// onPurpose has the outcomes that distribution/docs/internals/deviations.md explains.
 var onPurpose = map[string]string{"push, key removed": "[200 CLOSED, nats: authorization violation]"}
 
 func compare(referenceExe, exe string) (different int) {

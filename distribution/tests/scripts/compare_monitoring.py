@@ -5,7 +5,7 @@
 
 Starts both with one configuration, connects the same clients, and asks both for every page. Prints each field that only
 one of them has, whose type differs, or that stands elsewhere, and each status or text of an error that differs; fields
-in EXPECTED differ on purpose (see distribution/docs/reference/differences.md). Exits with 1 if anything is left.
+in EXPECTED differ on purpose (see distribution/docs/internals/deviations.md). Exits with 1 if anything is left.
 Python 3 and its standard library only.
 """
 import json

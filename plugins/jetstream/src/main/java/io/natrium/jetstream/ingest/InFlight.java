@@ -119,6 +119,7 @@ public final class InFlight {
       subjects.landed(subject);
       subjects.tidy(subject);
     }
+    time = 0; // or messages that are copied again would not keep their times
     bytes = 0;
     next = messages.lastSequence() + 1;
     lastId = Arrays.copyOf(id, Math.max(1, id.length));

@@ -14,6 +14,9 @@ import java.util.Optional;
  * reaches. Used once, by one thread.
  */
 public final class Comparison {
+  /** A time may have been raised behind messages of the same time that are gone by now. */
+  private static final long MAX_UNEXPLAINED_NANOS = 1_000_000;
+
   private final Migration migration;
   private final String stream;
   private ByteBuffer page = ByteBuffer.allocate(0);
@@ -21,6 +24,7 @@ public final class Comparison {
   // The copy's message at the cursor.
   private long sequence;
   private long time;
+  private long previousTime;
   private int checksum;
 
   private long equal;
@@ -69,7 +73,8 @@ public final class Comparison {
   private boolean matches(StoredMessage message) {
     return sequence == message.sequence()
         && checksum == message.checksum()
-        && time >= message.time();
+        && time >= message.time()
+        && time - Math.max(previousTime, message.time()) <= MAX_UNEXPLAINED_NANOS;
   }
 
   private void advanceTo(long wanted) {
@@ -81,6 +86,7 @@ public final class Comparison {
       }
       if (page.hasRemaining()) {
         sequence = page.getLong();
+        previousTime = time;
         time = page.getLong();
         checksum = page.getInt();
       } else {
