@@ -4,6 +4,7 @@ import io.natrium.kernel.plugin.pf4j.JarSigners;
 import io.natrium.kernel.plugin.source.PluginManifest;
 import io.natrium.kernel.plugin.source.PluginRefused;
 import io.natrium.kernel.plugin.source.PreparedJars;
+import io.natrium.launcher.memory.HeapKeeper;
 import io.natrium.spi.plugin.OfflineCommand;
 import java.io.IOException;
 import java.io.InputStream;
@@ -151,6 +152,7 @@ final class OfflineCommands {
       thread.setContextClassLoader(loader); // how a command of the class path finds extensions
       OfflineCommand command =
           loader.loadClass(type).asSubclass(OfflineCommand.class).getConstructor().newInstance();
+      HeapKeeper.beginForCommand();
       return command.run(arguments, out, err);
     } finally {
       thread.setContextClassLoader(former);

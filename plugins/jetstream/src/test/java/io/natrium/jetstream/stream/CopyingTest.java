@@ -82,4 +82,16 @@ class CopyingTest {
     assertEquals(7, it.stream.config().maxMsgs());
     assertEquals("id", it.stream.copying().position("O > >").identity());
   }
+
+  @Test
+  void shouldKeepTheTimeOfACopyThatFollowsRejectedOnes() {
+    StreamFixture it = new StreamFixture(config -> config);
+    Message message = Message.of("s.1", null, null, new byte[1]);
+    it.stream.copying().mirror(message, 1, 1_000, it.now);
+    it.stream.copying().mirror(message, 2, 2_000, it.now);
+    it.log.reject();
+    it.stream.copying().mirror(message, 1, 1_000, it.now);
+    it.log.store();
+    assertEquals(1_000, it.stream.messages().lastTime());
+  }
 }

@@ -22,6 +22,8 @@ public final class HeapKeeper {
   /** How soon a sentinel is replaced while the JVM collects, in case that it was promoted. */
   private static final long RENEWAL_MILLIS = 100;
 
+  private static final long COMMAND_HEAP = 512L << 20;
+
   private final HeapRule rule;
   private final LongSupplier activity;
   private final LongSupplier used;
@@ -36,11 +38,19 @@ public final class HeapKeeper {
 
   /** Begins, if the start script wants it ({@code natrium.heap.keeper}). */
   public static void begin(LongSupplier activity) {
+    begin(MemoryBudget.ofJvm().total(), activity);
+  }
+
+  /** Begins for a command. No client waits for its collections, so it keeps little garbage. */
+  public static void beginForCommand() {
+    begin(COMMAND_HEAP, System::nanoTime);
+  }
+
+  private static void begin(long heap, LongSupplier activity) {
     if (!Boolean.getBoolean("natrium.heap.keeper")) {
       return;
     }
-    HeapKeeper keeper =
-        new HeapKeeper(MemoryBudget.ofJvm().total(), activity, HeapKeeper::usedHeap, System::gc);
+    HeapKeeper keeper = new HeapKeeper(heap, activity, HeapKeeper::usedHeap, System::gc);
     Thread thread = new Thread(keeper::keepLooking, "natrium-heap");
     thread.setDaemon(true);
     thread.start();
