@@ -1,5 +1,6 @@
 package io.natrium.jetstream.api;
 
+import io.natrium.jetstream.config.ArchivePolicy;
 import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerConfigJson;
 import io.natrium.jetstream.config.ConsumerRules;
@@ -26,6 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -56,12 +58,36 @@ record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier is
     ErrorCode.STREAM_FAILED.when(
         call.served().streams().config(call.stream()).isEmpty() && !isSupported.getAsBoolean(),
         "every server must be known to support " + Standby.KEY);
-    record Request(StreamConfig stream, List<ConsumerSnapshot> consumers) {}
+    record Request(StreamConfig stream, long bytes, List<ConsumerSnapshot> consumers) {}
     Request request =
-        call.read(fields -> new Request(StreamConfigJson.read(config(fields)), snapshots(fields)));
+        call.read(
+            fields ->
+                new Request(
+                    StreamConfigJson.read(config(fields)),
+                    fields.unsigned("bytes"),
+                    snapshots(fields)));
     StreamConfig stream = rules.apply(call).replace(request.stream());
+    long room = room(call, stream);
+    ErrorCode.STREAM_FAILED.when(
+        request.bytes() > room,
+        "its " + request.bytes() + " bytes exceed the storage limit of " + room);
     checked(call, stream, request.consumers());
     return CompletableFuture.completedStage(SUCCESS);
+  }
+
+  /** The most that one stream could hold. The servers of a cluster may differ in their limits. */
+  private static long room(ApiCall call, StreamConfig stream) {
+    long ofAccount =
+        call.served()
+            .limits()
+            .tier(stream.numReplicas())
+            .map(tier -> tier.max(stream.storage()))
+            .orElse(-1L);
+    long ofServer =
+        call.options().cluster().isClustered() ? -1 : call.options().limits().max(stream.storage());
+    return ArchivePolicy.of(stream).isPresent()
+        ? Long.MAX_VALUE
+        : LongStream.of(ofAccount, ofServer).filter(max -> max >= 0).min().orElse(Long.MAX_VALUE);
   }
 
   private static JsonFields config(JsonFields fields) {
@@ -157,11 +183,12 @@ record StandbyEndpoints(Function<ApiCall, StreamRules> rules, BooleanSupplier is
   /** A consumer that has settled everything up to a position, and has delivered nothing beyond. */
   private static ConsumerSnapshot snapshot(JsonFields fields) {
     ConsumerConfig config = ConsumerConfigJson.read(config(fields));
-    ErrorCode.CONSUMER_DURABLE_NAME_NOT_SET.when(config.durableName().isEmpty());
+    String name = config.durableName().isEmpty() ? config.name() : config.durableName();
+    ErrorCode.BAD_REQUEST.when(name.isEmpty() || !ConsumerRules.isLimited(config));
     ConsumerSnapshot.Mark position =
         new ConsumerSnapshot.Mark(fields.unsigned("consumer_seq"), fields.unsigned("stream_seq"));
     return new ConsumerSnapshot(
-        config.toBuilder().name(config.durableName()).build(),
+        config.toBuilder().name(name).build(),
         position,
         position,
         new TreeMap<>(),

@@ -12,6 +12,7 @@ import io.natrium.tools.migrate.client.UnavailableException;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.Report;
 import io.natrium.tools.migrate.cutover.ConsumerCopies;
+import io.natrium.tools.migrate.cutover.Fence;
 import io.natrium.tools.migrate.state.Configs;
 import java.time.Duration;
 import java.util.List;
@@ -19,16 +20,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
  * What cannot be carried over. A problem keeps its stream from being copied, and all from being
- * switched. A warning is for the operator to judge. Thread: any.
+ * switched. An obstacle stops only the switch. A warning is for the operator to judge. Thread: any.
  */
 final class Findings {
   private final Migration migration;
   private final Set<String> moved;
   private final Map<String, String> problems = new ConcurrentSkipListMap<>();
+  private final Map<String, String> obstacles = new ConcurrentSkipListMap<>();
   private final Set<String> warnings = new ConcurrentSkipListSet<>();
 
   private Findings(Migration migration, List<Candidate> candidates) {
@@ -41,6 +44,12 @@ final class Findings {
     Findings findings = new Findings(migration, candidates);
     findings.inspectServers();
     Workers.each(candidates, findings::inspect);
+    Workers.each(selection.switched(), findings::inspectSwitched);
+    if (!new Fence(migration).mayProbe()) {
+      findings.warn(
+          "permissions",
+          "the user at the origin may not publish to _NATRIUM.>, so a switch can miss a publish that is delayed in replication");
+    }
     if (!selection.mqttStreams().isEmpty()) {
       findings.warn(
           String.join(", ", selection.mqttStreams()),
@@ -74,6 +83,18 @@ final class Findings {
     }
   }
 
+  private void inspectSwitched(String name) {
+    if (migration
+        .origin()
+        .findStream(name)
+        .filter(info -> Configs.takesPublishes(info.config()))
+        .isPresent()) {
+      problems.put(
+          name,
+          "it was switched, but takes publishes at the origin again; to migrate it anew, delete it at the target");
+    }
+  }
+
   private void inspect(Candidate stream) {
     String name = stream.name();
     if (stream
@@ -94,8 +115,20 @@ final class Findings {
     }
     JsonObject config = Configs.standby(stream.origin(), stream.record());
     List<ConsumerInfo> consumers = migration.origin().consumers(stream.origin());
-    check(name, config, consumers);
+    check(name, config, stream.origin().bytes(), consumers);
     inspectConfig(stream, config);
+    if (stream.origin().hasRetention("interest")) {
+      consumers.stream()
+          .filter(each -> !each.isDurable() && !moved.contains(each.copyingStream()))
+          .findFirst()
+          .ifPresent(
+              each ->
+                  warn(
+                      name,
+                      "messages that wait only for "
+                          + each.name()
+                          + " or another consumer that does not move are dropped at the switch"));
+    }
     List<String> ephemeral =
         consumers.stream()
             .filter(each -> !each.isDurable() && !each.isInternal())
@@ -110,7 +143,7 @@ final class Findings {
     }
   }
 
-  private void check(String name, JsonObject config, List<ConsumerInfo> consumers) {
+  private void check(String name, JsonObject config, long bytes, List<ConsumerInfo> consumers) {
     List<Map<String, Object>> durables =
         consumers.stream()
             .filter(ConsumerInfo::isDurable)
@@ -118,7 +151,9 @@ final class Findings {
             .toList();
     String what = "";
     try {
-      migration.target().request("STANDBY.CHECK." + name, Map.of("config", config.members()));
+      migration
+          .target()
+          .request("STANDBY.CHECK." + name, Map.of("config", config.members(), "bytes", bytes));
       what = "a consumer does not fit: ";
       for (List<Map<String, Object>> part : new ConsumerCopies(migration).requests(durables)) {
         migration
@@ -152,6 +187,7 @@ final class Findings {
     }
     for (JsonObject source : StreamInfo.upstreams(config)) {
       if (!moved.contains(StreamInfo.localName(source))) {
+        inspectUpstream(name, source);
         warn(
             name,
             "it copies "
@@ -160,6 +196,29 @@ final class Findings {
                 + ", which does not move with it and must be reachable from the target");
       }
     }
+  }
+
+  /** The removal of a source drops what is held for it, and a mirror cannot be stopped at all. */
+  private void inspectUpstream(String name, JsonObject source) {
+    if (source.has("external")) {
+      warn(
+          name,
+          "it can lose messages if "
+              + source.text("name")
+              + " is a work queue or an interest stream");
+      return;
+    }
+    migration
+        .origin()
+        .findStream(source.text("name"))
+        .filter(
+            upstream ->
+                !upstream.hasRetention("limits") && Configs.fencedBy(upstream.config()).isEmpty())
+        .ifPresent(
+            upstream ->
+                obstacles.put(
+                    name,
+                    "it consumes " + upstream.name() + ", so both must be switched together"));
   }
 
   /** A stream that stays may be offline, which must not stop the others. */
@@ -199,7 +258,15 @@ final class Findings {
 
   void print() {
     warnings.forEach(each -> migration.report().say("Warning: " + each));
-    problems.forEach((stream, text) -> migration.report().say("Problem: " + stream + ": " + text));
+    BiConsumer<String, String> print =
+        (stream, text) -> migration.report().say("Problem: " + stream + ": " + text);
+    problems.forEach(print);
+    obstacles.forEach(print);
+  }
+
+  void requireSwitchable() {
+    problems.putAll(obstacles);
+    requireNoProblem();
   }
 
   void requireNoProblem() {

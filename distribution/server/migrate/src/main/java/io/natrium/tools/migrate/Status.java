@@ -33,7 +33,7 @@ record Status(Migration migration, Selection selection) {
           () -> Workers.each(candidates, each -> verify(each, findings)));
     }
     findings.print();
-    findings.requireNoProblem();
+    findings.requireSwitchable();
   }
 
   private void table(List<Candidate> candidates) {

@@ -49,6 +49,7 @@ record Steps(Migration migration, Options options, Selection selection) {
     List<StreamRecord> decided = selection.records(Phase.OPENING);
     if (!decided.isEmpty()) {
       Opening opening = new Opening(migration, decided);
+      opening.requireFence();
       opening.refill();
       opening.open();
       opening.finish();
@@ -89,6 +90,11 @@ record Steps(Migration migration, Options options, Selection selection) {
     boolean isSwitch = options.step() == Options.Step.SWITCH;
     boolean hadRecords = !selection.records().isEmpty();
     removeDeleted(candidates);
+    Findings findings = Findings.of(migration, selection, candidates);
+    findings.print();
+    if (isSwitch || candidates.isEmpty()) {
+      findings.requireSwitchable();
+    }
     if (candidates.isEmpty()) {
       if (!hadRecords) {
         throw new MigrationException(
@@ -103,11 +109,7 @@ record Steps(Migration migration, Options options, Selection selection) {
                   : "Switched already: " + String.join(", ", selection.switched()));
       return List.of();
     }
-    Findings findings = Findings.of(migration, selection, candidates);
-    findings.print();
-    if (isSwitch) {
-      findings.requireNoProblem();
-    }
+
     List<StreamCopy> copies = register(candidates.stream().filter(findings::allows).toList());
     // Behind the fence of a run that has died, publishers wait, and that run has verified.
     boolean isFenced =

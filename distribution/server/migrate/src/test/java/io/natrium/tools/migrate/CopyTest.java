@@ -1,9 +1,13 @@
 package io.natrium.tools.migrate;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.natrium.spi.session.Message;
 import io.natrium.testkit.Await;
+import io.natrium.testkit.RawClient;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -134,5 +138,33 @@ class CopyTest extends TwoSides {
     assertEquals(1, target.state("TAKEN", "messages"));
     migrate("copy --streams NONE").expect(1, "no stream that matches");
     migrate("status --streams FREE --replicas 3").expect(1, "use --replicas 1");
+  }
+
+  @Test
+  void aRollingStreamNeedsItsRoomOnlyOnce() {
+    target.close();
+    target = new Side(folder.resolve("small"), "", "max_memory_store: 15000");
+    origin.stream("S", "'storage':'memory','max_msgs':1");
+    for (int round = 0; round < 2; round++) {
+      origin.publish("S", "x".repeat(10_000));
+      migrate("copy").expect(0);
+    }
+    assertCopied("S");
+    origin.publish("S", "x".repeat(20_000));
+    migrate("status").expect(1, "exceed the storage limit");
+  }
+
+  @Test
+  void aSubjectThatIsNotUtf8KeepsItsBytes() throws IOException {
+    origin.stream("S", "'subjects':['s.*']");
+    origin.consumer("S", "c", "");
+    try (RawClient client = RawClient.connect("nats://" + origin.address())) {
+      client.send("CONNECT {\"verbose\":false}\r\nPUB s.é 0\r\n\r\n".getBytes(ISO_8859_1));
+      client.flush();
+    }
+    migrate("switch").expect(0);
+    Message copy = target.pull("S", "c");
+    assertEquals(
+        "s.é", new String(copy.buffer(), copy.subjectOffset(), copy.subjectLength(), ISO_8859_1));
   }
 }

@@ -25,8 +25,13 @@ final class Side implements AutoCloseable {
   private int pulls;
 
   Side(Path store, String more) {
+    this(store, more, "");
+  }
+
+  Side(Path store, String more, String limits) {
     config =
-        "port: -1\njetstream { store_dir: '%s', sync_interval: '2m' }\n%s".formatted(store, more);
+        "port: -1\njetstream { store_dir: '%s', sync_interval: '2m'\n%s }\n%s"
+            .formatted(store, limits, more);
     start();
   }
 

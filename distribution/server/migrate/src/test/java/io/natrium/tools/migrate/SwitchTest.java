@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.spi.json.JsonObject;
 import io.natrium.testkit.Await;
+import io.natrium.tools.migrate.api.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -156,7 +157,7 @@ class SwitchTest extends TwoSides {
   @Test
   void aRunThatWasAbortedLeavesNoFence() {
     jobs();
-    migrate("switch --timeout 1s", "Fencing", () -> migrate("abort").expect(0)).expect(1);
+    migrate("switch --timeout 1s", "JOBS: replacing", () -> migrate("abort").expect(0)).expect(1);
     assertEquals(6, origin.publish("jobs", "m6").number("seq"));
     assertEquals("m2", origin.work("JOBS", "worker"));
   }
@@ -166,5 +167,41 @@ class SwitchTest extends TwoSides {
     jobs();
     migrate("switch", "Fencing", () -> migrate("switch").expect(0)).expect(1, "another run");
     assertFalse(origin.hasInterest("jobs") || origin.pause("JOBS", "worker").isEmpty());
+  }
+
+  @Test
+  void anOriginThatHasItsSubjectsBackIsNotTakenForSwitched() {
+    jobs();
+    crash("switch", "Opening");
+    JsonObject fenced = origin.config("JOBS");
+    origin.stream("JOBS", "'subjects':['jobs'],'retention':'workqueue'");
+    migrate("switch").expect(1, "takes publishes at the origin again");
+    assertFalse(target.hasInterest("jobs"));
+    origin.api("STREAM.UPDATE.JOBS", Json.text(fenced.members()));
+    migrate("switch").expect(0);
+    origin.stream("JOBS", "'subjects':['jobs'],'retention':'workqueue'");
+    migrate("switch").expect(1, "takes publishes at the origin again");
+    migrate("status").expect(1);
+  }
+
+  @Test
+  void whatAnInterestStreamHoldsIsNotLeftBehind() {
+    origin.stream("EVENTS", "'subjects':['events'],'retention':'interest'");
+    origin.api(
+        "CONSUMER.CREATE.EVENTS.named",
+        "{'stream_name':'EVENTS','config':{'ack_policy':'explicit','inactive_threshold':3600000000000}}");
+    origin.stream("MIRROR", "'mirror':{'name':'EVENTS'}");
+    origin.fill("events", 1);
+    migrate("switch --streams MIRROR").expect(1, "must be switched together");
+    migrate("switch --max-wait 60s").expect(0);
+    assertEquals("m1", target.work("EVENTS", "named"));
+  }
+
+  @Test
+  void consumersResumeEvenIfTheSubjectsAreTaken() {
+    jobs();
+    disturb(() -> origin.stream("NEW", "'storage':'memory','subjects':['jobs']"))
+        .expect(1, "still fenced", "subjects overlap");
+    assertEquals("m2", origin.work("JOBS", "worker"));
   }
 }

@@ -6,6 +6,7 @@ import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.Subjects;
 import io.natrium.tools.migrate.client.Client;
 import io.natrium.tools.migrate.client.Inbox;
+import io.natrium.tools.migrate.client.NoRoomException;
 import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.client.Reply;
 import io.natrium.tools.migrate.client.Setting;
@@ -25,9 +26,10 @@ import java.util.function.Function;
 public final class JetStream {
   /** Errors of elections, of servers that are away and of overload. */
   private static final Set<Integer> PASSING =
-      Set.of(10004, 10008, 10009, 10023, 10041, 10104, 10118, 10119, 10164, 10167);
+      Set.of(10004, 10008, 10009, 10041, 10104, 10118, 10119, 10164, 10167);
 
   private static final int NO_PEERS = 10005;
+  private static final int NO_ROOM = 10023;
 
   private final Client client;
   private final String prefix;
@@ -50,6 +52,11 @@ public final class JetStream {
 
   public Client client() {
     return client;
+  }
+
+  /** Whether it is the API of the user's own account and domain. */
+  public boolean isLocal() {
+    return prefix.equals("$JS.API");
   }
 
   public Retry retry() {
@@ -96,6 +103,9 @@ public final class JetStream {
             + code
             + "): "
             + error.text("description");
+    if (code == NO_ROOM) {
+      throw new NoRoomException(reason + "; its store or heap is full");
+    }
     boolean lacksServer = code == NO_PEERS && reason.contains("offline");
     throw PASSING.contains(code) || lacksServer
         ? new UnavailableException(reason)

@@ -1,6 +1,7 @@
 package io.natrium.tools.migrate.api;
 
 import io.natrium.tools.migrate.client.MigrationException;
+import io.natrium.tools.migrate.client.NoRoomException;
 import io.natrium.tools.migrate.client.UnavailableException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +13,7 @@ import java.util.function.Function;
  */
 public final class Retry {
   private static final long MAX_PAUSE_MILLIS = 250;
+  private static final long NO_ROOM_PAUSE_MILLIS = 1_000;
 
   private final Duration timeout;
   private long failingSince;
@@ -49,7 +51,11 @@ public final class Retry {
     if (System.nanoTime() - failingSince > timeout.toNanos()) {
       throw new MigrationException(failure.reason(), failure);
     }
-    sleep(Duration.ofMillis(Math.min(MAX_PAUSE_MILLIS, 20L * failures)));
+    sleep(
+        Duration.ofMillis(
+            failure instanceof NoRoomException
+                ? NO_ROOM_PAUSE_MILLIS * failures
+                : Math.min(MAX_PAUSE_MILLIS, 20L * failures)));
   }
 
   /** Repeats an attempt, which is told how long to wait for its answer. */

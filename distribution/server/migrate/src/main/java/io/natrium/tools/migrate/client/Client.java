@@ -83,12 +83,21 @@ public final class Client implements AutoCloseable {
         connection = connect(server);
         return connection;
       } catch (IOException | JsonException e) {
-        reasons.add(
-            server + ": " + (e instanceof UnknownHostException ? "unknown host" : e.getMessage()));
+        reasons.add(server + ": " + reason(e));
       }
     }
     String reason = "cannot connect to the " + side + ": " + String.join("; ", reasons);
     throw connection == null ? new MigrationException(reason) : new UnavailableException(reason);
+  }
+
+  private String reason(Exception failure) {
+    String text = String.valueOf(failure.getMessage());
+    if (failure instanceof UnknownHostException) {
+      return "unknown host";
+    }
+    return text.contains("PKIX path building")
+        ? "its certificate is from an unknown CA; name that with " + tls.flag(Setting.TLSCA)
+        : text;
   }
 
   private Connection connect(ServerUrl server) throws IOException {

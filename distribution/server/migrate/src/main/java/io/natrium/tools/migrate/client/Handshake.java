@@ -34,6 +34,10 @@ record Handshake(Socket plain, Socket socket, JsonObject info) {
       if (!info.flag("tls_required") && !info.flag("tls_available")) {
         throw new IOException("it does not offer TLS");
       }
+      if (info.flag("tls_verify") && !tls.hasIdentity()) {
+        throw new IOException(
+            "it wants a client certificate; name one with " + tls.flag(Setting.TLSCERT));
+      }
       socket = tls.secure(plain, server);
     }
     return new Handshake(plain, socket, info);

@@ -99,7 +99,9 @@ public final class Settings {
       }
       return TextFile.of(bytes).text();
     } catch (NoSuchFileException | InvalidPathException e) {
-      throw invalid(setting, "there is no such file");
+      throw invalid(
+          setting,
+          setting == Setting.CONTEXT ? "there is no such context" : "there is no such file");
     } catch (IOException e) {
       throw invalid(
           setting,
@@ -108,6 +110,10 @@ public final class Settings {
   }
 
   public MigrationException invalid(Setting setting, String reason) {
-    return new MigrationException(setting.flag(side) + ": " + reason);
+    return new MigrationException(flag(setting) + ": " + reason);
+  }
+
+  String flag(Setting setting) {
+    return setting.flag(side);
   }
 }

@@ -46,7 +46,11 @@ final class Tls {
     return settings.has(Setting.TLSCA) || hasIdentity();
   }
 
-  private boolean hasIdentity() {
+  String flag(Setting setting) {
+    return settings.flag(setting);
+  }
+
+  boolean hasIdentity() {
     return settings.has(Setting.TLSCERT) || settings.has(Setting.TLSKEY);
   }
 
@@ -83,7 +87,10 @@ final class Tls {
       created.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
       return created;
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new MigrationException("a certificate or key for TLS is invalid: " + e.getMessage(), e);
+      throw new MigrationException(
+          "%s, %s or %s is damaged, or the key is not the certificate's"
+              .formatted(flag(Setting.TLSCA), flag(Setting.TLSCERT), flag(Setting.TLSKEY)),
+          e);
     }
   }
 

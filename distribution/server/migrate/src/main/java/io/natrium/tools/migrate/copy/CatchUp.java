@@ -17,6 +17,12 @@ public record CatchUp(Migration migration, List<StreamCopy> copies) {
   /** Copies configurations, messages and removals. */
   public void run() {
     each(StreamCopy::defineOrYield);
+    each(
+        copy -> {
+          if (copy.lagBytes() > SMALL_PASS_BYTES && copy.last() > 0) {
+            copy.prune(); // makes room
+          }
+        });
     append();
     each(StreamCopy::prune);
     append();

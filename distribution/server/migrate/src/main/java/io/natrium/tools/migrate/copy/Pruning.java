@@ -37,8 +37,7 @@ final class Pruning {
 
   /** Prunes by a description of the origin that is newer than the copy's last message. */
   void run(StreamInfo origin) {
-    remove(1, origin.first() - 1);
-    flush();
+    removeOldest(origin);
     if (origin.gaps() <= 0 || origin.first() > copy.last()) {
       return;
     }
@@ -50,6 +49,12 @@ final class Pruning {
     if (!removeListed(origin)) {
       removeUnseen(origin);
     }
+    flush();
+  }
+
+  /** Removes what lies before the origin's first message. */
+  void removeOldest(StreamInfo origin) {
+    remove(1, origin.first() - 1);
     flush();
   }
 

@@ -129,6 +129,8 @@ public final class StreamCopy {
   }
 
   private void transfer(StreamInfo copy) {
+    new Pruning(migration, copy).removeOldest(origin); // the target may have no room for both
+
     try (OriginReader reader =
             migration.read(origin, copy.last(), origin.last(), OriginReader.Need.MESSAGES);
         BatchWriter writer = new BatchWriter(target, copy)) {

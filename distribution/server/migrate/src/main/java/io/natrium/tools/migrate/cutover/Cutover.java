@@ -80,7 +80,7 @@ public final class Cutover {
     try {
       finishCopies();
     } catch (TakenOverException e) {
-      throw e;
+      throw isAborted() ? undo(e) : e;
     } catch (RuntimeException e) {
       throw undo(e);
     }
@@ -91,10 +91,19 @@ public final class Cutover {
       migration.report().say("The streams were unavailable for " + Report.since(start));
       opening.finish();
     } catch (TakenOverException e) {
-      throw e;
+      throw isAborted() ? undo(e) : e;
     } catch (MigrationException e) {
       throw new MigrationException(e.reason() + ". The origin stays fenced: run 'switch' again", e);
     }
+  }
+
+  /** An abort may have ended before this run raised its fence. */
+  private boolean isAborted() {
+    Ledger now = new Ledger(migration.target());
+    return !records().get(0).phase().isDecided()
+        && now.find(records().get(0).stream())
+            .map(each -> each.phase() == Phase.ABORTING)
+            .orElse(true);
   }
 
   private List<StreamRecord> records() {
@@ -145,11 +154,11 @@ public final class Cutover {
   }
 
   private MigrationException undo(RuntimeException cause) {
-    Thread.interrupted(); // Ctrl-C ends the switch, but not this
+
     String reason = cause instanceof MigrationException known ? known.reason() : cause.toString();
     migration.report().say("Undoing the fence");
     try {
-      new Fence(migration).lift(records(), runs::contains);
+      lift();
     } catch (MigrationException e) {
       return new MigrationException(
           reason + ". The origin is still fenced (" + e.reason() + "): run 'switch' or 'abort'",
@@ -162,5 +171,18 @@ public final class Cutover {
     }
     return new MigrationException(
         reason + ". The fence is undone, and the origin serves its clients", cause);
+  }
+
+  /** Ctrl-C ends a switch, but not its undo. */
+  private void lift() {
+    Thread.interrupted();
+    try {
+      new Fence(migration).lift(records(), runs::contains);
+    } catch (MigrationException e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      lift();
+    }
   }
 }

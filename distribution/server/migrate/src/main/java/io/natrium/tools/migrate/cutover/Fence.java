@@ -9,9 +9,11 @@ import io.natrium.tools.migrate.api.StreamInfo;
 import io.natrium.tools.migrate.api.Workers;
 import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
+import io.natrium.tools.migrate.client.UnavailableException;
 import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.StreamCopy;
 import io.natrium.tools.migrate.state.Configs;
+import io.natrium.tools.migrate.state.Ledger;
 import io.natrium.tools.migrate.state.StreamRecord;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +33,8 @@ import java.util.regex.Pattern;
  */
 public record Fence(Migration migration) {
   private static final Pattern LAST_SEQUENCE = Pattern.compile("sequence: (\\d{1,18})$");
+
+  private static final String IMPOSSIBLE = "Nats-Expected-Last-Sequence: 999999999999999999";
 
   /** nats-server confirms a pause before its cluster has it. */
   private static final Duration SETTLING = Duration.ofMillis(300);
@@ -47,6 +52,17 @@ public record Fence(Migration migration) {
               copy.record()
                   .config(config)
                   .sources(config.objects("sources").stream().map(origin::stateOf).toList()));
+    }
+    if (config.has("sources")) {
+      migration
+          .report()
+          .say(
+              copy.name()
+                  + ": removing its "
+                  + Json.text(
+                      Map.of(
+                          "sources",
+                          config.objects("sources").stream().map(JsonObject::members).toList())));
     }
     if (!isRaised(copy, moved)) {
       if (config.has("subjects")) { // the operator needs them if the target is lost
@@ -124,17 +140,35 @@ public record Fence(Migration migration) {
       return 0;
     }
     JetStream origin = migration.origin();
-    String impossible = "Nats-Expected-Last-Sequence: 999999999999999999";
+
     try {
-      return origin
-          .retry()
-          .run(time -> origin.exchange(config.texts("subjects").get(0), impossible, "", time))
+      Function<Duration, JsonObject> probe =
+          time -> origin.exchange(config.texts("subjects").get(0), IMPOSSIBLE, "", time);
+      return (origin.isLocal()
+              ? origin.retry().run(probe)
+              : probe.apply(origin.retry().answerTime()))
           .number("seq");
+    } catch (UnavailableException e) { // another account or domain may share only its API
+      migration.report().say("Warning: cannot ask for publishes in flight: " + e.reason());
+      return 0;
     } catch (RejectedException e) {
       Matcher last = LAST_SEQUENCE.matcher(e.reason());
       return e.code() == RejectedException.WRONG_LAST_SEQUENCE && last.find()
           ? Long.parseLong(last.group(1))
           : 0;
+    }
+  }
+
+  /** Whether the user has the permission for {@link #lastGiven}. */
+  public boolean mayProbe() {
+    String subject = Configs.fenceSubject(migration.ledger().run(), Ledger.STREAM);
+    try {
+      migration.origin().exchange(subject, IMPOSSIBLE, "", Duration.ofSeconds(1));
+      return true;
+    } catch (UnavailableException noResponders) {
+      return true;
+    } catch (RejectedException e) {
+      return e.code() != RejectedException.DENIED;
     }
   }
 
@@ -198,22 +232,23 @@ public record Fence(Migration migration) {
       return false;
     }
     String run = Configs.fencedBy(origin.config());
-    if (!run.isEmpty()) {
-      if (!isOurs.test(run)) {
-        throw new MigrationException("another run of the command has fenced " + record.stream());
-      }
-      migration.origin().update(Configs.unfenced(origin.config(), record));
+    if (!run.isEmpty() && !isOurs.test(run)) {
+      throw new MigrationException("another run of the command has fenced " + record.stream());
     }
-    List<ConsumerInfo> consumers =
-        migration
-            .origin()
-            .consumers(
-                origin,
-                each -> {
-                  if (isHeld(each)) {
-                    pause(record.stream(), each, record.pauses().text(each.name()));
-                  }
-                });
+    List<ConsumerInfo> consumers;
+    try {
+      if (!run.isEmpty()) {
+        migration.origin().update(Configs.unfenced(origin.config(), record));
+      }
+    } finally { // also if another stream has taken the subjects
+      consumers = migration.origin().consumers(origin, each -> resume(record, each));
+    }
     return !run.isEmpty() || consumers.stream().anyMatch(Fence::isHeld);
+  }
+
+  private void resume(StreamRecord record, ConsumerInfo consumer) {
+    if (isHeld(consumer)) {
+      pause(record.stream(), consumer, record.pauses().text(consumer.name()));
+    }
   }
 }

@@ -12,6 +12,7 @@ import io.natrium.tools.migrate.copy.Migration;
 import io.natrium.tools.migrate.copy.Report;
 import io.natrium.tools.migrate.copy.StreamCopy;
 import io.natrium.tools.migrate.state.Configs;
+import io.natrium.tools.migrate.state.Ledger;
 import io.natrium.tools.migrate.state.Phase;
 import io.natrium.tools.migrate.state.StreamRecord;
 import java.util.ArrayList;
@@ -48,6 +49,28 @@ public record Opening(Migration migration, List<StreamRecord> records) {
             open(each);
           });
       closed.removeAll(new HashSet<>(next));
+    }
+  }
+
+  /** Fails if somebody has given the origin its clients back while the target was away. */
+  public void requireFence() {
+    List<Optional<StreamInfo>> streams;
+    try {
+      streams = Workers.map(records, each -> migration.origin().findStream(each.stream()));
+    } catch (MigrationException e) {
+      migration
+          .report()
+          .say("Warning: cannot check that the origin is still fenced: " + e.reason());
+      return;
+    }
+    for (StreamInfo each : streams.stream().flatMap(Optional::stream).toList()) {
+      if (Configs.takesPublishes(each.config())) {
+        throw new MigrationException(
+            each.name()
+                + " takes publishes at the origin again, so its copy is outdated; to start over, delete the copies and "
+                + Ledger.STREAM
+                + " at the target");
+      }
     }
   }
 

@@ -1,14 +1,20 @@
 package io.natrium.tools.migrate.read;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.natrium.tools.migrate.api.JetStream;
 import io.natrium.tools.migrate.api.Retry;
 import io.natrium.tools.migrate.api.StoredMessage;
 import io.natrium.tools.migrate.api.StreamInfo;
+import io.natrium.tools.migrate.client.MigrationException;
 import io.natrium.tools.migrate.client.RejectedException;
 import io.natrium.tools.migrate.client.UnavailableException;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,11 +39,15 @@ public final class OriginReader implements AutoCloseable {
   /** Pages that gets read before a fast way is tried again. */
   private static final int DETOUR = 4;
 
+  private static final int REPLACEMENT = 0xfffd;
+
   private final Throttle throttle;
   private final Pages gets;
   private final long last;
   private final long averageSize;
   private final boolean isLong;
+  private final JetStream origin;
+  private final StreamInfo stream;
   private @Nullable Pages fast;
   private int detour;
   private long cursor;
@@ -48,6 +58,8 @@ public final class OriginReader implements AutoCloseable {
       JetStream origin, Throttle throttle, StreamInfo stream, long after, long last, Need need) {
     this.throttle = throttle;
     this.last = last;
+    this.origin = origin;
+    this.stream = stream;
     cursor = Math.max(after, stream.first() - 1);
     averageSize = stream.averageSize();
     gets = new GetPages(origin, stream.name());
@@ -100,7 +112,37 @@ public final class OriginReader implements AutoCloseable {
       way.release();
       detour = DETOUR;
     }
-    return gets.after(cursor, messages, bytes);
+    return gets.after(cursor, messages, bytes).stream()
+        .flatMap(each -> exact(each).stream())
+        .toList();
+  }
+
+  /**
+   * JSON replaces the bytes of a subject that are not UTF-8. Empty if the message is gone by now.
+   */
+  private Optional<StoredMessage> exact(StoredMessage got) {
+    String subject = new String(got.subject(), UTF_8);
+    Predicate<StoredMessage> isSame = other -> other.sequence() == got.sequence();
+    if (subject.indexOf(REPLACEMENT) < 0
+        || origin
+            .get(stream.name(), Map.of("seq", got.sequence(), "next_by_subj", subject))
+            .filter(isSame)
+            .isPresent()) {
+      return Optional.of(got);
+    }
+    Pages raw = fastWay(origin, stream, Need.MESSAGES);
+    if (raw == null) {
+      throw new MigrationException(
+          stream.name()
+              + ": the subject of message "
+              + got.sequence()
+              + " is not UTF-8; it can be read only with allow_direct");
+    }
+    try {
+      return raw.after(got.sequence() - 1, 1, 1).stream().filter(isSame).findFirst();
+    } finally {
+      raw.release();
+    }
   }
 
   /** Whatever stops the fast way for good stops the gets too, which then report it. */

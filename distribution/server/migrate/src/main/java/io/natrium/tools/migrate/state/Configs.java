@@ -26,10 +26,19 @@ public final class Configs {
         : "";
   }
 
+  /** Whether clients can publish to a stream. */
+  public static boolean takesPublishes(JsonObject config) {
+    return config.has("subjects") && fencedBy(config).isEmpty() && !config.flag("sealed");
+  }
+
+  public static String fenceSubject(String run, String stream) {
+    return FENCE + run + '.' + stream;
+  }
+
   /** With a subject that nobody publishes to, and only these sources. */
   public static JsonObject fenced(JsonObject config, String run, List<JsonObject> sources) {
     JsonObject changed =
-        Json.with(config, "subjects", List.of(FENCE + run + '.' + config.text("name")));
+        Json.with(config, "subjects", List.of(fenceSubject(run, config.text("name"))));
     return Json.with(
         changed,
         "sources",
