@@ -132,7 +132,7 @@ public final class StreamCopy {
     new Pruning(migration, copy).removeOldest(origin); // the target may have no room for both
 
     try (OriginReader reader =
-            migration.read(origin, copy.last(), origin.last(), OriginReader.Need.MESSAGES);
+            migration.read(origin, copy.last(), origin.last(), OriginReader.Need.COPIES);
         BatchWriter writer = new BatchWriter(target, copy)) {
       for (StoredMessage next = reader.next(); next != null; next = reader.next()) {
         writer.add(next);

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 public final class OriginReader implements AutoCloseable {
   /** What the caller needs. */
   public enum Need {
+    /** The messages, to store them at the target. */
+    COPIES,
+    /** The messages, to look at them. */
     MESSAGES,
     /** Only which messages there are. */
     SEQUENCES,
@@ -36,6 +39,11 @@ public final class OriginReader implements AutoCloseable {
 
   private static final int FEW_BYTES = 512 << 10;
 
+  /**
+   * So much is copied alone, because the target then adopts its segments and writes it only once.
+   */
+  private static final int BULK_BYTES = 48 << 20;
+
   /** Pages that gets read before a fast way is tried again. */
   private static final int DETOUR = 4;
 
@@ -45,7 +53,10 @@ public final class OriginReader implements AutoCloseable {
   private final Pages gets;
   private final long last;
   private final long averageSize;
-  private final boolean isLong;
+
+  /** Its share of the long reads that may run at once. */
+  private final int places;
+
   private final JetStream origin;
   private final StreamInfo stream;
   private @Nullable Pages fast;
@@ -64,10 +75,12 @@ public final class OriginReader implements AutoCloseable {
     averageSize = stream.averageSize();
     gets = new GetPages(origin, stream.name());
     long count = Math.min(last - cursor, stream.messages());
-    isLong = count > FEW_MESSAGES || count * averageSize > FEW_BYTES;
+    boolean isLong = count > FEW_MESSAGES || count * averageSize > FEW_BYTES;
+    fast = isLong && need != Need.LEADER ? fastWay(origin, stream, need) : null;
+    boolean isAlone = need == Need.COPIES && fast != null && count * averageSize > BULK_BYTES;
+    places = isAlone ? Throttle.MAX_LONG_READS : isLong ? 1 : 0;
     if (isLong) {
-      fast = need == Need.LEADER ? null : fastWay(origin, stream, need);
-      throttle.enter();
+      throttle.enter(places);
     }
   }
 
@@ -157,9 +170,7 @@ public final class OriginReader implements AutoCloseable {
 
   @Override
   public void close() {
-    if (isLong) {
-      throttle.leave();
-    }
+    throttle.leave(places);
     if (fast != null) {
       fast.release();
     }

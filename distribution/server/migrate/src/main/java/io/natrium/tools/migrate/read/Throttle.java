@@ -7,7 +7,7 @@ import java.util.concurrent.Semaphore;
 /** Limits and counts the load on the origin. Thread: any. */
 public final class Throttle {
   private static final int MAX_PAGE_BYTES = 2 << 20;
-  private static final int MAX_LONG_READS = 4;
+  static final int MAX_LONG_READS = 4;
 
   private final Semaphore longReads = new Semaphore(MAX_LONG_READS, true);
   private long bytesPerSecond;
@@ -43,15 +43,15 @@ public final class Throttle {
   }
 
   /** Waits for a turn. Few long reads run at once, which bounds the memory. */
-  void enter() {
+  void enter(int places) {
     try {
-      longReads.acquire();
+      longReads.acquire(places);
     } catch (InterruptedException e) {
       throw MigrationException.interrupted(e);
     }
   }
 
-  void leave() {
-    longReads.release();
+  void leave(int places) {
+    longReads.release(places);
   }
 }
