@@ -1,0 +1,136 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+
+	"natrium.io/rig"
+)
+
+const systemAccount, loadAccount, domain = "SYS", "SOAK", "hub"
+
+// A deployment is a copy of an installation, and the cluster and leaf node that run from it. The main goroutine changes it.
+type deployment struct {
+	directory string
+	ports     *rig.Ports
+	// A reload would hide a leak within the plugin, and a restart one of class loaders, so each server has one role.
+	steady, reloaded, restarted, leaf *server
+	cluster, all                      []*server
+}
+
+const memberConfig = `server_tags: [s%d]
+jetstream { store_dir: %q, max_file: 4GB, max_mem: 192MB, domain: %s }
+mqtt { listen: %s, stream_replicas: 3, ack_wait: "2s" }
+leafnodes { listen: %s }
+plugins { store-s3 { archives {
+  lasting { directory: %q, accounts: "*", chunk_size: 64KB, upload_delay: "2s", delete_after: "10s", sweep_interval: "30s" }
+  cold %s
+  alias %[7]s
+} } }
+`
+
+const churnArchive = `{ directory: %q, accounts: "*", chunk_size: 16KB, upload_delay: "200ms", delete_after: "200ms", sweep_interval: "5s" }`
+
+func newDeployment(executable, directory string) (*deployment, error) {
+	executable, err := filepath.EvalSymlinks(executable)
+	if err != nil {
+		return nil, err
+	}
+	home := filepath.Join(filepath.Dir(executable), "..")
+	if _, err := os.Stat(filepath.Join(home, "optional-plugins")); err != nil {
+		return nil, fmt.Errorf("%s is not part of a full Natrium installation: %w", executable, err)
+	}
+	if directory == "" {
+		directory, err = os.MkdirTemp("", "soak-")
+	} else if directory, err = filepath.Abs(directory); err == nil {
+		err = os.Mkdir(directory, 0o755)
+	}
+	if err != nil {
+		return nil, err
+	}
+	d := &deployment{directory: directory}
+	if d.ports, err = rig.ReservePorts(); err != nil {
+		return nil, err
+	}
+	for _, name := range []string{"steady", "reloaded", "restarted", "leaf"} {
+		s := &server{deployment: d, name: name}
+		err = errors.Join(err, d.ports.Assign(&s.client, &s.monitor, &s.route, &s.mqtt, &s.leafnodes, &s.websocket))
+		d.all = append(d.all, s)
+	}
+	d.steady, d.reloaded, d.restarted, d.leaf, d.cluster = d.all[0], d.all[1], d.all[2], d.all[3], d.all[:3]
+	for _, name := range []string{"histograms", "data/archive", "data/lasting"} {
+		err = errors.Join(err, os.MkdirAll(d.path(name), 0o755))
+	}
+	for _, words := range [][]string{
+		{"cp", "-RL", home + "/.", d.path("natrium")},
+		{d.path("natrium/bin/natrium"), "plugin", "install", "store-s3"},
+	} {
+		command := exec.Command(words[0], words[1:]...)
+		command.Env = append(os.Environ(), "NATRIUM_CACHE=off")
+		if text, err := command.CombinedOutput(); err != nil {
+			return nil, fmt.Errorf("%v: %w: %s", words, err, text)
+		}
+	}
+	return d, errors.Join(err, d.writeConfigs(), d.writeAccounts(nil))
+}
+
+func (d *deployment) path(name string) string { return filepath.Join(d.directory, name) }
+
+func (d *deployment) writeConfigs() (err error) {
+	var routes []string
+	remotes := ""
+	for _, s := range d.cluster {
+		routes = append(routes, s.route)
+		remotes += fmt.Sprintf("\"nats://%s:%[1]s@%s\"\n", loadAccount, s.leafnodes)
+	}
+	for i, s := range d.all {
+		text := fmt.Sprintf("server_name: %s, listen: %s, http: %s\nwebsocket { listen: %s, no_tls: true }\ninclude accounts.conf\n",
+			s.name, s.client, s.monitor, s.websocket)
+		if s == d.leaf {
+			text += fmt.Sprintf("leafnodes { remotes: [{account: %s, urls: [%s]}] }\n", loadAccount, remotes)
+		} else {
+			text += fmt.Sprintf(memberConfig, i, s.files("store"), domain, s.mqtt, s.leafnodes, d.path("data/lasting"),
+				fmt.Sprintf(churnArchive, d.path("data/archive"))) + rig.ClusterBlock("east", s.route, routes)
+		}
+		err = errors.Join(err, os.MkdirAll(s.files("tmp"), 0o755), os.WriteFile(d.path(s.name+".conf"), []byte(text), 0o644))
+	}
+	return err
+}
+
+func (d *deployment) writeAccounts(guests []string) error {
+	text := fmt.Appendf(nil, "system_account: %s\naccounts {\n%[1]s { users: [{user: %[1]s, password: %[1]s}] }\n", systemAccount)
+	for _, name := range append([]string{loadAccount}, guests...) {
+		text = fmt.Appendf(text, "%s { jetstream: enabled, users: [{user: %[1]s, password: %[1]s}] }\n", name)
+	}
+	return os.WriteFile(d.path("accounts.conf"), append(text, "}\n"...), 0o644)
+}
+
+func (d *deployment) awaitHealth() error {
+	for _, s := range d.all {
+		if err := retry(s.checkHealth); err != nil {
+			return fmt.Errorf("%s is not healthy: %w", s.name, err)
+		}
+	}
+	return nil
+}
+
+func (d *deployment) stop() (err error) {
+	for _, s := range d.all {
+		if s.process.IsRunning() {
+			err = errors.Join(err, s.process.Stop(syscall.SIGTERM, patience))
+		}
+	}
+	return err
+}
+
+func (d *deployment) cleanUp(keepStores bool) error {
+	err := errors.Join(d.ports.Close(), os.RemoveAll(d.path("natrium")))
+	if keepStores {
+		return err
+	}
+	return errors.Join(err, os.RemoveAll(d.path("data")))
+}

@@ -1,0 +1,155 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"os"
+	"os/exec"
+	"sync"
+	"syscall"
+	"time"
+)
+
+const maxFaults = 50
+
+// A run has the workloads, each in its own goroutines, and the cycles, in the main goroutine.
+type run struct {
+	*deployment
+	begin     time.Time
+	samples   []sample
+	latencies latencies
+
+	lock   sync.Mutex // guards the rest
+	faults []string
+	counts map[string]uint64
+}
+
+// check notes a fault. The run goes on, because its other findings are still worth the time.
+func (r *run) check(what string, err error) {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	if err != nil && len(r.faults) < maxFaults {
+		r.faults = append(r.faults, fmt.Sprintf("%s: %v", what, err))
+		log.Printf("FAULT %s: %v", what, err)
+	}
+}
+
+func (r *run) count(what string) {
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	r.counts[what]++
+}
+
+func (r *run) play(interrupt context.Context, length time.Duration) error {
+	for _, s := range r.all {
+		if err := s.start(); err != nil {
+			return err
+		}
+	}
+	if err := r.awaitHealth(); err != nil {
+		return err
+	}
+	workloads := map[string]func(context.Context) error{
+		"bucket": r.useBucket, "objects": r.useObjects, "MQTT session": r.useSession,
+		"NATS visitors": r.sendVisitors, "MQTT visitors": r.sendMQTTVisitors, "monitoring": r.scrape,
+	}
+	for _, f := range r.flows() {
+		workloads["stream "+f.config.Name] = f.play
+	}
+	var running sync.WaitGroup
+	defer running.Wait()
+	load, endLoad := context.WithCancel(context.Background())
+	defer endLoad()
+	for name, workload := range workloads {
+		running.Go(func() { r.check(name, workload(load)) })
+	}
+	r.begin = time.Now()
+	cycles, cancel := context.WithTimeout(interrupt, length)
+	defer cancel()
+	return errors.Join(repeat(cycles, *cycleTime, r.cycle), context.Cause(interrupt))
+}
+
+// cycle takes its sample when churn has deleted its streams, so that all samples are of the same contents.
+func (r *run) cycle(n uint64) error {
+	r.check(fmt.Sprint("churn in cycle ", n), r.churn(*seed*1_000_000+n))
+	r.check("sampling", r.takeSample(n))
+	if err := r.disturb(n); err != nil {
+		return err
+	}
+	return r.awaitHealth()
+}
+
+// churn replaces the accounts of the former round by a reload, and plays a round in the new ones.
+func (r *run) churn(round uint64) error {
+	accounts := []string{fmt.Sprint("HOME", round), fmt.Sprint("NEIGHBOR", round), fmt.Sprint("AWAY", round)}
+	err := r.writeAccounts(accounts)
+	for _, s := range r.all {
+		err = errors.Join(err, s.ask("RELOAD", ""))
+	}
+	if err != nil {
+		return err
+	}
+	diary, err := os.Create(r.path(fmt.Sprint("churn-", round, ".log")))
+	if err != nil {
+		return err
+	}
+	defer diary.Close()
+	arguments := []string{"guest", "-seed", fmt.Sprint(round), "-sample", "3", "-operators", "2", "-turns", "4"}
+	for _, s := range r.cluster {
+		arguments = append(arguments, "-at", s.client+","+s.monitor+","+s.mqtt)
+	}
+	command := exec.Command(*churnPath, append(arguments, r.path("data"))...)
+	command.Stderr, command.SysProcAttr = diary, childOfThisProcess()
+	text, err := command.Output()
+	if err != nil {
+		for _, account := range accounts { // its streams would count as growth
+			err = errors.Join(err, r.steady.request(func(string) string { return "$JS.API.ACCOUNT.PURGE." + account }, ""))
+		}
+		return fmt.Errorf("%w: %ssee %s", err, text, diary.Name())
+	}
+	r.count("rounds of churn")
+	return os.Remove(diary.Name())
+}
+
+// disturb follows a fixed order, so that each quarter gets the same disturbances.
+func (r *run) disturb(cycle uint64) error {
+	order := []string{"jetstream", "mqtt", "SIGTERM", "leafnode", "store-s3", "leaders",
+		"jetstream", "monitoring", "SIGKILL", "websocket", "auth-basic", "leaders"}
+	what := order[(cycle-1)%uint64(len(order))]
+	log.Printf("cycle %d: %s", cycle, what)
+	switch what {
+	case "SIGTERM":
+		return r.restart(syscall.SIGTERM)
+	case "SIGKILL":
+		return r.restart(syscall.SIGKILL)
+	case "leaders":
+		return r.spreadLeaders()
+	}
+	r.count("plugin reloads")
+	r.check("reloading "+what, r.reloaded.ask("PLUGIN.RELOAD", fmt.Sprintf(`{"id": %q, "grace": "1s"}`, what)))
+	return nil
+}
+
+func (r *run) restart(signal syscall.Signal) error {
+	r.count("restarts")
+	if err := r.restarted.process.Stop(signal, patience); err != nil {
+		return err
+	}
+	return r.restarted.start()
+}
+
+// spreadLeaders keeps the steady server from leading everything, after which no restart would hit a leader.
+func (r *run) spreadLeaders() (err error) {
+	c := newClient("leaders", r.cluster)
+	defer c.close()
+	for _, f := range r.flows() {
+		err = errors.Join(err, c.do(func(ctx context.Context) error {
+			// A refusal, as during an election, only leaves this stream as it is.
+			_, err := c.Conn().RequestWithContext(ctx, "$JS.API.STREAM.LEADER.STEPDOWN."+f.config.Name, nil)
+			return err
+		}))
+	}
+	return err
+}

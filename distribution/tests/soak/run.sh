@@ -1,0 +1,16 @@
+#!/bin/bash
+# Builds the soak test and churn outside the source tree, and runs them against a copy of an installation.
+set -euo pipefail
+
+if [ $# -lt 2 ] || [ ! -x "$1" ]; then
+  echo "usage: $0 INSTALLATION/bin/nats-server LENGTH [flags]; LENGTH is like 90m, and -h lists the flags" >&2
+  exit 2
+fi
+
+here=$(dirname "$0")
+build=$(mktemp -d)
+trap 'rm -rf "$build"' EXIT
+go -C "$here" test -vet=off .
+go -C "$here" build -buildvcs=false -o "$build/soak" .
+go -C "$here/../churn" build -buildvcs=false -o "$build/churn" .
+"$build/soak" -churn "$build/churn" "${@:3}" "$1" "$2"

@@ -1,0 +1,121 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"syscall"
+	"time"
+)
+
+type figure struct{ name, title string }
+
+var (
+	liveHeap    = figure{"heap", "Live heap (MiB)"}
+	resident    = figure{"resident", "Resident memory (MiB)"}
+	threads     = figure{"threads", "Threads"}
+	descriptors = figure{"descriptors", "File descriptors"}
+	disk        = figure{"disk", "Disk use (MiB)"}
+	p99         = figure{"p99", "p99 of publishes (ms)"}
+	figures     = []figure{liveHeap, resident, threads, descriptors, disk, p99}
+	sources     = []string{"steady", "reloaded", "restarted", "leaf", "archive", "clients"}
+)
+
+type sample struct {
+	figure         figure
+	source         string
+	minutes, value float64
+}
+
+const mebibyte, histogramLines = 1 << 20, 500
+
+// takeSample also appends to the CSV file, so that a run can be watched.
+func (r *run) takeSample(cycle uint64) (failures error) {
+	file, err := os.OpenFile(r.path("samples.csv"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err != nil {
+		return err
+	}
+	if cycle == 1 {
+		_, failures = fmt.Fprintln(file, "minutes,figure,source,value")
+	}
+	minutes := time.Since(r.begin).Minutes()
+	into := func(f figure, source string) func(float64, error) {
+		return func(value float64, err error) {
+			if err == nil {
+				r.samples = append(r.samples, sample{f, source, minutes, value})
+				_, err = fmt.Fprintf(file, "%.2f,%s,%s,%.3f\n", minutes, f.name, source, value)
+			}
+			failures = errors.Join(failures, err)
+		}
+	}
+	if value, exists := r.latencies.takeP99(); exists {
+		into(p99, "clients")(value, nil)
+	}
+	defer r.latencies.takeP99() // drops the publishes that waited for the collections below
+	into(disk, "archive")(diskUse(r.path("data/lasting")))
+	for _, s := range r.all {
+		into(resident, s.name)(s.residentMemory())
+		into(threads, s.name)(s.countEntries("task"))
+		into(descriptors, s.name)(s.countEntries("fd"))
+		into(disk, s.name)(diskUse(s.files("")))
+		into(liveHeap, s.name)(s.liveHeap(r.path(fmt.Sprintf("histograms/%s-%04d.txt", s.name, cycle))))
+	}
+	return errors.Join(failures, file.Close())
+}
+
+func numberAfter(pattern string, text []byte) (float64, error) {
+	match := regexp.MustCompile(`(?m)^` + pattern + `\s+(\d+)`).FindSubmatch(text)
+	if match == nil {
+		return 0, fmt.Errorf("no %s in %.200q", pattern, text)
+	}
+	return strconv.ParseFloat(string(match[1]), 64)
+}
+
+func (s *server) residentMemory() (float64, error) {
+	status, readErr := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.process.Pid))
+	kibibytes, err := numberAfter("VmRSS:", status)
+	return kibibytes / 1024, errors.Join(readErr, err)
+}
+
+func (s *server) countEntries(directory string) (float64, error) {
+	entries, err := os.ReadDir(fmt.Sprintf("/proc/%d/%s", s.process.Pid, directory))
+	return float64(len(entries)), err
+}
+
+// liveHeap causes a full collection, and keeps the top of the class histogram in a file.
+func (s *server) liveHeap(file string) (float64, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	command := exec.CommandContext(ctx, *jcmdPath, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", fmt.Sprint(s.process.Pid), "GC.class_histogram")
+	command.SysProcAttr = childOfThisProcess()
+	histogram, runErr := command.CombinedOutput()
+	total, err := numberAfter(`Total\s+\d+`, histogram)
+	lines := bytes.SplitAfter(histogram, []byte("\n"))
+	return total / mebibyte, errors.Join(runErr, err, os.WriteFile(file, bytes.Join(lines[:min(len(lines), histogramLines)], nil), 0o644))
+}
+
+// diskUse counts allocated blocks, and a file with several links once.
+func diskUse(directory string) (mebibytes float64, err error) {
+	seen := map[uint64]bool{}
+	err = filepath.Walk(directory, func(_ string, info fs.FileInfo, err error) error {
+		if errors.Is(err, fs.ErrNotExist) { // the server has just deleted it
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if stat := info.Sys().(*syscall.Stat_t); !seen[stat.Ino] {
+			seen[stat.Ino] = true
+			mebibytes += float64(stat.Blocks) * 512 / mebibyte
+		}
+		return nil
+	})
+	return mebibytes, err
+}
