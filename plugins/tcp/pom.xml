@@ -10,6 +10,10 @@
   </parent>
   <artifactId>natrium-plugin-tcp</artifactId>
   <name>Natrium plugin: TCP</name>
+  <properties>
+    <!-- As in src/assembly/tcp.jvmargs. -->
+    <argLine>${tests.jit} --add-opens=java.base/sun.security.ssl=ALL-UNNAMED</argLine>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.natrium</groupId>

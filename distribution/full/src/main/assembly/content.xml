@@ -79,6 +79,12 @@
       <lineEnding>unix</lineEnding>
     </file>
     <file>
+      <source>../../plugins/tcp/src/assembly/tcp.jvmargs</source>
+      <outputDirectory>plugins</outputDirectory>
+      <fileMode>0644</fileMode>
+      <lineEnding>unix</lineEnding>
+    </file>
+    <file>
       <source>src/main/dist/bin/nats-server</source>
       <outputDirectory>bin</outputDirectory>
       <destName>natrium</destName>

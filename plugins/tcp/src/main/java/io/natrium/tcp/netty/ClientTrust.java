@@ -24,11 +24,11 @@ final class ClientTrust extends X509ExtendedTrustManager {
   private static final String VERIFIED = "natrium.verified";
 
   private final X509ExtendedTrustManager java;
-  private final boolean endsSessions;
+  private final TlsEngine kind;
 
-  private ClientTrust(X509ExtendedTrustManager java, boolean endsSessions) {
+  private ClientTrust(X509ExtendedTrustManager java, TlsEngine kind) {
     this.java = java;
-    this.endsSessions = endsSessions;
+    this.kind = kind;
   }
 
   /** Trusts these authorities, or with null those of the platform. */
@@ -47,7 +47,7 @@ final class ClientTrust extends X509ExtendedTrustManager {
       factory.init(store);
       for (TrustManager manager : factory.getTrustManagers()) {
         if (manager instanceof X509ExtendedTrustManager extended) {
-          return new ClientTrust(extended, engine == TlsEngine.JDK);
+          return new ClientTrust(extended, engine);
         }
       }
       throw new TlsMaterialException("this Java cannot check certificates of clients");
@@ -63,10 +63,14 @@ final class ClientTrust extends X509ExtendedTrustManager {
       throws CertificateException {
     SSLSession session = engine.getHandshakeSession();
     // In 1.2 the ticket was promised before the certificate came.
-    if (endsSessions && session != null && session.getProtocol().equals("TLSv1.3")) {
+    if (kind == TlsEngine.JDK && session != null && session.getProtocol().equals("TLSv1.3")) {
       session.invalidate(); // the connection goes on, but no ticket is given for it
     }
-    java.checkClientTrusted(chain, authType, engine);
+    try {
+      java.checkClientTrusted(chain, authType, engine);
+    } catch (CertificateException rejection) {
+      throw CertificateAlert.of(chain[0], rejection).raise(kind, engine, rejection);
+    }
     if (session != null) {
       session.putValue(VERIFIED, PeerChain.of(List.of(chain), List.of(java.getAcceptedIssuers())));
     }
