@@ -9,12 +9,6 @@ import (
 	"strings"
 )
 
-func init() {
-	if len(os.Args) > 1 && os.Args[1] == "guest" {
-		os.Exit(playAsGuest(os.Args[2:]))
-	}
-}
-
 // playAsGuest plays one round of operations on streams in a cluster that the soak test runs, and returns the exit status.
 // The host provides the tags, the archives in DIRECTORY/archive and the accounts, whose names end in the seed.
 func playAsGuest(arguments []string) int {
@@ -35,7 +29,9 @@ func playAsGuest(arguments []string) int {
 		return 2
 	}
 	p := plans[0]
-	p.operations = slices.DeleteFunc(p.operations, func(o operation) bool { return o.scope == wholeServer })
+	p.operations = slices.DeleteFunc(p.operations, func(o operation) bool { // the host has the processes and the installation
+		return o.scope == wholeServer || strings.HasPrefix(o.name, "migrate-")
+	})
 	if len(p.operations) == 0 {
 		fmt.Fprintln(os.Stderr, "churn: a guest can only operate on streams")
 		return 2

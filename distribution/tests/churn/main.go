@@ -61,6 +61,9 @@ func (p plan) String() string {
 }
 
 func main() {
+	if len(os.Args) > 1 && os.Args[1] == "guest" {
+		os.Exit(playAsGuest(os.Args[2:]))
+	}
 	flag.Parse()
 	plans, err := makePlans()
 	if err != nil {
