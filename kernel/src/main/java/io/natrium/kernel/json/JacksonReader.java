@@ -57,7 +57,14 @@ public final class JacksonReader implements JsonReader {
       }
       return read;
     } catch (JacksonException failure) {
-      throw new JsonException("bad JSON: " + failure.getOriginalMessage());
+      // Clients see this, and Jackson ends some messages with advice that names its classes.
+      String why =
+          String.valueOf(failure.getOriginalMessage())
+              .replaceFirst(", from `Stream\\w+\\.\\w+\\(\\)`", "")
+              .replaceFirst(
+                  "(: enable `| \\((consider enabling|start marker|for \\w+ starting|not recognized as)).*",
+                  "");
+      throw new JsonException("bad JSON: " + why);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.natrium.kernel.json;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -94,5 +95,28 @@ class JacksonReaderTest {
     assertThrows(JsonException.class, () -> fields.texts("c"));
     assertThrows(JsonException.class, () -> fields.objects("c"));
     assertEquals(List.of(), fields.texts("none"));
+  }
+
+  @Test
+  void shouldNameNoClassesOfTheParser() {
+    for (String value :
+        List.of(
+            "NaN",
+            "+1",
+            "[1}",
+            "[",
+            "{",
+            "1",
+            "1]",
+            "1}}",
+            "/**/",
+            "\036",
+            "1".repeat(40),
+            "[".repeat(10_001))) {
+      String text =
+          assertThrows(JsonException.class, () -> JacksonReader.parse("{\"a\":" + value))
+              .getMessage();
+      assertFalse(text.matches(".*(`|Feature|Constraints|Source).*"), text);
+    }
   }
 }

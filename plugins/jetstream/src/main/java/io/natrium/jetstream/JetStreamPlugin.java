@@ -1,9 +1,11 @@
 package io.natrium.jetstream;
 
+import io.natrium.jetstream.config.Storage;
 import io.natrium.jetstream.config.StoredConfig;
 import io.natrium.jetstream.options.JetStreamOptions;
 import io.natrium.jetstream.options.JetStreamSection;
 import io.natrium.jetstream.options.MachineLimits;
+import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.journal.FileJournals;
 import io.natrium.spi.link.LeaderHandover;
 import io.natrium.spi.plugin.ConfigHandle;
@@ -66,6 +68,8 @@ public final class JetStreamPlugin implements ServerPlugin {
 
   /** Null unless JetStream runs without {@code store_dir}. */
   private TemporaryStore temporary;
+
+  private Optional<StoreClaim> claim = Optional.empty();
 
   private volatile boolean isEnding;
 
@@ -191,26 +195,58 @@ public final class JetStreamPlugin implements ServerPlugin {
   private synchronized void follow() throws IOException {
     if (options.enabled() && running == null && !isEnding) {
       store = directory();
-      journals = chosenJournals().orElseThrow(() -> new IOException(missingJournal()));
-      MachineLimits bounded =
-          new MachineLimits(() -> options, store, context.executors().memory().total());
-      running =
-          new RunningJetStream(
-              context,
-              () -> profile.orElseThrow(),
-              bounded,
-              store,
-              journals,
-              this::archive,
-              kernel);
+      claimStore();
+      try {
+        switchOn();
+      } catch (IOException | RuntimeException e) {
+        releaseStore();
+        throw e;
+      }
     } else if (!options.enabled() && running != null && !isEnding) {
       RunningJetStream former = running;
       running = null;
-      former.close().toCompletableFuture().join();
+      try {
+        former.close().toCompletableFuture().join();
+      } finally {
+        releaseStore();
+      }
       LOG.info("JetStream is switched off");
     } else if (running != null && !isEnding) {
       changeJournals();
     }
+  }
+
+  private void switchOn() throws IOException {
+    journals = chosenJournals().orElseThrow(() -> new IOException(missingJournal()));
+    MachineLimits bounded =
+        new MachineLimits(() -> options, store, context.executors().memory().total());
+    running =
+        new RunningJetStream(
+            context, () -> profile.orElseThrow(), bounded, store, journals, this::archive, kernel);
+  }
+
+  /** Servers that can have no file streams may share a directory, and need not write to it. */
+  private void claimStore() throws IOException {
+    if (options.limits().max(Storage.FILE) == 0) {
+      return;
+    }
+    try {
+      claim = StoreClaim.take(store.getParent());
+    } catch (IOException e) {
+      LOG.warn("The store directory cannot be locked: {}", FailureText.of(e));
+      return;
+    }
+    if (claim.isEmpty()) {
+      throw new IOException(
+          "The store "
+              + store
+              + " is in use by another server; give each server its own store_dir");
+    }
+  }
+
+  private void releaseStore() {
+    claim.ifPresent(StoreClaim::close);
+    claim = Optional.empty();
   }
 
   /** Blocks without the lock, so that a stop need not wait. A later reload brings its own pass. */
@@ -274,6 +310,7 @@ public final class JetStreamPlugin implements ServerPlugin {
       // A plugin that has failed is stopped without a drain, and a drain may get no time.
       await(open.handOver(kernel.handover()));
     }
+    releaseStore();
     if (temporary != null) {
       temporary.close();
       temporary = null;

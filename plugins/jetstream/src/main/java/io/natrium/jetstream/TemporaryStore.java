@@ -1,14 +1,9 @@
 package io.natrium.jetstream;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * The directory of a server without {@code store_dir}. Test suites start several such servers at a
@@ -18,9 +13,8 @@ import java.nio.file.Path;
  * @param root stands for {@code store_dir}
  * @param claim locked while the server uses the directory
  */
-record TemporaryStore(Path root, FileChannel claim) implements AutoCloseable {
+record TemporaryStore(Path root, StoreClaim claim) implements AutoCloseable {
 
-  private static final String CLAIM = "natrium.lock";
   private static final String OWNER = "natrium.owner";
 
   /**
@@ -31,13 +25,21 @@ record TemporaryStore(Path root, FileChannel claim) implements AutoCloseable {
    */
   static TemporaryStore claim(Path parent, String server) throws IOException {
     for (int number = former(parent, server); ; number++) {
-      Path root = Files.createDirectories(root(parent, number));
-      FileChannel claim = FileChannel.open(root.resolve(CLAIM), CREATE, WRITE);
-      if (locks(claim)) {
-        Files.writeString(root.resolve(OWNER), server);
-        return new TemporaryStore(root, claim);
+      Path root = root(parent, number);
+      Optional<StoreClaim> claim = StoreClaim.take(root);
+      if (claim.isEmpty()) {
+        continue;
       }
-      claim.close();
+      try {
+        if (!isNamedByAnother(root)) {
+          Files.writeString(root.resolve(OWNER), server);
+          return new TemporaryStore(root, claim.get());
+        }
+      } catch (IOException e) {
+        claim.get().close();
+        throw e;
+      }
+      claim.get().close();
     }
   }
 
@@ -54,20 +56,15 @@ record TemporaryStore(Path root, FileChannel claim) implements AutoCloseable {
     return parent.resolve(number == 1 ? "nats" : "nats-" + number);
   }
 
-  private static boolean locks(FileChannel claim) throws IOException {
-    try {
-      return claim.tryLock() != null;
-    } catch (OverlappingFileLockException inThisJvm) {
-      return false;
-    }
+  /** Whether a running server has the directory as its {@code store_dir}. */
+  private static boolean isNamedByAnother(Path root) throws IOException {
+    Optional<StoreClaim> probe = StoreClaim.take(root.resolve("jetstream"));
+    probe.ifPresent(StoreClaim::close);
+    return probe.isEmpty();
   }
 
   @Override
   public void close() {
-    try {
-      claim.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    claim.close();
   }
 }

@@ -12,6 +12,15 @@ class TemporaryStoreTest {
   @TempDir private Path parent;
 
   @Test
+  void shouldSkipADirectoryThatAnotherServerHasAsItsStoreDir() throws IOException {
+    StoreClaim other = StoreClaim.take(parent.resolve("nats/jetstream")).orElseThrow();
+    try (other;
+        TemporaryStore store = TemporaryStore.claim(parent, "A")) {
+      assertEquals(parent.resolve("nats-2"), store.root());
+    }
+  }
+
+  @Test
   void shouldGiveEachServerItsOwnDirectoryAndTheSameAgain() throws IOException {
     try (TemporaryStore first = TemporaryStore.claim(parent, "A");
         TemporaryStore second = TemporaryStore.claim(parent, "B")) {

@@ -12,6 +12,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.PKIXReason;
+import java.util.Locale;
 import javax.net.ssl.SSLException;
 
 /** A failure whose message is fit for logs and clients: it has no address, path or credential. */
@@ -42,9 +43,19 @@ final class Refusal extends IOException {
     } else if (cause instanceof ConnectException || cause instanceof NoRouteToHostException) {
       return "the server cannot be reached, or refuses the connection";
     }
-    return cause instanceof FileSystemException files && files.getReason() != null
-        ? files.getReason()
-        : cause.getClass().getSimpleName();
+    if (cause instanceof FileSystemException files && files.getReason() != null) {
+      return files.getReason();
+    }
+    return inWords(cause);
+  }
+
+  /** For example "access denied error". The message may contain a secret. */
+  private static String inWords(Throwable failure) {
+    if (failure.getClass() == IOException.class) {
+      return "input/output error";
+    }
+    String kind = failure.getClass().getSimpleName().replaceFirst("Exception$", "Error");
+    return kind.replaceAll("(?<=.)(?=[A-Z][a-z])", " ").toLowerCase(Locale.ROOT);
   }
 
   private static String describeTls(Throwable failure) {

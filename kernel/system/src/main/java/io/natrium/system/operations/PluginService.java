@@ -74,7 +74,12 @@ final class PluginService implements AutoCloseable {
     String reply = message.reply();
     try {
       verb.answer(message.payload())
-          .exceptionally(failure -> answers.error(PluginAnswers.FAILED, failure.toString()))
+          .exceptionally(
+              failure -> {
+                LOG.error("A request about plugins has failed", failure);
+                return answers.error(
+                    PluginAnswers.FAILED, "the request has failed; see the log of the server");
+              })
           .thenAccept(answer -> client.publish(reply, answer));
     } catch (BadPluginRequest bad) {
       client.publish(reply, answers.error(PluginAnswers.BAD_REQUEST, bad.getMessage()));

@@ -20,6 +20,7 @@ import io.natrium.jetstream.consumer.ConsumerSnapshot;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
+import io.natrium.shared.log.FailureText;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.memory.HeapShare;
@@ -238,8 +239,8 @@ final class BackupEndpoints {
     if (problem == null) {
       json.in(call.account().name()).write(info, out);
     } else {
-      String why = String.valueOf(problem.getMessage());
-      LOG.warn("Stream {} was not restored: {}", call.stream(), why);
+      String why = FailureText.of(problem);
+      LOG.warn("Stream {} was not restored: {}", call.stream(), problem.getMessage());
       ApiError error =
           problem instanceof ApiException rejection
               ? rejection.error()

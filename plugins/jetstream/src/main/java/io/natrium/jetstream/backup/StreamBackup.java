@@ -14,6 +14,7 @@ import io.natrium.jetstream.messages.StallError;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.AccountStreams;
+import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.Packed;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.s2.S2OutputStream;
@@ -24,9 +25,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends a stream as it is at the beginning; messages that are deleted meanwhile are left out. Where
@@ -119,11 +120,11 @@ public final class StreamBackup {
       chunks.finish();
       return "";
     } catch (IOException e) {
-      chunks.fail("408 " + e.getMessage());
-      return e.getMessage();
+      chunks.fail("408 " + FailureText.of(e));
+      return FailureText.of(e);
     } catch (RuntimeException | Error e) {
-      String why =
-          String.valueOf((e instanceof CompletionException ? e.getCause() : e).getMessage());
+      String why = FailureText.of(e);
+      LoggerFactory.getLogger(StreamBackup.class).debug("A backup has failed", e);
       chunks.fail("500 " + why);
       return why;
     }

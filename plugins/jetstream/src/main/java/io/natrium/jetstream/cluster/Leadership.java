@@ -1,11 +1,11 @@
 package io.natrium.jetstream.cluster;
 
-import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Placement;
 import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.peer.Peer;
+import io.natrium.shared.log.FailureText;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupStatus;
 import io.natrium.spi.wire.Quoted;
@@ -106,7 +106,7 @@ public final class Leadership {
         .transferLeadership(successor)
         .exceptionally(
             failure -> {
-              throw ErrorCode.RAFT_FAILED.exception(ApiError.cause(failure).getMessage());
+              throw ErrorCode.RAFT_FAILED.exception(FailureText.of(failure));
             });
   }
 

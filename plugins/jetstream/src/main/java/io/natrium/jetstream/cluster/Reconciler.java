@@ -1,6 +1,5 @@
 package io.natrium.jetstream.cluster;
 
-import io.natrium.jetstream.config.ApiError;
 import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.ErrorCode;
 import io.natrium.jetstream.config.Feature;
@@ -15,6 +14,7 @@ import io.natrium.jetstream.meta.StreamId;
 import io.natrium.jetstream.meta.Tombstone;
 import io.natrium.jetstream.peer.Deadline;
 import io.natrium.jetstream.replica.Replicas;
+import io.natrium.shared.log.FailureText;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.shared.raft.GroupSpec;
 import io.natrium.shared.raft.GroupStatus;
@@ -177,9 +177,10 @@ final class Reconciler {
       }
       return;
     }
-    String why = String.valueOf(ApiError.cause(failure).getMessage());
+    String why = FailureText.of(failure);
     if (!why.equals(failures.put(id, why))) {
       LOG.warn("JetStream stream {} does not match its assignment yet: {}", id, why);
+      LOG.debug("The failure of {}", id, failure);
     }
     node.control().after(RETRY_MILLIS, () -> busy.remove(id));
   }

@@ -1,5 +1,6 @@
 package io.natrium.jetstream.cold;
 
+import io.natrium.shared.log.FailureText;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.store.Archive;
 import io.natrium.spi.store.ArchiveStore;
@@ -253,10 +254,7 @@ public final class Buckets {
 
   /** The reason why a stage has failed. */
   public static String describe(Throwable failure) {
-    Throwable cause = cause(failure);
-    return cause instanceof IOException && cause.getMessage() != null
-        ? cause.getMessage()
-        : cause.toString();
+    return FailureText.of(failure);
   }
 
   /** A request that has failed lately, unless one of its kind has succeeded since. */

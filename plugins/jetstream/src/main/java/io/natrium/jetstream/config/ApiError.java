@@ -1,5 +1,6 @@
 package io.natrium.jetstream.config;
 
+import io.natrium.shared.log.FailureText;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
 import java.util.concurrent.CompletionException;
@@ -24,7 +25,7 @@ public record ApiError(int code, int errCode, String description) {
       return rejection.error();
     }
     LOG.warn("JetStream API request failed", cause);
-    return ErrorCode.STREAM_FAILED.with(String.valueOf(cause.getMessage()));
+    return ErrorCode.STREAM_FAILED.with(FailureText.of(cause));
   }
 
   /** The failure of a stage without its wrapper. */

@@ -14,6 +14,7 @@ import io.natrium.jetstream.shard.ShardSources;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
+import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.files.DiskBudget;
 import io.natrium.shared.log.journal.ChunkJournals;
 import io.natrium.shared.log.journal.FileJournals;
@@ -195,7 +196,7 @@ public final class StreamHost implements HealthCheck {
     try {
       Files.createDirectories(directory.getParent());
     } catch (IOException e) {
-      throw new IOException("could not create storage directory: " + e, e);
+      throw new IOException("could not create storage directory: " + FailureText.of(e), e);
     }
     peerId = peer;
     if (replicas != null || !Files.notExists(directory)) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.shared.log.FailureText;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.json.JsonOut;
@@ -232,8 +233,9 @@ public final class MetaState {
               + " after revision "
               + revision
               + ": "
-              + unreadable.getMessage();
+              + FailureText.of(unreadable);
       LOG.error("The JetStream meta group {}", fault);
+      LOG.debug("The failure of the meta group", unreadable);
     }
   }
 

@@ -13,6 +13,7 @@ import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.StoreError;
 import io.natrium.spi.memory.HeapShare;
@@ -432,7 +433,7 @@ public final class Shard implements Executor {
    */
   private void stop(Error cause) {
     LOG.error("JetStream stops serving the streams of this shard; restart the server", cause);
-    failure = cause instanceof StoreError ? cause.getMessage() : cause.toString();
+    failure = FailureText.of(cause);
     turn.close();
     try {
       log.abort();

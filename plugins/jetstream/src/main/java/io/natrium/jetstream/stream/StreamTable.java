@@ -11,6 +11,7 @@ import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.ingest.Answer;
 import io.natrium.jetstream.ingest.Answers;
 import io.natrium.shared.log.ApplyError;
+import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.RecordType;
@@ -421,7 +422,7 @@ public final class StreamTable implements RecordLog.Applier {
   public void rejected(IOException cause, boolean lost) {
     batches++;
     if (lost) {
-      logFailure = "cannot store anything any more: " + cause.getMessage();
+      logFailure = "cannot store anything any more: " + FailureText.of(cause);
     }
     if (System.nanoTime() - silentUntil >= 0) {
       silentUntil = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);

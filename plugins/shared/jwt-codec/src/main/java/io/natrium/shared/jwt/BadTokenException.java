@@ -2,6 +2,7 @@ package io.natrium.shared.jwt;
 
 import java.io.IOException;
 import java.io.Serial;
+import java.util.Locale;
 import java.util.concurrent.CompletionException;
 
 /** A token that is malformed or not signed by its issuer. The message fits after "error: ". */
@@ -21,12 +22,18 @@ public final class BadTokenException extends Exception {
   /** What a failed stage says, without what wraps it. */
   public static String reason(Throwable failure) {
     Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
+    while (cause.getCause() != null
+        && (cause instanceof CompletionException
+            || cause.getCause().toString().equals(cause.getMessage()))) {
       cause = cause.getCause();
     }
-    // The subclasses of IOException need their names, since their message may be just a path.
-    return cause instanceof BadTokenException || cause.getClass() == IOException.class
-        ? cause.getMessage()
-        : cause.toString();
+    if (cause instanceof BadTokenException || cause.getClass() == IOException.class) {
+      return cause.getMessage();
+    }
+    // The message of the others may be just a path. Clients see this, so the kind is put into
+    // words.
+    String kind = cause.getClass().getSimpleName().replaceFirst("Exception$", "Error");
+    String words = kind.replaceAll("(?<=.)(?=[A-Z][a-z])", " ").toLowerCase(Locale.ROOT);
+    return cause.getMessage() == null ? words : words + ": " + cause.getMessage();
   }
 }

@@ -17,7 +17,7 @@ public class StoreError extends Error {
    * @param action what could not be done, such as {@code commit}
    */
   public StoreError(String action, Throwable cause) {
-    super("cannot " + action + ": " + cause, cause);
+    super("cannot " + action + ": " + FailureText.of(cause), cause);
   }
 
   /** The cause itself if it is a store error, which knows better what has failed. */

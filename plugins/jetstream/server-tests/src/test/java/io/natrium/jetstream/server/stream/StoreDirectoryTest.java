@@ -1,12 +1,19 @@
 package io.natrium.jetstream.server.stream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.JetStreamPlugin;
 import io.natrium.kernel.NatsServer;
+import io.natrium.testkit.EmbeddedServer;
+import io.nats.client.Connection;
+import io.nats.client.Nats;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,11 +23,85 @@ class StoreDirectoryTest {
   @TempDir Path folder;
 
   private NatsServer server(Path store) {
+    return server(store, "");
+  }
+
+  private NatsServer server(Path store, String options) {
     return NatsServer.builder()
-        .configText("jetstream { store_dir: \"" + store + "\" }\n")
+        .configText("jetstream { store_dir: \"" + store + "\"\n" + options + " }\n")
         .withoutListener()
         .plugin("jetstream", new JetStreamPlugin())
         .build();
+  }
+
+  private void assertInUse(Path store) {
+    try (NatsServer second = server(store)) {
+      String refusal = assertThrows(Exception.class, second::start).getMessage();
+      assertTrue(refusal.contains("is in use by another server"), refusal);
+    }
+  }
+
+  @Test
+  void shouldBelongToOneServerBeforeItHasAStream() throws Exception {
+    try (NatsServer first = server(folder)) {
+      first.start();
+      assertInUse(folder);
+      assertInUse(folder.resolve("jetstream/.."));
+      first.reloadPlugin("jetstream", Duration.ofMinutes(1)).join();
+      assertInUse(folder);
+    }
+    try (NatsServer next = server(folder)) {
+      next.start();
+      assertInUse(folder);
+    }
+  }
+
+  @Test
+  void shouldBeFreeAfterAFailedStart() throws Exception {
+    try (NatsServer failing = server(folder, "journal: unknown");
+        NatsServer next = server(folder)) {
+      assertThrows(Exception.class, failing::start);
+      assertDoesNotThrow(next::start);
+    }
+  }
+
+  @Test
+  void shouldBeSharedByServersWithoutFileStorage() throws Exception {
+    try (NatsServer first = server(folder, "max_file_store: 0");
+        NatsServer second = server(folder, "max_file_store: 0")) {
+      first.start();
+      assertDoesNotThrow(second::start);
+    }
+  }
+
+  @Test
+  void shouldBeUsedEvenIfTheLockCannotBeWritten() throws Exception {
+    Files.createDirectories(folder.resolve("jetstream/natrium.lock"));
+    try (NatsServer server = server(folder)) {
+      assertDoesNotThrow(server::start);
+    }
+  }
+
+  @Test
+  void shouldExplainItsFailureToAClientWithoutClassNames() throws Exception {
+    try (EmbeddedServer server =
+        EmbeddedServer.start(
+            "jetstream { store_dir: \"" + folder + "\" }\n",
+            builder -> builder.plugin("jetstream", new JetStreamPlugin()))) {
+      Files.createFile(folder.resolve("jetstream/natrium"));
+      Connection client = Nats.connect(server.clientOptions().build());
+      try {
+        byte[] config = "{\"name\":\"S\"}".getBytes(UTF_8);
+        String answer =
+            new String(
+                client.request("$JS.API.STREAM.CREATE.S", config, Duration.ofMinutes(1)).getData(),
+                UTF_8);
+        assertTrue(answer.matches(".*natrium: (file exists|not a directory).*"), answer);
+        assertFalse(answer.contains("Exception"), answer);
+      } finally {
+        client.close();
+      }
+    }
   }
 
   @Test

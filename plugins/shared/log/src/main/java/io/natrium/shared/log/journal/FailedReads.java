@@ -1,5 +1,6 @@
 package io.natrium.shared.log.journal;
 
+import io.natrium.shared.log.FailureText;
 import io.natrium.spi.store.Journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,7 +34,7 @@ final class FailedReads {
 
   /** Notes a failed read, and returns an exception that says where it has failed. */
   IOException add(Journal journal, Path directory, long position, int length, Throwable cause) {
-    Failure failure = new Failure(directory, position, length, cause.toString());
+    Failure failure = new Failure(directory, position, length, FailureText.of(cause));
     failures.put(new Key(journal, Journal.segment(position)), failure);
     long now = System.nanoTime();
     long until = silentUntil.get();
@@ -59,7 +60,7 @@ final class FailedReads {
         return Optional.of(
             text(
                 new Failure(
-                    failure.directory(), failure.position(), failure.length(), e.toString())));
+                    failure.directory(), failure.position(), failure.length(), FailureText.of(e))));
       }
     }
     return Optional.empty();

@@ -1,5 +1,6 @@
 package io.natrium.shared.log.journal;
 
+import io.natrium.shared.log.FailureText;
 import io.natrium.spi.json.JsonOut;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
@@ -139,7 +140,7 @@ public final class JournalMeter implements HealthCheck {
         errors.increment();
         failure =
             Optional.of(
-                new Problem("the disk of " + directory + " failed: " + uncertain.getMessage())
+                new Problem("the disk of " + directory + " failed: " + FailureText.of(uncertain))
                     .remedy(
                         "repair the disk and restart; until then streams in files take nothing"));
         throw checked(uncertain);
