@@ -53,7 +53,7 @@ enum CertificateAlert {
     return rejection.getCause() instanceof CertPathBuilderException ? UNKNOWN_CA : BAD_CERTIFICATE;
   }
 
-  /** Makes the engine send this alert, and returns what its trust manager must throw. */
+  /** Makes the engine send this alert, and returns or throws what its trust manager must throw. */
   CertificateException raise(TlsEngine kind, SSLEngine engine, CertificateException rejection) {
     if (kind == TlsEngine.NATIVE) {
       return new OpenSslCertificateException(rejection.getMessage(), rejection, nativeError);
@@ -77,9 +77,16 @@ enum CertificateAlert {
       fatal.setAccessible(true);
       fatal.invoke(context.get(engine), alert.get(null), rejection);
     } catch (InvocationTargetException always) {
-      LOG.trace("The TLS alert {} is queued", this, always.getCause());
+      // The engine's own exception has the reason, which a second one would replace in the log.
+      CertificateAlert.<RuntimeException>rethrow(always.getCause());
     } catch (ReflectiveOperationException | InaccessibleObjectException | SecurityException e) {
       LOG.debug("The TLS alert is certificate_unknown instead of {}: {}", this, e.getMessage());
     }
+  }
+
+  @SuppressWarnings(
+      "unchecked") // the engine declares an SSLException where it asks a trust manager
+  private static <T extends Throwable> void rethrow(Throwable failure) throws T {
+    throw (T) failure;
   }
 }

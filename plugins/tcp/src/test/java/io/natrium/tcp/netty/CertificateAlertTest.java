@@ -12,6 +12,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslEngine;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
@@ -89,6 +90,10 @@ class CertificateAlertTest {
       }
       assertTrue(accepting.handshakeFuture().isDone());
       assertEquals(client.failures.isEmpty(), accepting.handshakeFuture().isSuccess());
+      if (name.equals("ec-client") && !(accepting.engine() instanceof OpenSslEngine)) {
+        String logged = accepting.handshakeFuture().cause().getMessage();
+        assertTrue(logged.contains("PKIX"), logged);
+      }
       return client.failures.isEmpty()
           ? ""
           : client.failures.get(0).replaceFirst(".*Received fatal alert: ", "");
