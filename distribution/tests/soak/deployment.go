@@ -90,6 +90,7 @@ func (d *deployment) writeConfigs() (err error) {
 	for i, s := range d.all {
 		text := fmt.Sprintf("server_name: %s, listen: %s, http: %s\nwebsocket { listen: %s, no_tls: true }\ninclude accounts.conf\n",
 			s.name, s.client, s.monitor, s.websocket)
+		text += "max_closed_clients: 200 # the default list would take hours to fill\n"
 		if s == d.leaf {
 			text += fmt.Sprintf("leafnodes { remotes: [{account: %s, urls: [%s]}] }\n", loadAccount, remotes)
 		} else {
