@@ -2,6 +2,7 @@ package io.natrium.jetstream.api;
 
 import io.natrium.jetstream.advisory.Advisories;
 import io.natrium.jetstream.cluster.ApiCounts;
+import io.natrium.jetstream.host.AccountClient;
 import io.natrium.spi.session.InternalClient;
 import io.natrium.spi.wire.Quoted;
 import java.util.concurrent.Executor;
@@ -54,6 +55,14 @@ final class ApiAccount implements AutoCloseable {
       client = clients.get();
     }
     return client;
+  }
+
+  /** Frees the client of an account that was removed. Late answers are dropped. */
+  synchronized void leave() {
+    if (client != null && !(client instanceof AccountClient)) {
+      client.close();
+      client = new AccountClient();
+    }
   }
 
   /** Tells events. */

@@ -11,15 +11,21 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** All accounts, and what they have reserved together. Thread: any. */
 final class ApiAccounts implements ToLongFunction<Storage> {
 
+  private static final int CHECKS_PER_ADDITION = 32;
+
   private final Function<String, Optional<JetStreamAccount>> served;
   private final Map<String, ApiAccount> accounts = new ConcurrentHashMap<>();
+  private final AtomicInteger additions = new AtomicInteger();
+  private volatile Predicate<String> isRemoved = name -> false;
   private volatile String system = "";
   private volatile Function<String, Optional<AccountSpec>> specs = name -> Optional.empty();
 
@@ -33,6 +39,19 @@ final class ApiAccounts implements ToLongFunction<Storage> {
     ApiAccount former = accounts.put(account.name(), account);
     if (former != null) {
       former.close();
+    }
+    if (additions.incrementAndGet() > accounts.size() / CHECKS_PER_ADDITION) {
+      additions.set(0);
+      leaveRemoved();
+    }
+  }
+
+  /** New accounts take the room of removed ones, which keep only their counts, for the totals. */
+  private void leaveRemoved() {
+    for (ApiAccount account : accounts.values()) {
+      if (isRemoved.test(account.name())) {
+        account.leave();
+      }
     }
   }
 
@@ -48,6 +67,7 @@ final class ApiAccounts implements ToLongFunction<Storage> {
 
   void specifyBy(Accounts inServer) {
     specs = inServer::spec;
+    isRemoved = name -> inServer.spec(name).isEmpty();
   }
 
   /** The name of an account for people. */

@@ -9,6 +9,7 @@ import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.messages.StoredMessages;
 import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.jetstream.stream.StreamLifecycle.Access;
+import io.natrium.shared.log.FailureText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -161,7 +162,7 @@ public final class ConsumerRequests implements AccountConsumers {
             stored.complete(result);
           } else {
             stored.completeExceptionally(
-                ErrorCode.CONSUMER_STORE_FAILED.exception(problem.getMessage()));
+                ErrorCode.CONSUMER_STORE_FAILED.exception(FailureText.of(problem)));
           }
         });
     return stored;

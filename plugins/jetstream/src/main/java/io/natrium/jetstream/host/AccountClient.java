@@ -19,21 +19,25 @@ import java.util.function.Supplier;
  * The client of a shard in an account. It outlasts the account: while the account is gone or may
  * not use JetStream, nothing is subscribed and nothing is sent. Thread: any.
  */
-final class AccountClient implements InternalClient {
+public final class AccountClient implements InternalClient {
 
   private final Set<Interest> interests = new LinkedHashSet<>();
 
-  /** The client in the account; a closed one or null while this is suspended. */
+  /** The client in the account; null while this is suspended. */
   private volatile InternalClient client;
 
   private volatile boolean isSuspended = true;
   private boolean isClosed;
+
+  /** Makes a client that is suspended. */
+  public AccountClient() {}
 
   /** Leaves the account. */
   synchronized void suspend() {
     isSuspended = true;
     if (client != null) {
       client.close();
+      client = null;
     }
   }
 
@@ -48,12 +52,14 @@ final class AccountClient implements InternalClient {
 
   @Override
   public PublishResult publish(Message message) {
-    return isSuspended ? PublishResult.DENIED : client.publish(message);
+    InternalClient now = client;
+    return now == null ? PublishResult.DENIED : now.publish(message);
   }
 
   @Override
   public boolean hasInterest(String subject) {
-    return !isSuspended && client.hasInterest(subject);
+    InternalClient now = client;
+    return now != null && now.hasInterest(subject);
   }
 
   @Override
@@ -96,9 +102,10 @@ final class AccountClient implements InternalClient {
 
   @Override
   public CompletionStage<Message> request(Message request, Duration timeout) {
-    return isSuspended
+    InternalClient now = client;
+    return now == null
         ? CompletableFuture.failedStage(new NoRespondersException(request.subject()))
-        : client.request(request, timeout);
+        : now.request(request, timeout);
   }
 
   @Override
@@ -146,7 +153,7 @@ final class AccountClient implements InternalClient {
     private MessagePublisher present;
 
     private boolean isOpen() {
-      return !isSuspended && (of == client || open());
+      return !isSuspended && ((of != null && of == client) || open());
     }
 
     private boolean open() {
@@ -197,7 +204,12 @@ final class AccountClient implements InternalClient {
 
     @Override
     public boolean flush() {
-      return present == null || present.flush();
+      boolean hasRoom = present == null || present.flush();
+      if (isSuspended) { // the account may be gone for good, and these have its buffers and caches
+        of = null;
+        present = null;
+      }
+      return hasRoom;
     }
 
     @Override

@@ -315,6 +315,9 @@ public final class StreamHost implements HealthCheck {
    */
   public void onAccountChanged(String account) {
     clients.follow(account);
+    if (accounts.containsKey(account) && limits.apply(account).isEmpty()) {
+      shards.forEach(shard -> shard.release(account));
+    }
   }
 
   /** The streams of an account. */

@@ -29,6 +29,12 @@ public final class IndexCache {
       this.max = max;
     }
 
+    void forget(IndexPages pages) {
+      if (residents.removeIf(each -> each.pages().equals(pages))) {
+        messages = residents.stream().mapToLong(Resident::messages).sum();
+      }
+    }
+
     /** Pages others out, and never the chunk that is added. */
     void add(IndexPages pages, SealedChunk chunk) {
       int others = residents.size();
@@ -81,6 +87,11 @@ public final class IndexCache {
         .filter(each -> each.pages().equals(pages))
         .map(Resident::chunk)
         .toList();
+  }
+
+  void forget(IndexPages pages) {
+    fresh.forget(pages);
+    used.forget(pages);
   }
 
   void sealed(IndexPages pages, SealedChunk chunk) {

@@ -72,6 +72,11 @@ public final class IndexPages {
     isPaged = condition;
   }
 
+  /** Says that the stream is deleted, so that the cache does not keep it on the heap. */
+  public void leaveCache() {
+    cache.forget(this);
+  }
+
   /** Says that the index has the messages of a new chunk. */
   public void sealed(SealedChunk chunk) {
     if (isWorthPaging(chunk)) {

@@ -78,6 +78,11 @@ public final class Outbox {
     }
   }
 
+  /** Makes the next flush reach the publisher, even if nothing was sent. */
+  public void touch() {
+    isTouched = true;
+  }
+
   public void close() {
     flush();
     client.close();

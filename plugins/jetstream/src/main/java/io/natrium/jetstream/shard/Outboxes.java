@@ -31,6 +31,14 @@ final class Outboxes {
     return known;
   }
 
+  /** The publisher of a suspended client frees its buffers when it is flushed. */
+  void release(String account) {
+    Outbox known = byAccount.get(account);
+    if (known != null) {
+      known.touch();
+    }
+  }
+
   void flush() {
     for (int i = 0; i < all.size(); i++) {
       all.get(i).flush();

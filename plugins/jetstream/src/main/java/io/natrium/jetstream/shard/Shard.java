@@ -341,6 +341,11 @@ public final class Shard implements Executor {
     }
   }
 
+  /** Frees the buffers for an account whose clients are suspended. Thread: any. */
+  public void release(String account) {
+    execute(() -> outboxes.release(account));
+  }
+
   /** Runs a request about a stream behind the publishes and changes before it. Thread: any. */
   public void follow(Stream stream, Runnable request) {
     execute(() -> queues.follow(stream, request));

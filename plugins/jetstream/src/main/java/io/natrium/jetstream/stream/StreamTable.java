@@ -401,8 +401,10 @@ public final class StreamTable implements RecordLog.Applier {
     } else if (type == RecordType.STREAM_DELETED) {
       streams[(int) stream.number()] = null;
       consumers.remove(stream.number(), true);
+      stream.messages().pages().leaveCache();
       if (!isRecovering) {
         listener.removed(stream);
+        listener.alarm(stream, 0); // replaces a distant one, which would keep it on the heap
       }
     }
   }

@@ -358,6 +358,19 @@ class IndexPagesTest {
   }
 
   @Test
+  void leavesNothingInTheCacheOnceItsStreamIsDeleted() throws IOException {
+    IndexCache cache = new IndexCache(1500, 1500);
+    pages.use(cache, new ReadQueue(loads::add), () -> true);
+    pages.sealed(new TestChunk(make(1000, false)));
+    assertTrue(cache.hasEnoughForStart());
+
+    pages.leaveCache();
+
+    assertEquals(List.of(), cache.chunksOf(pages));
+    assertFalse(cache.hasEnoughForStart());
+  }
+
+  @Test
   void repeatsAFailedReadForAChange() throws IOException {
     restore(make(1000, false));
     failures = 2;
