@@ -13,6 +13,7 @@ import io.natrium.jetstream.messages.StreamInfo;
 import io.natrium.jetstream.stream.ShardConsumers;
 import io.natrium.jetstream.stream.Stream;
 import io.natrium.jetstream.stream.StreamTable;
+import io.natrium.shared.log.FailureText;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.shared.log.StoreError;
 import io.natrium.spi.memory.HeapShare;
@@ -340,6 +341,11 @@ public final class Shard implements Executor {
     }
   }
 
+  /** Frees the buffers for an account whose clients are suspended. Thread: any. */
+  public void release(String account) {
+    execute(() -> outboxes.release(account));
+  }
+
   /** Runs a request about a stream behind the publishes and changes before it. Thread: any. */
   public void follow(Stream stream, Runnable request) {
     execute(() -> queues.follow(stream, request));
@@ -432,7 +438,7 @@ public final class Shard implements Executor {
    */
   private void stop(Error cause) {
     LOG.error("JetStream stops serving the streams of this shard; restart the server", cause);
-    failure = cause instanceof StoreError ? cause.getMessage() : cause.toString();
+    failure = FailureText.of(cause);
     turn.close();
     try {
       log.abort();
