@@ -48,9 +48,9 @@ func (r *run) catalog() []kind {
 	bucket := object{"max_msgs_per_subject": 3, "allow_rollup_hdrs": true, "deny_delete": true, "discard": "new",
 		"allow_direct": true, "allow_msg_ttl": true}
 	worker, backlog := durable{name: "worker"}, durable{name: "backlog", habit: late, keys: []int{2, 3, 4, 5, 6, 7}}
-	ofFeed := worker
-	if !r.originHas(14) { // its sources do not hold the messages of an interest stream
-		ofFeed.habit = late
+	ofFeed := interest
+	if !r.originHas(14) { // it sources without a durable consumer, and can lose an interest stream's messages by itself
+		ofFeed = nil
 	}
 	kinds := []kind{
 		{name: "ORDERS", percent: 25, shape: oddHeaders, settings: object{"allow_direct": true, "metadata": object{"team": "café"}},
@@ -68,7 +68,7 @@ func (r *run) catalog() []kind {
 		{name: "JOBS", percent: 10, shape: oddHeaders, settings: queue,
 			durables: []durable{{name: "worker", keys: []int{0}}, {name: "stuck", habit: stuck, keys: []int{1}}, backlog}},
 		{name: "INPUT", percent: 4},
-		{name: "FEED", settings: interest, durables: []durable{ofFeed}},
+		{name: "FEED", settings: ofFeed, durables: []durable{worker}},
 		{name: "MERGED", inputs: []string{"INPUT", "FEED"}, durables: []durable{worker}},
 		{name: "TASKS", inputs: []string{"INPUT"}, settings: queue, durables: []durable{worker}},
 		{name: "KV_settings", shape: bucketWrites, settings: bucket},
