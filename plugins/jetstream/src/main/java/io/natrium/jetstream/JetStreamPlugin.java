@@ -225,8 +225,10 @@ public final class JetStreamPlugin implements ServerPlugin {
             context, () -> profile.orElseThrow(), bounded, store, journals, this::archive, kernel);
   }
 
-  /** Servers that can have no file streams may share a directory, and need not write to it. */
-  private void claimStore() throws IOException {
+  /**
+   * A conflict does not end the start, because servers with only memory streams can share a store.
+   */
+  private void claimStore() {
     if (options.limits().max(Storage.FILE) == 0) {
       return;
     }
@@ -237,10 +239,9 @@ public final class JetStreamPlugin implements ServerPlugin {
       return;
     }
     if (claim.isEmpty()) {
-      throw new IOException(
-          "The store "
-              + store
-              + " is in use by another server; give each server its own store_dir");
+      LOG.error(
+          "The store {} is in use by another server, so only one of them can have file streams; give each its own store_dir",
+          store);
     }
   }
 
