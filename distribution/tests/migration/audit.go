@@ -55,13 +55,13 @@ func (s *stream) read(at *side) contents {
 
 // awaitRest waits for mirrors, sources and expiry, after the publishers have stopped.
 func (s *stream) awaitRest(at *side) {
-	var owed []*publish
-	record(func() { owed = s.owed() })
+	wanted := 0
+	for _, input := range s.inputs {
+		wanted += at.info(input).State.Last
+	}
 	s.expect(s.name+" at the "+at.name, func() error {
-		if !s.isPublishedTo() {
-			if last := at.info(s.name).State.Last; last < len(owed) {
-				return fmt.Errorf("it has got %d of %d messages", last, len(owed))
-			}
+		if last := at.info(s.name).State.Last; last < wanted {
+			return fmt.Errorf("it has got %d of %d messages", last, wanted)
 		}
 		return nil
 	})

@@ -184,6 +184,7 @@ func (s *stream) watchConsumers() {
 		}
 		err := decode(m.Data, &request)
 		isOwn := slices.ContainsFunc(s.durables, func(d durable) bool { return d.name == request.Config.Durable })
+		s.seenCreations.Add(1)
 		isOfSource := s.name == "FEED" && strings.HasPrefix(request.Config.Subject, "$JS.S.")
 		if err != nil || !isOwn && !isOfSource {
 			s.fail("%s got a consumer at the origin: %s", s.name, m.Data)

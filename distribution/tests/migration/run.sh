@@ -18,7 +18,7 @@ case $2 in
     export NATRIUM_JAVA_OPTS=$short_run
     ;;
   faults)
-    flags=(-faults -seeds 10 -pace 100ms)
+    flags=(-faults -seeds 10 -size 4 -pace 200ms)
     export NATRIUM_JAVA_OPTS=$short_run
     ;;
   speed) flags=(-speed 3 -size 1024) ;;

@@ -155,6 +155,9 @@ func (r *run) checkTarget() {
 	inParallel(r, r.streams, func(s *stream) {
 		if s.isConsumed() {
 			s.awaitEmpty()
+			if int(s.seenCreations.Load()) < len(s.consumers) {
+				s.fail("the watch on %s has missed the checker's own consumers", s.name)
+			}
 		}
 		s.reportFindings()
 	})

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -22,8 +23,9 @@ func record(change func()) {
 type stream struct {
 	*run
 	kind
-	feeders   []*stream // whose publishes it stores
-	consumers []*consumer
+	feeders       []*stream // whose publishes it stores
+	consumers     []*consumer
+	seenCreations atomic.Int64 // of consumers at the origin
 
 	publishes []*publish
 	// places has the sequences at which a PubAck, a delivery or a get has shown each publish, and holders the reverse.
