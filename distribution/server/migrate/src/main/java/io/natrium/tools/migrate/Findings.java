@@ -91,7 +91,7 @@ final class Findings {
         .isPresent()) {
       problems.put(
           name,
-          "it was switched, but takes publishes at the origin again; to migrate it anew, delete it at the target");
+          "it was switched, but takes publishes at the origin again; to start over, delete it at the target");
     }
   }
 

@@ -61,7 +61,7 @@ class CopyTest extends TwoSides {
 
   @Test
   void aLaterRunAppliesPurgesDeletionsAndSwappedSubjects() {
-    for (String name : List.of("A", "B", "GONE", "ANEW")) {
+    for (String name : List.of("A", "B", "GONE", "AGAIN")) {
       origin.stream(name, "'subjects':['" + name + ".*'],'deny_delete':true");
       for (String key : List.of(".a", ".b", ".c")) {
         origin.fill(name + key, 2);
@@ -75,14 +75,14 @@ class CopyTest extends TwoSides {
     origin.stream("B", "'subjects':['A.*'],'deny_delete':true");
     origin.stream("A", "'subjects':['B.*'],'deny_delete':true,'deny_purge':true");
     origin.api("STREAM.DELETE.GONE", "");
-    origin.api("STREAM.DELETE.ANEW", "");
-    origin.stream("ANEW", "'storage':'memory'");
-    origin.fill("ANEW", 7);
-    migrate("copy").expect(0, "GONE: it was deleted", "ANEW: it was created again");
-    assertEquals(List.of("A", "ANEW", "B", "NATRIUM_MIGRATION"), target.streams());
+    origin.api("STREAM.DELETE.AGAIN", "");
+    origin.stream("AGAIN", "'storage':'memory'");
+    origin.fill("AGAIN", 7);
+    migrate("copy").expect(0, "GONE: it was deleted", "AGAIN: it was created again");
+    assertEquals(List.of("A", "AGAIN", "B", "NATRIUM_MIGRATION"), target.streams());
     assertEquals(List.of("B.*"), target.config("A").texts("subjects"));
     assertEquals(List.of("A.*"), target.config("B").texts("subjects"));
-    assertCopied("A", "B", "ANEW");
+    assertCopied("A", "B", "AGAIN");
   }
 
   @Test

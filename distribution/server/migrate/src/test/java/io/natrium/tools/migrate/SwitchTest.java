@@ -204,4 +204,14 @@ class SwitchTest extends TwoSides {
         .expect(1, "still fenced", "subjects overlap");
     assertEquals("m2", origin.work("JOBS", "worker"));
   }
+
+  @Test
+  void aPublishThatPassesTheFenceAfterTheDecisionIsReported() {
+    jobs();
+    migrate(
+            "switch",
+            "Opening",
+            () -> origin.fill(origin.config("JOBS").texts("subjects").get(0), 1))
+        .expect(1, "Switched 1 stream", "JOBS has messages after 5");
+  }
 }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The tables of keys and errors say what the code says. Each stands below a comment that names it.
- * With {@code -Dnatrium.docs.write=true} these tests write the tables anew.
+ * With {@code -Dnatrium.docs.write=true} these tests rewrite the tables.
  */
 class ReferenceTablesTest {
   private static final Path KEYS =

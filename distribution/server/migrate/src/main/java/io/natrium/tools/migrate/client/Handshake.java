@@ -12,11 +12,12 @@ import java.net.Socket;
  */
 record Handshake(Socket plain, Socket socket, JsonObject info) {
   private static final int TIMEOUT_MILLIS = 3_000;
+  private static final int GREETING_MILLIS = 15_000;
 
   /** Connects a new socket. */
   static Handshake of(Socket plain, ServerUrl server, Tls tls) throws IOException {
     plain.connect(new InetSocketAddress(server.host(), server.port()), TIMEOUT_MILLIS);
-    plain.setSoTimeout(TIMEOUT_MILLIS);
+    plain.setSoTimeout(GREETING_MILLIS);
     plain.setTcpNoDelay(true);
     Socket socket = tls.isFirst() ? tls.secure(plain, server) : plain;
     String line =
@@ -40,6 +41,7 @@ record Handshake(Socket plain, Socket socket, JsonObject info) {
       }
       socket = tls.secure(plain, server);
     }
+    plain.setSoTimeout(TIMEOUT_MILLIS);
     return new Handshake(plain, socket, info);
   }
 }

@@ -95,6 +95,24 @@ public final class Cutover {
     } catch (MigrationException e) {
       throw new MigrationException(e.reason() + ". The origin stays fenced: run 'switch' again", e);
     }
+    requireNoLatePublishes();
+  }
+
+  private void requireNoLatePublishes() {
+    List<String> late;
+    try {
+      late =
+          Workers.map(streams.values(), FencedStream::latePublishes).stream()
+              .flatMap(Optional::stream)
+              .toList();
+    } catch (MigrationException e) {
+      migration.report().say("Warning: cannot look at the origin a last time: " + e.reason());
+      return;
+    }
+    if (!late.isEmpty()) {
+      throw new MigrationException(
+          String.join("; ", late) + ", which arrived too late; publish them again at the target");
+    }
   }
 
   /** An abort may have ended before this run raised its fence. */

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -131,31 +132,31 @@ public record Fence(Migration migration) {
   }
 
   /**
-   * The last sequence that the origin has given to a publish, also if that is still in flight; 0 if
-   * it does not say. A publish with an impossible expectation follows them, and is never stored.
+   * The last sequence that the origin has given to a publish, also if that is still in flight;
+   * empty if it does not say. A publish with an impossible expectation follows them, and is never
+   * stored.
    */
-  long lastGiven(StreamInfo fenced) {
+  OptionalLong lastGiven(StreamInfo fenced) {
     JsonObject config = fenced.config();
     if (Configs.fencedBy(config).isEmpty() || config.flag("no_ack")) {
-      return 0;
+      return OptionalLong.of(0);
     }
     JetStream origin = migration.origin();
 
     try {
       Function<Duration, JsonObject> probe =
           time -> origin.exchange(config.texts("subjects").get(0), IMPOSSIBLE, "", time);
-      return (origin.isLocal()
-              ? origin.retry().run(probe)
-              : probe.apply(origin.retry().answerTime()))
-          .number("seq");
+      JsonObject answer =
+          origin.isLocal() ? origin.retry().run(probe) : probe.apply(origin.retry().answerTime());
+      return OptionalLong.of(answer.number("seq"));
     } catch (UnavailableException e) { // another account or domain may share only its API
       migration.report().say("Warning: cannot ask for publishes in flight: " + e.reason());
-      return 0;
+      return OptionalLong.empty();
     } catch (RejectedException e) {
       Matcher last = LAST_SEQUENCE.matcher(e.reason());
       return e.code() == RejectedException.WRONG_LAST_SEQUENCE && last.find()
-          ? Long.parseLong(last.group(1))
-          : 0;
+          ? OptionalLong.of(Long.parseLong(last.group(1)))
+          : OptionalLong.empty();
     }
   }
 

@@ -11,6 +11,7 @@ import io.natrium.tools.migrate.read.OriginReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -20,6 +21,9 @@ import java.util.Set;
 final class FencedStream {
   private static final Duration QUIET = Duration.ofMillis(200);
 
+  /** For an origin that does not say which publishes are in flight. */
+  private static final Duration QUIET_UNCONFIRMED = Duration.ofSeconds(1);
+
   /** Longer than the shortest interval of a schedule, with the rounding of its next time. */
   private static final Duration QUIET_WITH_SCHEDULES = Duration.ofMillis(2_200);
 
@@ -27,7 +31,7 @@ final class FencedStream {
   private final Fence fence;
   private final StreamCopy copy;
   private final Set<String> moved;
-  private long lastGiven;
+  private OptionalLong lastGiven = OptionalLong.empty();
   private long stillAt = -1;
   private long stillSince;
   private JsonObject finalConfig = Json.EMPTY;
@@ -64,13 +68,34 @@ final class FencedStream {
     if (hasGrown()) {
       stillSince = System.nanoTime();
     }
-    if (origin.last() < lastGiven) {
+    if (origin.last() < lastGiven.orElse(0)) {
       lastGiven = fence.lastGiven(origin); // an election may have dropped them
       return Optional.of(copy.name() + " has publishes that wait for its replicas");
     }
-    Duration quiet = origin.config().flag("allow_msg_schedules") ? QUIET_WITH_SCHEDULES : QUIET;
-    return origin.askedAt() - stillSince < quiet.toNanos()
+
+    return origin.askedAt() - stillSince < quiet().toNanos()
         ? Optional.of(growth())
+        : Optional.empty();
+  }
+
+  private Duration quiet() {
+    if (copy.origin().config().flag("allow_msg_schedules")) {
+      return QUIET_WITH_SCHEDULES;
+    }
+    return lastGiven.isPresent() ? QUIET : QUIET_UNCONFIRMED;
+  }
+
+  /**
+   * Publishes that have passed the fence although it seemed to hold. Schedules may go on firing.
+   */
+  Optional<String> latePublishes() {
+    JsonObject config = copy.config();
+    if (config.flag("allow_msg_schedules") || !StreamInfo.upstreams(config).isEmpty()) {
+      return Optional.empty();
+    }
+    copy.refresh();
+    return hasGrown()
+        ? Optional.of(copy.name() + " has messages after " + copy.last() + " at the origin")
         : Optional.empty();
   }
 
