@@ -81,7 +81,9 @@ func (s *side) urls(isRelayed bool) string {
 }
 
 func (s *side) launch(n *node) {
-	n.process = checked(rig.Start(child(context.Background(), s.program, "-c", s.path(n, ".conf")), s.path(n, ".log")))
+	command := child(context.Background(), s.program, "-c", s.path(n, ".conf"))
+	command.Env = append(os.Environ(), "TMPDIR="+s.run.dir) // a killed server leaves files there
+	n.process = checked(rig.Start(command, s.path(n, ".log")))
 }
 
 func (s *side) start() {
