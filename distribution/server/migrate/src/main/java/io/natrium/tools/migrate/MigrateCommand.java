@@ -62,7 +62,7 @@ public final class MigrateCommand implements OfflineCommand {
   private static void run(Options options, Client from, Client to, Report report) {
     JetStream origin = new JetStream(from, options.from(), options.timeout());
     JetStream target = new JetStream(to, options.to(), options.timeout());
-    if (!to.info().has("natrium") && target.isLocal()) {
+    if (!target.serverInfo().has("natrium") && target.isLocal()) {
       throw new MigrationException("the target is not Natrium 0.4.0 or later");
     }
     Migration migration =

@@ -170,6 +170,8 @@ final class Selection {
   }
 
   private String account() {
+    migration.origin().serverInfo(); // a failure to connect is not a missing permission
+
     try {
       return migration
           .origin()

@@ -3,9 +3,12 @@ package io.natrium.tools.migrate.client;
 import io.natrium.spi.json.JsonException;
 import io.natrium.spi.json.JsonObject;
 import io.natrium.spi.subject.Subjects;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** The connection to one side, which is made again when it is lost. Thread: any. */
 public final class Client implements AutoCloseable {
   private static final int MAX_ADVERTISED = 16;
+  private static final Duration FIRST_ATTEMPTS = Duration.ofSeconds(5);
 
+  private final long start = System.nanoTime();
   private final String side;
   private final List<ServerUrl> servers;
   private final Login login;
@@ -71,23 +76,27 @@ public final class Client implements AutoCloseable {
     return connection().inbox(true);
   }
 
-  /** A first failure is final: it is more often a wrong flag than a server that will return. */
+  /** Gives up soon on the first connection, whose failure is most often due to a wrong flag. */
   private synchronized Connection connection() {
     if (connection != null && connection.isOpen()) {
       return connection;
     }
     List<String> reasons = new ArrayList<>();
+    boolean mayPass = connection != null;
     for (ServerUrl server :
         Stream.concat(servers.stream(), advertised.stream()).distinct().toList()) {
       try {
         connection = connect(server);
         return connection;
       } catch (IOException | JsonException e) {
+        mayPass |=
+            (e instanceof SocketException || e instanceof EOFException)
+                && System.nanoTime() - start < FIRST_ATTEMPTS.toNanos();
         reasons.add(server + ": " + reason(e));
       }
     }
     String reason = "cannot connect to the " + side + ": " + String.join("; ", reasons);
-    throw connection == null ? new MigrationException(reason) : new UnavailableException(reason);
+    throw mayPass ? new UnavailableException(reason) : new MigrationException(reason);
   }
 
   private String reason(Exception failure) {
