@@ -54,6 +54,8 @@ def measure(reference, own):
 
 
 def main():
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
     servers = [Server(executable, 'authorization { timeout: 30 }') for executable in sys.argv[1:3]]
     forking = multiprocessing.get_context('fork')
     try:

@@ -7,7 +7,7 @@ usage() {
   exit 2
 }
 
-if [ $# -lt 2 ] || [ ! -x "$1" ]; then
+if [ $# -lt 2 ] || [ ! -f "$1" ] || [ ! -x "$1" ]; then
   usage
 fi
 server=$1 campaign=$2 flags=("${@:3}")

@@ -12,7 +12,7 @@ if [ $# = 0 ]; then
   version=$(sed -n 's/^build=//p' "$root/kernel/target/classes/io/natrium/kernel/version.properties")
   set -- "$root/distribution/full/target/natrium-$version/bin/nats-server" all
 fi
-if [ $# != 2 ] || [ ! -x "$1" ] || [[ $2 != ci && $2 != all ]]; then
+if [ $# != 2 ] || [ ! -f "$1" ] || [ ! -x "$1" ] || [[ $2 != ci && $2 != all ]]; then
   echo "usage: $0 [SERVER ci|all]" >&2
   exit 2
 fi

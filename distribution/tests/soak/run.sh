@@ -2,7 +2,7 @@
 # Builds the soak test and churn outside the source tree, and runs them against a copy of an installation.
 set -euo pipefail
 
-if [ $# -lt 2 ] || [ ! -x "$1" ]; then
+if [ $# -lt 2 ] || [ ! -f "$1" ] || [ ! -x "$1" ]; then
   echo "usage: $0 INSTALLATION/bin/nats-server LENGTH [flags]; LENGTH is like 90m, and -h lists the flags" >&2
   exit 2
 fi
