@@ -20,6 +20,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group with a state machine on the heap, on simulated servers. */
 class MetaGroupTest {
@@ -27,9 +29,11 @@ class MetaGroupTest {
   /** Appends each command to a text. */
   private static final class Text implements StateMachine {
     private String text = "";
+    private int commands;
 
     @Override
     public Object apply(long index, byte[] command) {
+      commands++;
       text += new String(command, UTF_8);
       return text;
     }
@@ -97,6 +101,27 @@ class MetaGroupTest {
     assertTrue(world.coverage.count(Coverage.Event.CHECKPOINT_WRITTEN) >= 3);
     List.of("a", "b", "c").forEach(this::restart);
     awaitEverywhere("first" + ".".repeat(1200));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void compactsCommandsThatWereCheckpointedBeforeTheMachineWasThere(boolean crashesBetween) {
+    IntStream.range(0, 20).forEach(any -> propose("a", "."));
+    world.pass(SimulatedWorld.SECOND);
+    cluster.server("b").crash(false);
+    cluster.start("b", cluster.server("b").store);
+    cluster.server("b").checkpointNow();
+    if (crashesBetween) {
+      restart("b");
+    } else {
+      open("b", List.of());
+    }
+    world.pass(10 * SimulatedWorld.SECOND);
+
+    restart("b");
+
+    awaitEverywhere("first" + ".".repeat(20));
+    assertEquals(0, machines.get("b").commands);
   }
 
   @Test

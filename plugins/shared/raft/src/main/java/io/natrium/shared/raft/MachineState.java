@@ -21,6 +21,9 @@ final class MachineState implements ReplicatedState {
   private StateMachine machine;
   private boolean isInstalled;
 
+  /** How many commands the last checkpoint has, because the machine was not there to apply them. */
+  private long checkpointedCommands;
+
   /** The body of an entry with a command. */
   static byte[] body(byte[] command) {
     Records records = new Records();
@@ -34,12 +37,16 @@ final class MachineState implements ReplicatedState {
     return record;
   }
 
-  void attach(StateMachine given) {
+  void attach(StateMachine given, RecordLog journal) {
     if (machine == null) {
       machine = given;
       waiting.forEach(each -> take(each.index(), each.content()));
       waiting.clear();
       machine.recovered();
+      if (checkpointedCommands > 0) {
+        // If every checkpoint came this early in a start, the commands would pile up forever.
+        journal.whenCheckpointed(() -> {});
+      }
     }
   }
 
@@ -55,6 +62,7 @@ final class MachineState implements ReplicatedState {
   }
 
   void checkpoint(RecordLog journal) {
+    checkpointedCommands = waiting.stream().filter(each -> each.index() != SNAPSHOT).count();
     waiting.forEach(each -> journal.add(record(each.index(), each.content())));
     if (machine != null) {
       journal.add(record(SNAPSHOT, machine.snapshot()));
@@ -63,6 +71,7 @@ final class MachineState implements ReplicatedState {
 
   /** Takes a record of a checkpoint. */
   void restore(Record record) {
+    checkpointedCommands += record.sequence() == SNAPSHOT ? 0 : 1;
     take(record.sequence(), record.message().payload());
   }
 

@@ -137,7 +137,7 @@ public final class ReplicatedLog implements RecordLog {
   /** Starts the member of the meta group; the spec counts only if the journal has none. */
   public CompletionStage<ConsensusGroup> openMeta(GroupSpec spec, StateMachine given) {
     Group group = hasMeta ? find(META) : open(META, spec, false);
-    machine.attach(given);
+    machine.attach(given, journal);
     group.start();
     return group.whenRunning().thenApply(running -> group.handle());
   }
