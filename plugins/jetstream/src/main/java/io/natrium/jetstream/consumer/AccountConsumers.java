@@ -99,7 +99,10 @@ public interface AccountConsumers {
   CompletionStage<List<String>> rollForward(
       String stream, Map<String, DurableConsumer> former, Map<String, DurableConsumer> current);
 
-  /** The consumers of a stream for a backup. Direct ones are not among them. */
+  /**
+   * The consumers of a stream for a backup, but the direct ones. Completes once the messages that
+   * they have released are gone, because no restored consumer would release them again.
+   */
   CompletionStage<List<ConsumerSnapshot>> snapshots(String stream);
 
   /** Creates the consumers of a backup, once the stream has its messages. */

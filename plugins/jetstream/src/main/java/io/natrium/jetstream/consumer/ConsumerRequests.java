@@ -4,6 +4,7 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.ConsumerRules;
 import io.natrium.jetstream.config.DurableConsumer;
 import io.natrium.jetstream.config.ErrorCode;
+import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.config.Standby;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.Waiter;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * The consumers of an account as the API uses them. What changes them is answered once it is
@@ -242,12 +244,41 @@ public final class ConsumerRequests implements AccountConsumers {
 
   @Override
   public CompletionStage<List<ConsumerSnapshot>> snapshots(String stream) {
-    return read(
-        stream,
-        (on, now) ->
-            on.snapshots().stream()
-                .map(each -> each.with(ConsumerRules.scaled(each.config(), on.host().config())))
-                .toList());
+    return change(
+            stream,
+            (on, waiter) -> on.retention().finish(waiter),
+            (on, now) -> {
+              List<ConsumerSnapshot> all =
+                  on.snapshots().stream()
+                      .map(
+                          each ->
+                              each.with(ConsumerRules.scaled(each.config(), on.host().config())))
+                      .toList();
+              return whenRemovalsApplied(stream, on.host()).thenApply(applied -> all);
+            })
+        .thenCompose(Function.identity());
+  }
+
+  /**
+   * Consumers are ahead of the log, so an acknowledged message stays until its removal is stored.
+   */
+  private CompletionStage<Void> whenRemovalsApplied(String stream, ConsumerHost host) {
+    if (Standby.retention(host.config()) == Retention.LIMITS) {
+      return CompletableFuture.completedStage(null);
+    }
+    CompletionStage<Void> barrier = streams.copy(stream, nothing -> {});
+    return host.isReplicated()
+        ? barrier
+        : barrier.exceptionally(
+            failure -> {
+              // A full disk must not prevent a backup.
+              LoggerFactory.getLogger(ConsumerRequests.class)
+                  .warn(
+                      "The backup of stream {} may include acknowledged messages: {}",
+                      stream,
+                      FailureText.of(failure));
+              return null;
+            });
   }
 
   @Override

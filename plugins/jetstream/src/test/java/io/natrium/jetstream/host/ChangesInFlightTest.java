@@ -350,6 +350,18 @@ class ChangesInFlightTest {
   }
 
   @Test
+  void shouldBackUpTheConsumersOfAWorkQueueWhileTheDiskIsFull() {
+    found(1, SimulatedCluster.stream().retention(Retention.WORKQUEUE));
+    await(createConsumer());
+    ask("s.a", "");
+    ask(PULL, "");
+    server.store.full(true);
+    ask("$JS.ACK.S.C.1.1.0.0.0", "");
+    assertEquals(1, await(server.consumers.snapshots("S")).get(0).floor().sequence());
+    assertEquals(Set.of(), server.messages().keySet());
+  }
+
+  @Test
   void shouldNotTakeNoRespondersForAnAcknowledgement() {
     found(1, SimulatedCluster.stream().retention(Retention.WORKQUEUE));
     await(createConsumer());

@@ -10,17 +10,20 @@ import io.natrium.jetstream.config.ConsumerConfig;
 import io.natrium.jetstream.config.Retention;
 import io.natrium.jetstream.consumer.AccountConsumers;
 import io.natrium.jetstream.consumer.ConsumerInfo;
+import io.natrium.jetstream.consumer.ConsumerSnapshot;
 import io.natrium.shared.raft.GroupHost;
 import io.natrium.spi.session.HeaderBlock;
 import io.natrium.spi.session.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the workers of a replicated consumer see when its leader dies. */
@@ -185,6 +188,26 @@ class ConsumerFailoverTest {
     killLeader();
     assertEquals(3, list(leader()).get(0).ackFloor().streamSeq());
     assertEquals(List.of(), terminated());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WORKQUEUE", "INTEREST"})
+  void backupFindsNoMessageThatItsConsumersHaveAcknowledged(Retention retention) {
+    start(retention, 3, config -> config);
+    pull("2");
+    world.await("the jobs", () -> got.size() == 2);
+    world.pass(SECOND);
+    SimulatedServer leader = leader();
+    cluster.members().stream()
+        .filter(each -> each != leader)
+        .forEach(each -> each.pause(SECOND / 5));
+    got.forEach(each -> send(each.reply(), null, "+ACK"));
+    world.pass(SECOND / 20);
+
+    List<ConsumerSnapshot> saved = world.await(leader.ask(leader.consumers.snapshots("S")));
+
+    assertEquals(2, saved.get(0).floor().sequence());
+    assertEquals(Set.of(3L), leader.messages().keySet());
   }
 
   @Test
