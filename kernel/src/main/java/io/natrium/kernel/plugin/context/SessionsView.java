@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -100,7 +101,8 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
     public Subscription subscribe(
         String subject, String queue, Executor executor, MessageSink sink) {
       Sink guarded = new Sink(scope, sink);
-      return keep(target.subscribe(subject, queue, executor, guarded), guarded);
+      guarded.executor = Objects.requireNonNull(executor, "executor");
+      return keep(target.subscribe(subject, queue, guarded::execute, guarded), guarded);
     }
 
     private Subscription keep(Subscription subscription, Sink sink) {
@@ -172,9 +174,27 @@ record SessionsView(Sessions sessions, StartScope scope) implements Sessions {
 
   private static final class Sink extends PluginCode<MessageSink> implements MeteredSink {
 
+    /** Null for an inline sink, and once it is revoked: the executor is code of the plugin too. */
+    private volatile Executor executor;
+
     Sink(StartScope scope, MessageSink target) {
       super(scope, scope.sinks(), target);
       scope.loops().watch(calls);
+    }
+
+    private void execute(Runnable task) {
+      Executor present = executor;
+      if (present == null) {
+        task.run(); // empties the queue without a call into the plugin
+      } else {
+        present.execute(task);
+      }
+    }
+
+    @Override
+    void revoke() {
+      super.revoke();
+      executor = null;
     }
 
     @Override

@@ -227,7 +227,7 @@ public final class PluginThreads implements PluginExecutors {
       serials.clear();
       context = null;
       joining = false;
-      live.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
+      live.removeIf(thread -> !thread.isAlive()); // a pool that shuts down may never start one
     }
     List<String> strays = new ArrayList<>();
     for (Thread thread : started()) {

@@ -276,6 +276,17 @@ class ContextViewsTest {
   }
 
   @Test
+  void shouldLetGoOfTheExecutorOfAClientThatIsGone() {
+    List<Runnable> tasks = new CopyOnWriteArrayList<>();
+    InternalClient client = context.sessions().internal("$G", "one");
+    client.subscribe("a", null, tasks::add, message -> {});
+    client.publish("a", new byte[0]);
+    client.close();
+    kit.kernel.clients.get(0).publish("a", new byte[0]);
+    assertEquals(1, tasks.size());
+  }
+
+  @Test
   void shouldOpenNothingAfterTheStop() {
     kit.host.stopAll();
     assertThrows(IllegalStateException.class, () -> context.sessions().internal("$G", "late"));

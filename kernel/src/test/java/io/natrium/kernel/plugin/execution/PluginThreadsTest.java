@@ -1,6 +1,7 @@
 package io.natrium.kernel.plugin.execution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -52,6 +53,13 @@ class PluginThreadsTest {
     assertSame(loader, serial.getContextClassLoader());
     assertEquals("natrium-test-pool-1", threadOf(threads.pool("pool", 2)).getName());
     assertEquals("natrium-test-own-1", threads.threads("own").newThread(() -> {}).getName());
+  }
+
+  @Test
+  void shouldForgetAThreadThatWasNeverStarted() {
+    Thread unused = threads.threads("own").newThread(() -> {});
+    assertEquals(List.of(), threads.end(SHORT));
+    assertFalse(threads.owns(unused), "it would keep the classes of the plugin");
   }
 
   @Test
