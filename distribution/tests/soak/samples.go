@@ -66,6 +66,7 @@ func (r *run) takeSample(cycle uint64) (failures error) {
 		into(descriptors, s.name)(s.countEntries("fd"))
 		into(disk, s.name)(diskUse(s.files("")))
 		into(liveHeap, s.name)(s.liveHeap(r.path(fmt.Sprintf("histograms/%s-%04d.txt", s.name, cycle))))
+		failures = errors.Join(failures, s.dumpIfTroubled())
 	}
 	return errors.Join(failures, file.Close())
 }
@@ -89,13 +90,28 @@ func (s *server) countEntries(directory string) (float64, error) {
 	return float64(len(entries)), err
 }
 
-// liveHeap causes a full collection, and keeps the top of the class histogram in a file.
-func (s *server) liveHeap(file string) (float64, error) {
+func (s *server) jcmd(request ...string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	command := exec.CommandContext(ctx, *jcmdPath, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", fmt.Sprint(s.process.Pid), "GC.class_histogram")
+	arguments := []string{"-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", fmt.Sprint(s.process.Pid)}
+	command := exec.CommandContext(ctx, *jcmdPath, append(arguments, request...)...)
 	command.SysProcAttr = childOfThisProcess()
-	histogram, runErr := command.CombinedOutput()
+	return command.CombinedOutput()
+}
+
+// dumpIfTroubled keeps the heap once the log shows trouble. What holds a plugin's classes may be gone by the end of the run.
+func (s *server) dumpIfTroubled() error {
+	file := s.deployment.path(s.name + ".hprof")
+	if _, err := os.Stat(file); err == nil || s.checkLog() == nil {
+		return nil
+	}
+	_, err := s.jcmd("GC.heap_dump", file)
+	return err
+}
+
+// liveHeap causes a full collection, and keeps the top of the class histogram in a file.
+func (s *server) liveHeap(file string) (float64, error) {
+	histogram, runErr := s.jcmd("GC.class_histogram")
 	total, err := numberAfter(`Total\s+\d+`, histogram)
 	lines := bytes.SplitAfter(histogram, []byte("\n"))
 	return total / mebibyte, errors.Join(runErr, err, os.WriteFile(file, bytes.Join(lines[:min(len(lines), histogramLines)], nil), 0o644))
