@@ -88,7 +88,8 @@ public final class JsonFields {
    */
   public long unsigned(String name) {
     if (field(name).members().get(name) instanceof Number large
-        && large.doubleValue() > LARGEST_UNSIGNED) {
+        && large.doubleValue() > LARGEST_UNSIGNED
+        && large.doubleValue() <= 0x1p64) { // what the largest one rounds to
       return LARGEST_UNSIGNED;
     }
     long value = number(name);
