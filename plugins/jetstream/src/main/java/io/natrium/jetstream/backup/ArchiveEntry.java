@@ -75,7 +75,7 @@ record ArchiveEntry(long time, long sequence, Message message) {
   static byte[] bytes(InputStream in, int length) throws IOException {
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {
-      throw new EOFException("the archive ends too early");
+      throw new EOFException("the backup ends too early");
     }
     return bytes;
   }
@@ -83,7 +83,7 @@ record ArchiveEntry(long time, long sequence, Message message) {
   private static int length(InputStream in, int most) throws IOException {
     long length = number(in);
     if (length < 0 || length > most) {
-      throw new IOException("the archive has an entry that is too large");
+      throw new IOException("the backup has an entry that is too large");
     }
     return (int) length;
   }
@@ -93,13 +93,13 @@ record ArchiveEntry(long time, long sequence, Message message) {
     for (int shift = 0; shift < Long.SIZE; shift += 7) {
       int next = in.read();
       if (next < 0) {
-        throw new EOFException("the archive ends too early");
+        throw new EOFException("the backup ends too early");
       }
       number |= (next & 0x7FL) << shift;
       if (next < 0x80) {
         return number;
       }
     }
-    throw new IOException("the archive is damaged");
+    throw new IOException("the backup is damaged");
   }
 }

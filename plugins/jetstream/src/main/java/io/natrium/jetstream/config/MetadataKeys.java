@@ -46,6 +46,9 @@ public enum MetadataKeys {
       KeptVersions.problem(stream).ifPresent(why -> warnings.add(why + "; it has no effect"));
     }
     ArchivePolicy.problem(stream).ifPresent(why -> warnings.add(why + "; it has no effect"));
+    if (!stream.metadata().getOrDefault("natrium.direct_get", "any").equals("any")) {
+      warnings.add("natrium.direct_get must be \"any\"; it has no effect");
+    }
     return warnings;
   }
 

@@ -12,6 +12,7 @@ import io.natrium.spi.config.ConfigSection;
 import io.natrium.spi.config.ConfigText;
 import io.natrium.spi.config.ConfigValue;
 import io.natrium.spi.config.ConfigView;
+import io.natrium.spi.config.GoDuration;
 import io.natrium.spi.config.Position;
 import io.natrium.spi.config.Problems;
 import io.natrium.spi.config.ReloadPlan;
@@ -369,7 +370,11 @@ public final class JetStreamSection implements ConfigSection<JetStreamOptions> {
   private static Optional<String> fixed(String option, Object from, Object to) {
     return Objects.equals(from, to)
         ? Optional.empty()
-        : Optional.of(REFUSED + option + ": old=" + from + ", new=" + to);
+        : Optional.of(REFUSED + option + ": old=" + show(from) + ", new=" + show(to));
+  }
+
+  private static Object show(Object value) {
+    return value instanceof Duration duration ? GoDuration.format(duration) : value;
   }
 
   /** A limit may grow. One that depends on the machine stays what it was at the start. */

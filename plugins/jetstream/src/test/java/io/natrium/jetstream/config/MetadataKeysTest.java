@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MetadataKeysTest {
 
@@ -38,6 +40,18 @@ class MetadataKeysTest {
   void shouldSayNothingOfKnownAndForeignKeys() {
     Map<String, String> metadata = Map.of("natrium.order_by", "", "natrium", "", "", "");
     assertEquals(List.of(), MetadataKeys.CONSUMER.warnings(metadata));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"any, 0", "all, 1", "ANY, 1"})
+  void shouldWarnOfAnUnknownChoiceForDirectGets(String value, int warnings) {
+    StreamConfig stream =
+        StreamConfig.builder()
+            .name("S")
+            .subjects(List.of("s"))
+            .metadata(Map.of("natrium.direct_get", value))
+            .build();
+    assertEquals(warnings, MetadataKeys.warnings(stream).size());
   }
 
   @Test

@@ -145,6 +145,13 @@ class JetStreamSectionTest {
   }
 
   @Test
+  void shouldShowDurationsAsTheyAreWrittenWhenItRefusesAReload() {
+    assertEquals(
+        "config reload not supported for SyncInterval: old=0s, new=5s",
+        refusal(JetStreamOptions.ENABLED, read(map("sync_interval", "5s"))));
+  }
+
+  @Test
   void shouldTakeOneToEightFileShardsAtTheStartOnly() {
     JetStreamOptions eight = read(map("file_shards", 8));
     assertEquals(8, eight.fileShards());
