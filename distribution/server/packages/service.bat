@@ -17,6 +17,8 @@ rem The service runs as LocalService, which has this SID in every language.
 icacls "%HOME_DIR%\data" /grant "*S-1-5-19:(OI)(CI)M" >nul
 if errorlevel 1 exit /b 1
 set "OPTIONS=-XX:+UseSerialGC;-XX:MaxNewSize=16m;-XX:+ExitOnOutOfMemoryError;-Dnatrium.home=%HOME_DIR%"
+set "OPTIONS=%OPTIONS%;-XX:CompileCommand=quiet;-XX:CompileCommand=exclude,java.util.concurrent.ThreadPoolExecutor::runWorker"
+set "OPTIONS=%OPTIONS%;-XX:CompileCommand=exclude,io.natrium.kernel.plugin.execution.PluginThreads::runTracked"
 if defined NATRIUM_JAVA_OPTS set "OPTIONS=%OPTIONS%;%NATRIUM_JAVA_OPTS: =;%"
 "%WRAPPER%" //IS//natrium --DisplayName Natrium --Description "A NATS server" --Startup auto ^
   --Jvm "%NATRIUM_JAVA%\bin\server\jvm.dll" --Classpath "%HOME_DIR%\lib\*" ^

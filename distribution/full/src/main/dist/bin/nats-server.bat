@@ -13,6 +13,8 @@ for %%F in (plugins\*.jvmargs) do call :add_options "%HOME_DIR%\%%F"
 popd
 "%JAVA%" -XX:+IgnoreUnrecognizedVMOptions -XX:+UseSerialGC -XX:+UseCompactObjectHeaders ^
   -XX:MaxNewSize=16m -XX:MetaspaceSize=64m -Dio.netty.jfr.enabled=false ^
+  -XX:CompileCommand=quiet -XX:CompileCommand=exclude,java.util.concurrent.ThreadPoolExecutor::runWorker ^
+  -XX:CompileCommand=exclude,io.natrium.kernel.plugin.execution.PluginThreads::runTracked ^
   -XX:+ExitOnOutOfMemoryError -Xlog:disable -Xlog:all=error:stderr ^
   "-Dnatrium.home=%HOME_DIR%" "-Dnatrium.program=%~n0" %OPTIONS% %NATRIUM_JAVA_OPTS% ^
   -cp "%HOME_DIR%\lib\*" io.natrium.launcher.Main %*

@@ -176,6 +176,7 @@ public final class PluginThreads implements PluginExecutors {
     };
   }
 
+  /** The start scripts name this method, to keep it from being compiled. */
   private void runTracked(Runnable body) {
     try {
       body.run();

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -157,6 +158,20 @@ class StartScriptTest {
     assertFalse(result.has("-Xrs"));
     int main = lines.indexOf("io.natrium.launcher.Main");
     assertEquals(List.of("-p", "1", "a  b", "", "$x"), lines.subList(main + 1, main + 6));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "io.natrium.kernel.plugin.execution.PluginThreads, runTracked",
+    "java.util.concurrent.ThreadPoolExecutor, runWorker"
+  })
+  void keepsTheCompilerFromMethodsThatThreadsOfAllPluginsStayIn(Class<?> type, String method)
+      throws Exception {
+    useJdk("25.0.3");
+    assertTrue(run().has("-XX:CompileCommand=exclude," + type.getName() + "::" + method));
+    assertTrue(
+        Arrays.stream(type.getDeclaredMethods()).anyMatch(each -> each.getName().equals(method)),
+        "the JVM ignores a method that has been renamed");
   }
 
   @Test
