@@ -204,11 +204,13 @@ func (s *stream) apiQueries() []*nats.Msg {
 // query reads something. Any answer will do, and the client reports silence.
 func (s *stream) query() {
 	var err error
-	switch queries, choice := s.apiQueries(), rand.IntN(6); choice {
+	switch queries, choice := s.apiQueries(), rand.IntN(7); choice {
 	case 4:
 		_, _, err = s.load.fetch(apiRequest("DIRECT.GET."+s.name, object{"last_by_subj": s.subject(2)}), 1)
 	case 5:
 		_, _, err = s.load.fetch(apiRequest("DIRECT.GET."+s.name, object{"multi_last": []string{s.subject(2), s.subject(3)}}), 3)
+	case 6:
+		_, _, err = s.load.fetch(apiRequest("DIRECT.GET."+s.name+"."+s.subject(2), nil), 1)
 	default:
 		err = s.load.ask(queries[choice], throughAPI, nil)
 	}

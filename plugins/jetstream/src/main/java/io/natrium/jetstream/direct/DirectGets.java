@@ -10,6 +10,7 @@ import io.natrium.jetstream.direct.WaitingGets.Rest;
 import io.natrium.jetstream.index.Cursor;
 import io.natrium.jetstream.index.Lookup;
 import io.natrium.jetstream.index.ReadQueue;
+import io.natrium.jetstream.index.SubjectIndex;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.Receiver;
 import io.natrium.jetstream.messages.MessageCount;
@@ -62,6 +63,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   private static final String UNREADABLE = "500 Message Cannot Be Read At The Moment";
 
   private final Stream stream;
+  private final Shard shard;
   private final MessageQueries messages;
   private final MessageReader reader;
   private final WaitingGets waiting;
@@ -75,6 +77,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
   /** Begins to answer. */
   public DirectGets(Stream stream, Shard shard) {
     this.stream = stream;
+    this.shard = shard;
     messages = stream.messages().queries();
     reader = stream.messages().reader();
     waiting = new WaitingGets(shard, messages, this);
@@ -96,6 +99,31 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
       failed(DirectAnswer.reply(request), e);
       return null;
     }
+  }
+
+  /** Gets behind this one do not wait again, or a busy key would be read only once per fsync. */
+  @Override
+  public Rest answerOnArrival(Message request, Waiter waiter) {
+    long copy = copyInFlight(request);
+    if (copy == 0) {
+      return answer(request, waiter);
+    }
+    shard.mirrorReaders().await(stream, copy, waiter, shard.now());
+    return again(request);
+  }
+
+  /** The sequence of the requested subject that a mirror is storing, 0 for none. */
+  private long copyInFlight(Message request) {
+    if (stream.config().mirror().isEmpty() || !stream.isBusy()) {
+      return 0;
+    }
+    int at = subjectOffset(request);
+    int length = request.subjectOffset() + request.subjectLength() - at;
+    SubjectIndex subjects = stream.messages().subjects();
+    int subject = length <= 0 ? SubjectIndex.NONE : subjects.find(request.buffer(), at, length);
+    return subject == SubjectIndex.NONE || subjects.flights(subject) == 0
+        ? 0
+        : subjects.latest(subject);
   }
 
   private Rest begin(Message request, Waiter waiter) {
@@ -133,7 +161,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
             mayAnswer() ? after(lookup, request, waiter, then) : status(request, NO_RESPONDERS);
   }
 
-  /** Starts over with a request after a load. */
+  /** Starts over with a request after a wait. */
   private Rest again(Message request) {
     Message copy = request.copy();
     return waiter -> answer(copy, waiter);
@@ -148,7 +176,10 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   @Override
   public boolean tryAnswer(Message request) {
-    return waiting.isEmpty() && request.replyLength() > 0 && answerFromCache(request);
+    return waiting.isEmpty()
+        && request.replyLength() > 0
+        && copyInFlight(request) == 0
+        && answerFromCache(request);
   }
 
   @Override
@@ -186,7 +217,7 @@ public final class DirectGets implements Receiver, WaitingGets.Answerer {
 
   @Override
   public void failed(byte[] reply, Throwable cause) {
-    if (cause instanceof ApiException) { // a read error, which the log has reported
+    if (cause instanceof ApiException) { // a read error or the shard's end; both are logged
       reply(answer.status(reply, mayAnswer() ? UNREADABLE : NO_RESPONDERS));
       return;
     }

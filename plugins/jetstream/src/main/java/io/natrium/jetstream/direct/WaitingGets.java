@@ -1,6 +1,8 @@
 package io.natrium.jetstream.direct;
 
 import io.natrium.jetstream.cold.ArchiveRead;
+import io.natrium.jetstream.config.ApiError;
+import io.natrium.jetstream.config.ApiException;
 import io.natrium.jetstream.index.Waiter;
 import io.natrium.jetstream.ingest.ByteKey;
 import io.natrium.jetstream.ingest.ScratchBuffer;
@@ -18,7 +20,7 @@ import java.util.Map;
  * whose archive has stalled steps aside, and holds up only gets with its whole reply subject, whose
  * answers a client could not tell from its own. Owner: the shard.
  */
-final class WaitingGets {
+final class WaitingGets implements Parking.Holder {
 
   /** What is left of an answer. */
   @FunctionalInterface
@@ -33,6 +35,9 @@ final class WaitingGets {
 
     /** Begins to answer, and returns as {@link Rest#resume} does. */
     Rest answer(Message request, Waiter waiter);
+
+    /** Likewise for a get that has not waited behind another one. */
+    Rest answerOnArrival(Message request, Waiter waiter);
 
     /** Answers if that needs no disk; false if it did nothing. */
     boolean answerFromCache(Message request);
@@ -107,10 +112,22 @@ final class WaitingGets {
       if (requests.isEmpty()) {
         (archive == null ? lanes : stalled).remove(key, this);
         release(reserved);
+        if (isEmpty()) {
+          shard.parking().remove(WaitingGets.this);
+        }
       } else {
         rest = NOTHING;
         messages.defer(waiter);
       }
+    }
+
+    private void fail(ApiException cause) {
+      if (rest != null && !NOTHING.equals(rest)) {
+        answerer.failed(reply, cause);
+      }
+      rest = NOTHING;
+      requests.forEach(request -> answerer.failed(DirectAnswer.reply(request), cause));
+      requests.clear();
     }
 
     private void release(long size) {
@@ -132,6 +149,7 @@ final class WaitingGets {
       reserved = LANE_BYTES + requestBytes;
       if (shard.parking().stallBudget().tryAdd(archive, reserved)) {
         stalled.put(key, this);
+        shard.parking().add(WaitingGets.this);
       } else {
         reserved = 0;
         rest = NOTHING;
@@ -175,6 +193,13 @@ final class WaitingGets {
     return lanes.isEmpty() && stalled.isEmpty();
   }
 
+  @Override
+  public void failAll(ApiError error) {
+    ApiException cause = new ApiException(error);
+    lanes.values().forEach(lane -> lane.fail(cause));
+    stalled.values().forEach(lane -> lane.fail(cause));
+  }
+
   /** Answers a request, now or in its turn. */
   void receive(Message request) {
     Lane lane = lanes.isEmpty() ? null : find(lanes, request, requesterLength(request));
@@ -193,7 +218,7 @@ final class WaitingGets {
         answerer.prefetch(request);
       }
     } else {
-      spare.rest = answerer.answer(request, spare.waiter);
+      spare.rest = answerer.answerOnArrival(request, spare.waiter);
       if (spare.rest != null) {
         Lane begun = spare;
         spare = new Lane();
@@ -203,6 +228,7 @@ final class WaitingGets {
         begun.reserved = size;
         count(size);
         lanes.put(begun.key, begun);
+        shard.parking().add(this);
         begun.stepAsideIfStalled();
       }
     }

@@ -8,8 +8,10 @@ import io.natrium.spi.memory.HeapMeter;
 import io.natrium.spi.session.Message;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +59,13 @@ public final class Parking {
     }
   }
 
+  /** Keeps requests that wait outside the lines. */
+  public interface Holder {
+
+    /** Answers them all with an error, because the shard ends. */
+    void failAll(ApiError error);
+  }
+
   private static final Logger LOG = LoggerFactory.getLogger(Parking.class);
 
   /** Bytes of heap that a copy of a message takes beside its parts. */
@@ -91,6 +100,7 @@ public final class Parking {
   private final HeapMeter meter;
   private final Map<Object, Line> lines = new LinkedHashMap<>();
   private final Map<Object, StalledLine> stalled = new LinkedHashMap<>();
+  private final Set<Holder> holders = new LinkedHashSet<>();
   private final StallBudget stallBudget;
   private long bytes;
 
@@ -121,6 +131,15 @@ public final class Parking {
    */
   public boolean hasRoom(long own, long more) {
     return bytes == 0 || own + more <= Math.min(maxBytes - bytes, meter.free()) - more;
+  }
+
+  /** Notes that a holder has requests, until it is removed. */
+  public void add(Holder holder) {
+    holders.add(holder);
+  }
+
+  public void remove(Holder holder) {
+    holders.remove(holder);
   }
 
   /** Counts bytes that begin to wait, or end to if the number is negative. */
@@ -237,6 +256,8 @@ public final class Parking {
 
   /** Answers all parked messages with an error, because the shard ends. */
   void failAll(ApiError error) {
+    holders.forEach(holder -> holder.failAll(error));
+    holders.clear();
     stalled.values().forEach(line -> line.failAll(error));
     stalled.clear();
     for (Line line : lines.values()) {

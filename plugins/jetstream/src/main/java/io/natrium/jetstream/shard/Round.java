@@ -45,6 +45,7 @@ final class Round {
   private final Alarms alarms;
   private final InlineFsync inlineFsync;
   private final WriteWindow window;
+  private final MirrorReaders mirrorReaders = new MirrorReaders();
   private long settledBy = NEVER;
 
   Round(
@@ -82,10 +83,15 @@ final class Round {
       isBusy = runConsumers(now);
     }
     sources.run(now);
+    mirrorReaders.run(now);
     isMore |= queues.parking().awaitsCommit() && commitsAtOnce();
     isMore |= !isGuest && queues.runRequests();
     window.observe(now);
     return isMore || isBusy || replicas != null && !log.isEmpty() && replicas.log().delay() == 0;
+  }
+
+  MirrorReaders mirrorReaders() {
+    return mirrorReaders;
   }
 
   /** Says that an fsync may have ended outside a round. */
@@ -149,6 +155,7 @@ final class Round {
   long delay(long now) {
     long due = Math.min(queues.due(), Math.min(alarms.due(), consumers.due()));
     due = Math.min(due, Math.min(settledBy, sources.due()));
+    due = Math.min(due, mirrorReaders.due());
     long delay = Math.min(Math.max(0, due - now), 1L << 40);
     return replicas == null ? delay : Math.min(delay, replicas.log().delay());
   }

@@ -249,6 +249,10 @@ public final class Shard implements Executor {
     return sources;
   }
 
+  public MirrorReaders mirrorReaders() {
+    return round.mirrorReaders();
+  }
+
   public StreamQueues queues() {
     return queues;
   }
