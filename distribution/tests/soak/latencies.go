@@ -23,12 +23,12 @@ func (l *latencies) add(latency time.Duration) {
 	l.count++
 }
 
-// takeP99 empties the histogram.
-func (l *latencies) takeP99() (milliseconds float64, exists bool) {
+// takePercentile empties the histogram.
+func (l *latencies) takePercentile(percent int) (milliseconds float64, exists bool) {
 	l.lock.Lock()
 	defer l.lock.Unlock()
 	bucket := 0
-	for seen := 0; seen*100 < l.count*99; bucket++ {
+	for seen := 0; seen*100 < l.count*percent; bucket++ {
 		seen += l.buckets[bucket]
 	}
 	clear(l.buckets[:])

@@ -9,16 +9,16 @@ import (
 const plotWidth, plotHeight = 380.0, 150.0
 
 // The colors of the sources, from Okabe and Ito's palette for color-blind readers.
-var colors = []string{"#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#000000"}
+var colors = []string{"#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#000000", "#56b4e9"}
 
 // plot draws all figures in one SVG image.
 func plot(samples []sample, minutes float64) []byte {
-	svg := bytes.NewBufferString(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 920 690" font-family="sans-serif" font-size="12">
-<rect width="920" height="690" fill="white"/>
+	svg := bytes.NewBufferString(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 920 1120" font-family="sans-serif" font-size="12">
+<rect width="920" height="1120" fill="white"/>
 <text x="895" y="22" text-anchor="end">Minutes; the shaded quarters are compared</text>
 `)
 	for i, source := range sources {
-		fmt.Fprintf(svg, `<path d="M%d 18h16" stroke="%s" stroke-width="3"/><text x="%d" y="22">%s</text>`+"\n", 55+90*i, colors[i], 75+90*i, source)
+		fmt.Fprintf(svg, `<path d="M%d 18h16" stroke="%s" stroke-width="3"/><text x="%d" y="22">%s</text>`+"\n", 55+85*i, colors[i], 75+85*i, source)
 	}
 	for i, f := range figures {
 		fmt.Fprintf(svg, `<g transform="translate(%d %d)"><text y="-10" font-weight="bold">%s</text>`+"\n", 55+460*(i%2), 70+215*(i/2), f.title)

@@ -20,6 +20,9 @@ type run struct {
 	begin     time.Time
 	samples   []sample
 	latencies latencies
+	sorts     latencies
+	fsyncs    latencies
+	steal     cpuMeter
 
 	lock   sync.Mutex // guards the rest
 	faults []string
@@ -51,9 +54,12 @@ func (r *run) play(interrupt context.Context, length time.Duration) error {
 	if err := r.awaitHealth(); err != nil {
 		return err
 	}
+	if _, err := r.steal.percent(stolenTicks()); err != nil { // leaves out the time before the run
+		return err
+	}
 	workloads := map[string]func(context.Context) error{
 		"bucket": r.useBucket, "objects": r.useObjects, "MQTT session": r.useSession,
-		"NATS visitors": r.sendVisitors, "MQTT visitors": r.sendMQTTVisitors, "monitoring": r.scrape,
+		"NATS visitors": r.sendVisitors, "MQTT visitors": r.sendMQTTVisitors, "monitoring": r.scrape, "machine": r.probeMachine,
 	}
 	for _, f := range r.flows() {
 		workloads["stream "+f.config.Name] = f.play

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
@@ -24,8 +25,15 @@ var (
 	descriptors = figure{"descriptors", "File descriptors"}
 	disk        = figure{"disk", "Disk use (MiB)"}
 	p99         = figure{"p99", "p99 of publishes (ms)"}
-	figures     = []figure{liveHeap, resident, threads, descriptors, disk, p99}
-	sources     = []string{"steady", "reloaded", "restarted", "leaf", "archive", "clients"}
+	cpu         = figure{"cpu", "CPU use (% of a core)"}
+	stolen      = figure{"steal", "CPU steal (% of a core)"}
+	sortTime    = figure{"sort", "CPU time of a sort (µs)"}
+	fsyncTime   = figure{"fsync", "p99 of an fsync (ms)"}
+
+	judged = []figure{liveHeap, resident, threads, descriptors, disk, p99}
+	// The other figures only explain a change of the p99.
+	figures = slices.Concat(judged, []figure{cpu, stolen, sortTime, fsyncTime})
+	sources = []string{"steady", "reloaded", "restarted", "leaf", "archive", "clients", "machine"}
 )
 
 type sample struct {
@@ -55,12 +63,20 @@ func (r *run) takeSample(cycle uint64) (failures error) {
 			failures = errors.Join(failures, err)
 		}
 	}
-	if value, exists := r.latencies.takeP99(); exists {
+	if value, exists := r.latencies.takePercentile(99); exists {
 		into(p99, "clients")(value, nil)
 	}
-	defer r.latencies.takeP99() // drops the publishes that waited for the collections below
+	defer r.latencies.takePercentile(99) // drops the publishes that waited for the collections below
+	if value, exists := r.sorts.takePercentile(50); exists {
+		into(sortTime, "machine")(1000*value, nil)
+	}
+	if value, exists := r.fsyncs.takePercentile(99); exists {
+		into(fsyncTime, "machine")(value, nil)
+	}
+	into(stolen, "machine")(r.steal.percent(stolenTicks()))
 	into(disk, "archive")(diskUse(r.path("data/lasting")))
 	for _, s := range r.all {
+		into(cpu, s.name)(s.cpu.percent(processTicks(s.process.Pid)))
 		into(resident, s.name)(s.residentMemory())
 		into(threads, s.name)(s.countEntries("task"))
 		into(descriptors, s.name)(s.countEntries("fd"))

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"regexp"
 	"syscall"
+	"time"
 
 	"github.com/nats-io/nats.go"
 	"natrium.io/rig"
@@ -20,6 +21,7 @@ type server struct {
 	name                                               string
 	client, monitor, route, mqtt, leafnodes, websocket string
 	process                                            *rig.Process
+	cpu                                                cpuMeter
 }
 
 // By default a full collection leaves some garbage in place, which a histogram counts as live.
@@ -33,6 +35,7 @@ func (s *server) start() (err error) {
 	command.Env = append(os.Environ(), "NATRIUM_CACHE=off", "TMPDIR="+s.files("tmp"),
 		"NATRIUM_JAVA_OPTS="+javaOptions+os.Getenv("NATRIUM_JAVA_OPTS"))
 	command.SysProcAttr = childOfThisProcess()
+	s.cpu = cpuMeter{since: time.Now()}
 	s.process, err = rig.Start(command, d.path(s.name+".log"))
 	return err
 }

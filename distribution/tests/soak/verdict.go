@@ -18,7 +18,7 @@ func seriesOf(samples []sample, f figure, source string) series {
 	return slices.DeleteFunc(slices.Clone(samples), func(s sample) bool { return s.figure != f || s.source != source })
 }
 
-// quarter is the mean of quarter 1 to 4. For the p99 it is the median, because one election would decide a mean.
+// quarter is the mean of quarter 1 to 4. For a p99 it is the median, because one election would decide a mean.
 func (s series) quarter(number, minutes float64) (value float64, exists bool) {
 	var values []float64
 	for _, point := range s {
@@ -30,7 +30,7 @@ func (s series) quarter(number, minutes float64) (value float64, exists bool) {
 	if len(values) == 0 {
 		return 0, false
 	}
-	if s[0].figure == p99 {
+	if s[0].figure == p99 || s[0].figure == fsyncTime {
 		slices.Sort(values)
 		return (values[len(values)/2] + values[(len(values)-1)/2]) / 2, true
 	}
@@ -42,6 +42,9 @@ func (s series) judge(minutes float64) (text string, passed bool) {
 	last, hasLast := s.quarter(4, minutes)
 	if !hasSecond || !hasLast {
 		return "TOO FEW SAMPLES", false
+	}
+	if !slices.Contains(judged, s[0].figure) {
+		return fmt.Sprintf("%9.1f %9.1f", second, last), true
 	}
 	text = fmt.Sprintf("%9.1f %9.1f %+7.1f%%", second, last, 100*(last/second-1))
 	if last > second*(1+allowedGrowth) {

@@ -17,6 +17,7 @@ func TestOnlyGrowthAfterTheSecondQuarterFails(t *testing.T) {
 		{liveHeap, []float64{100}, false},
 		{p99, []float64{5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 900, 5}, true},
 		{p99, []float64{5, 5, 5, 5, 900, 5, 5, 5, 5, 6, 6, 5}, false},
+		{sortTime, []float64{1, 1, 1, 2}, true},
 	} {
 		var s series
 		for i, value := range c.values {
@@ -56,10 +57,10 @@ func TestP99(t *testing.T) {
 	for i := range 100 {
 		l.add(time.Duration(i*i) * time.Millisecond)
 	}
-	if value, _ := l.takeP99(); value < 98*98 || value > 98*98*bucketRatio {
+	if value, _ := l.takePercentile(99); value < 98*98 || value > 98*98*bucketRatio {
 		t.Errorf("the p99 is %v", value)
 	}
-	if _, exists := l.takeP99(); exists {
+	if _, exists := l.takePercentile(99); exists {
 		t.Error("the histogram was not emptied")
 	}
 }
