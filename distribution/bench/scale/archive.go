@@ -76,13 +76,14 @@ func (r *run) seaweed() (address string, stop func()) {
 	return address, stop
 }
 
-// delay passes requests on after -latency, and counts the gets of objects.
+// delay passes requests on after -latency, and counts the gets of chunks.
+// Other objects are left out, because a server that has just started checks its ownership in the background.
 func delay(address string, gets *atomic.Int64) net.Listener {
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: address})
 	proxy.Transport = &http.Transport{MaxIdleConnsPerHost: 64, DisableCompression: true}
 	listener := must(net.Listen("tcp", "127.0.0.1:0"))
 	go http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
-		if request.Header.Get("Range") != "" {
+		if request.Method == http.MethodGet && strings.Contains(request.URL.Path, "/chunk-") {
 			gets.Add(1)
 		}
 		time.Sleep(*latency)
