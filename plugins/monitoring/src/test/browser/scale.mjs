@@ -12,6 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const WATCH = Number(process.env.WATCH ?? 60);
 const TICKS_PER_SECOND = 100;
+const DEFAULT_MAX_DELAY_MS = 30_000;
 
 const server = await startServer();
 const app = await server.connect();
@@ -42,7 +43,7 @@ async function percentOfCore() {
 
 /** Each page with its path, a text that shows that it has loaded, and what to search for. */
 const PAGES = {
-  overview: ['overview', 'S1 › worker'],
+  overview: ['overview', ' › worker'],
   connections: ['connections', '1 to 100 of'],
   'connection search': ['connections', '1 connection', 'client-9999'],
   accounts: ['accounts', 'OTHER'],
@@ -69,7 +70,10 @@ async function appear(page, [path, text, search]) {
     began = performance.now();
     await page.locator('input[type=search]').fill(search);
   }
-  await page.waitForFunction(wanted => globalThis.document.querySelector('main').textContent.includes(wanted), text, { polling: 20 });
+  await page.waitForFunction(wanted => globalThis.document.querySelector('main').textContent.includes(wanted), text, { polling: 20 })
+    .catch(async cause => {
+      throw new Error(`${path} lacks "${text}": ${await page.locator('main').textContent()}`, { cause });
+    });
   return Math.round(performance.now() - began);
 }
 
@@ -78,9 +82,11 @@ try {
     await fill(app, `S${i}`, {}, [[`s${i}.a`, 'x']]);
     await app.jsm.consumers.add(`S${i}`, { durable_name: 'worker', ack_policy: 'explicit' });
   });
+  const allLate = sleep(DEFAULT_MAX_DELAY_MS); // the overview lists no consumer before it is late
   const kv = await new Kvm(app.js).create('large');
   await inParts(100_000, 1000, i => kv.put(`key.${i}`, `value ${i}`));
   await inParts(10_000, 200, client);
+  await allLate;
 
   const page = await logIn(await open(server, 'messages'), 'app');
   const results = {};
