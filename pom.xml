@@ -6,7 +6,7 @@
 
   <groupId>io.natrium</groupId>
   <artifactId>natrium</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Natrium</name>
   <description>A NATS server for the JVM, built as a plugin-based microkernel</description>
@@ -565,6 +565,19 @@
                 <oldVersion>
                   <file>
                     <path>${project.basedir}/src/baseline/${project.artifactId}-0.3.0.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <id>against-0.4.0</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/baseline/${project.artifactId}-0.4.0.jar</path>
                   </file>
                 </oldVersion>
               </configuration>

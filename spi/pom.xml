@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.natrium</groupId>
     <artifactId>natrium</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>natrium-spi</artifactId>
@@ -102,6 +102,26 @@
               <oldVersion>
                 <file>
                   <path>${project.basedir}/src/baseline/natrium-spi-0.3.0.jar</path>
+                </file>
+              </oldVersion>
+              <parameter>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <excludes>
+                  <exclude>@io.natrium.spi.Preview</exclude>
+                  <exclude>@io.natrium.spi.DoNotImplement</exclude>
+                </excludes>
+              </parameter>
+            </configuration>
+          </execution>
+          <execution>
+            <id>implementers-of-0.4.0</id>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/baseline/natrium-spi-0.4.0.jar</path>
                 </file>
               </oldVersion>
               <parameter>
