@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/nats-io/nats.go"
-	"natrium.io/rig"
+	"natrium.io/tests/rig"
 )
 
 // A deployment is a directory with a copy of the installation, and the servers that run from it.

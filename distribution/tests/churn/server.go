@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
-	"natrium.io/rig"
+	"natrium.io/tests/rig"
 )
 
 // A server is one process. A replacement has another name and store, but the same tag, addresses and log.

@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"natrium.io/rig"
+	"natrium.io/tests/rig"
 )
 
 var uploads = flag.Bool("upload", false, "fill three segments of a file stream before each operation, so that it meets their adoption")

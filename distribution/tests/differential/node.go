@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
-	"natrium.io/rig"
+	"natrium.io/tests/rig"
 )
 
 // A node is a server process with its directory.

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"natrium.io/rig"
+	"natrium.io/tests/rig"
 )
 
 // A run is one seed, with servers of its own.

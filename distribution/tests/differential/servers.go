@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"syscall"
 
-	"natrium.io/rig"
+	"natrium.io/tests/rig"
 )
 
 const (

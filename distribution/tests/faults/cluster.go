@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
-	"natrium.io/rig"
+	"natrium.io/tests/rig"
 )
 
 // The ports are fixed, because the network namespace has no other users.

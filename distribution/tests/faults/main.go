@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"natrium.io/rig"
+	"natrium.io/tests/rig"
 )
 
 var (

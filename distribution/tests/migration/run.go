@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"natrium.io/rig"
+	"natrium.io/tests/rig"
 )
 
 // A run is one migration, with its own servers.

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"natrium.io/rig"
+	"natrium.io/tests/rig"
 )
 
 const systemAccount, loadAccount, domain = "SYS", "SOAK", "hub"

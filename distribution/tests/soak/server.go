@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
-	"natrium.io/rig"
+	"natrium.io/tests/rig"
 )
 
 // A server keeps its addresses across restarts. Only the main goroutine uses its process.

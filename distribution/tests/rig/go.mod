@@ -1,3 +1,0 @@
-module natrium.io/rig
-
-go 1.26.0
