@@ -12,14 +12,19 @@ import io.natrium.jetstream.ingest.Publishing.Outcome;
 import io.natrium.shared.log.Record;
 import io.natrium.shared.log.RecordLog;
 import io.natrium.spi.session.Message;
+import io.natrium.spi.wire.Quoted;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes what clients publish to a stream: single messages, and those of batches. Owner: the shard.
  */
 public final class Ingest {
 
+  private static final Logger LOG = LoggerFactory.getLogger(Ingest.class);
+  private static final long WARNING_INTERVAL = 10_000_000_000L;
   private static final byte[] NO_SUBJECT = {};
   private static final int EMPTY_HEADERS = "NATS/1.0\r\n\r\n".length();
 
@@ -38,6 +43,7 @@ public final class Ingest {
   private TransformedSubjects subjects;
 
   private Advisories advisories;
+  private long nextWarning = System.nanoTime();
   private LongConsumer onDue = time -> {};
 
   public Ingest(PublishTarget stream, RecordLog log, Publishing publishing, OpenBatches batches) {
@@ -222,16 +228,37 @@ public final class Ingest {
     return transformed.payload(at + headers, payload);
   }
 
+  /**
+   * Whether a publisher is told that its message was turned away. With {@code no_ack}, the reply
+   * subject is meant for a service, unless the stream is on standby and takes batches.
+   */
+  public boolean answers(Message publish) {
+    return publish.replyLength() > 0 && (!stream.config().noAck() || stream.config().isStandby());
+  }
+
   /** Tells a publisher that too much waits for the stream already. */
   public void refuse(Message publish) {
+    if (!answers(publish)) {
+      warnOfDrop();
+      return;
+    }
     byte[] body = new Answer().rejected(ErrorCode.STREAM_TOO_MANY_REQUESTS.with()).body(stream);
     byte[] block = "NATS/1.0 429 Too Many Requests\r\n\r\n".getBytes(UTF_8);
     stream.outbox().send(Message.of(publish.reply(), null, block, body));
   }
 
+  private void warnOfDrop() {
+    long now = System.nanoTime();
+    if (now - nextWarning >= 0) {
+      nextWarning = now + WARNING_INTERVAL;
+      LOG.warn(
+          "Dropping messages due to excessive ingest rate on stream {}", Quoted.of(stream.name()));
+    }
+  }
+
   /** Tells a publisher "no responders", after which clients try the next leader. */
   public void redirect(Message publish) {
-    if (publish.replyLength() > 0 && stream.outbox() != null) {
+    if (answers(publish) && stream.outbox() != null) {
       byte[] block = "NATS/1.0 503\r\n\r\n".getBytes(UTF_8);
       stream.outbox().send(Message.of(publish.reply(), null, block, new byte[0]));
     }

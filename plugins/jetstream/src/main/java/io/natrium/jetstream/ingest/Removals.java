@@ -119,7 +119,7 @@ public final class Removals {
         leaving.removeFirst();
       }
       if (from > messages.lastSequence()) {
-        messages.skipTo(removal.to());
+        messages.skipTo(removal.to(), stored.time());
         inFlight.skipTo(removal.to());
         continue;
       }

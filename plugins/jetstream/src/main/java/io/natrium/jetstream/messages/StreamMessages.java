@@ -157,7 +157,7 @@ public final class StreamMessages {
     return isHit[0];
   }
 
-  /** Time of the last message that was stored, in ns since 1970; 0 if there was none. */
+  /** Time of the last message that was stored or skipped, in ns since 1970; 0 if there was none. */
   public long lastTime() {
     return lastTime;
   }
@@ -240,6 +240,12 @@ public final class StreamMessages {
     lastTime = newLastTime;
     totals.first = 0;
     advance();
+  }
+
+  /** Skips sequences that were taken at a time, such as that of a message that nobody wants. */
+  public void skipTo(long newLast, long time) {
+    skipTo(newLast);
+    lastTime = Math.max(lastTime, time);
   }
 
   /** Goes on with a later sequence, as if those before it had been there and were removed. */

@@ -91,9 +91,12 @@ final class Intake implements Receiver, Parking.Target {
 
   @Override
   public void refuse(Message publish) {
-    if (publish.replyLength() > 0) {
-      stream.ingest().refuse(publish);
-    }
+    stream.ingest().refuse(publish);
+  }
+
+  @Override
+  public boolean answers(Message publish) {
+    return stream.ingest().answers(publish);
   }
 
   @Override

@@ -35,6 +35,11 @@ public final class Parking {
     /** Learns of a message that was dropped because too many wait. */
     void refuse(Message message);
 
+    /** Whether the sender of a message would learn of a refusal. */
+    default boolean answers(Message message) {
+      return message.replyLength() > 0;
+    }
+
     /** Answers a message with an error, if its sender waits for one. */
     void fail(Message message, ApiError error);
 
@@ -164,7 +169,7 @@ public final class Parking {
       line.parked.add(new Parked(target, message.copy(), null));
       line.bytes += size;
       count(size);
-    } else if (message.replyLength() == 0 || !isLoading(key, target)) {
+    } else if (!target.answers(message) || !isLoading(key, target)) {
       return false; // the wait is short, or nobody could be told: publishers are slowed down
       // instead
     } else {

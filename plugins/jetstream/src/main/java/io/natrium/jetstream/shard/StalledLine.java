@@ -119,7 +119,7 @@ final class StalledLine {
       if (stall != null) {
         await(entry, stall);
       }
-    } else if (message.replyLength() > 0) {
+    } else if (target.answers(message)) {
       target.refuse(message);
     } else if (longest.read().millis() < MAX_HOLD_MILLIS) {
       state = State.FULL;
