@@ -11,6 +11,7 @@ import io.natrium.jetstream.stream.AccountStreams;
 import io.natrium.spi.json.JsonOut;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -70,14 +71,26 @@ final class AccountEndpoints {
       out.name("errors").value(requests.errors()).endObject();
       if (!limits.tiers().isEmpty()) {
         out.name("tiers").beginObject();
-        for (String tier : new TreeSet<>(limits.tiers().keySet())) {
+        for (String tier : tiers(call.served(), limits)) {
           usage(call.served(), usage, tier::equals, out.name(tier).beginObject());
-          limits(limits.tiers().get(tier), out.name("limits"));
+          limits(limits.tiers().getOrDefault(tier, AccountLimits.UNSET), out.name("limits"));
           out.endObject();
         }
         out.endObject();
       }
     };
+  }
+
+  /** The tiers with limits, and those that were taken away and still have streams. */
+  private static Set<String> tiers(JetStreamAccount account, AccountLimits limits) {
+    Set<String> tiers = new TreeSet<>(limits.tiers().keySet());
+    for (String name : account.streams().names()) {
+      account
+          .streams()
+          .config(name)
+          .ifPresent(config -> tiers.add(AccountLimits.tierName(config.numReplicas())));
+    }
+    return tiers;
   }
 
   /** Writes what the streams of some tiers take, into an open object. */

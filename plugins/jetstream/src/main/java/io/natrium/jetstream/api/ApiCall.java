@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * A request as its endpoint sees it.
@@ -30,6 +31,8 @@ record ApiCall(
     JetStreamAccount served,
     JetStreamOptions options,
     AnswerExtras extras) {
+
+  private static final Pattern EMPTY = Pattern.compile("\\{[ \\t\\r\\n]*+}|\\[]");
 
   /** What the subject names first: the stream. */
   String stream() {
@@ -99,6 +102,6 @@ record ApiCall(
 
   private boolean isEmpty() {
     String body = request.body().strip();
-    return body.isEmpty() || body.equals("{}") || body.equals("[]");
+    return body.isEmpty() || EMPTY.matcher(body).matches();
   }
 }

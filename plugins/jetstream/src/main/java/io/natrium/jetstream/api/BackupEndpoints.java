@@ -202,6 +202,9 @@ final class BackupEndpoints {
                     () -> restores.discard(call),
                     () -> restores.open(call, restored, rules.apply(call)),
                     (info, problem) -> {
+                      if (problem == null) {
+                        StreamEndpoints.tell(call.advisories(), "CREATED", "create", call.stream());
+                      }
                       tell(
                           call,
                           "restore_complete",

@@ -64,7 +64,8 @@ record JetStreamHealth(ApiAccounts accounts, Map<Address, String> troubled) impl
           asked, "stream " + Quoted.of(stream) + " not found on account " + Quoted.of(account));
     }
     if (consumer.isEmpty()
-        || JetStreamDocument.answer(served.get().consumers().info(stream, consumer)).isPresent()) {
+        || JetStreamDocument.answer(served.get().consumers().localInfo(stream, consumer))
+            .isPresent()) {
       return Optional.empty();
     }
     asked.put("consumer", consumer);

@@ -8,6 +8,8 @@ import io.natrium.jetstream.replica.Replicas;
 import io.natrium.shared.raft.ConsensusGroup;
 import io.natrium.spi.monitor.HealthCheck;
 import io.natrium.spi.monitor.MonitorRequest;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -18,6 +20,9 @@ import java.util.stream.Stream;
 record ClusterHealth(
     Node node, MetaMembership membership, Reconciler reconciler, Admission admission)
     implements HealthCheck {
+
+  /** Time for a new stream to open and elect a leader, as in nats-server. */
+  private static final Duration START_GRACE = Duration.ofSeconds(5);
 
   @Override
   public Optional<Problem> problem(MonitorRequest request) {
@@ -91,6 +96,9 @@ record ClusterHealth(
             .isPresent()) {
       return Optional.empty();
     }
+    if (assigned.filter(this::isStarting).isPresent()) {
+      return Optional.empty();
+    }
     if (replica.isEmpty()) {
       return assigned.map(stream -> reconciler.failure(id).orElse("stream not found"));
     }
@@ -114,6 +122,14 @@ record ClusterHealth(
         .map(ConsensusGroup::status)
         .filter(status -> status.isCatchingUp() || !node.peers().isOnline(status.leader()))
         .map(status -> status.isCatchingUp() ? "stream catching up" : "group has no leader");
+  }
+
+  /** After a restart the server may have to catch up, so only streams founded in this run count. */
+  private boolean isStarting(Assignment stream) {
+    Duration age = Duration.between(Instant.EPOCH.plusNanos(stream.created()), Instant.now());
+    return age.abs().compareTo(START_GRACE) < 0
+        && stream.founding().runs().contains(node.peers().own().run())
+        && reconciler.failure(stream.id()).isEmpty();
   }
 
   private static Optional<Problem> problem(String text, String remedy) {

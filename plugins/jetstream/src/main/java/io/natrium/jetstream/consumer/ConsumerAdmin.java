@@ -68,9 +68,6 @@ final class ConsumerAdmin {
     if (consumers.has(name)) {
       ScheduledConsumer known = consumers.existing(name);
       ConsumerConfig old = known.config();
-      // nats-server compares the request before it adds the threshold, and clients expect that.
-      ErrorCode.CONSUMER_ALREADY_EXISTS.when(
-          action == Action.CREATE && !wanted.inactiveThreshold().equals(old.inactiveThreshold()));
       ConsumerConfig changed = wanted.sourcing() ? withStart(wanted, old) : wanted;
       change(known, ConsumerRules.pause(complete(changed), old.pauseUntil()), action, now);
       if (wanted.sourcing()) {

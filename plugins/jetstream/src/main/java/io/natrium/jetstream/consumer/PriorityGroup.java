@@ -86,7 +86,7 @@ final class PriorityGroup {
   void served(PullRequest request, long now) {
     if (pins() && id.isEmpty()) {
       id = offered;
-      group = request.group;
+      group = request.isPlain ? config.priorityGroups().get(0) : request.group;
       since = now;
       until = now + Timestamp.span(config.priorityTimeout());
       request.id = id;

@@ -36,6 +36,9 @@ final class PullRequest {
   final long minPending;
   final long minAckPending;
 
+  /** Whether it is no JSON object, and so cannot name a priority group. */
+  boolean isPlain;
+
   /** How many messages it still takes. */
   long left;
 
@@ -69,6 +72,7 @@ final class PullRequest {
   private PullRequest(byte[] reply, long batch) {
     this(reply, NO_WISHES, 0);
     left = Math.max(1, batch);
+    isPlain = true;
   }
 
   private PullRequest(byte[] reply, JsonObject wishes, long now) {

@@ -148,7 +148,7 @@ final class PullRequests implements Receivers {
     if (request.priority < 0 || request.priority > 9) {
       return "400 Bad Request - Priority must be between 0 and 9";
     }
-    if (policy == PriorityPolicy.NONE) {
+    if (policy == PriorityPolicy.NONE || request.isPlain) {
       return "";
     }
     if (request.group.isEmpty()) {

@@ -71,9 +71,9 @@ final class RecoveredConsumers {
     count += weight(consumers.get(name)) - weight(known);
   }
 
-  /** Consumers of mirrors and sources do not count. */
+  /** Direct consumers do not count, as on the leader. */
   private static int weight(Found found) {
-    return found == null || found.consumer.config().sourcing() ? 0 : 1;
+    return found == null || found.consumer.config().direct() ? 0 : 1;
   }
 
   /** How many consumers the records have left. */

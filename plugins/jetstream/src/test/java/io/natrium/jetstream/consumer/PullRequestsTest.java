@@ -313,4 +313,12 @@ class PullRequestsTest {
     of.consumer.gone().onRemoved(1, of.now);
     assertEquals(List.of("4 as 7"), positions(of.fetch(2)));
   }
+
+  @Test
+  void servesAPlainNumberWithoutAGroup() {
+    group(PriorityPolicy.PINNED_CLIENT);
+    String plain = it.pull("2");
+    it.publish("s.a", "1", "2", "3").run();
+    assertEquals(List.of("1", "2"), it.inboxes.texts(plain));
+  }
 }

@@ -143,8 +143,13 @@ record ClusterApi(ClusterUnderTest cluster) implements AutoCloseable {
   }
 
   JsonObject document(int server, String name) {
+    return document(server, name, "");
+  }
+
+  JsonObject document(int server, String name, String options) {
     String id = cluster.server(server).server().identity().id();
-    return request(server, "$SYS", "$SYS.REQ.SERVER." + id + '.' + name, "", "").object("data");
+    return request(server, "$SYS", "$SYS.REQ.SERVER." + id + '.' + name, "", options)
+        .object("data");
   }
 
   @Override

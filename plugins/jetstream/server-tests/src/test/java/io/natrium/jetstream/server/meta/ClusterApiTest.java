@@ -4,6 +4,7 @@ import static io.natrium.jetstream.server.meta.ClusterApi.code;
 import static io.natrium.jetstream.server.meta.ClusterApi.ok;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.natrium.jetstream.JetStreamPlugin;
@@ -195,5 +196,35 @@ class ClusterApiTest {
     assertEquals(
         answer.object("server").text("name"),
         answer.object("data").object("meta_cluster").text("leader"));
+  }
+
+  @Test
+  void shouldCallANewStreamHealthy() throws Exception {
+    for (int i = 0; i < 5; i++) {
+      String name = "NEW" + i;
+      Task<JsonObject> creation = Task.of(() -> api.create(0, name, "'num_replicas':3"));
+      for (int probe = 0; probe < 15; probe++) {
+        String error = api.document(probe % 3, "HEALTHZ").text("error");
+        assertFalse(error.contains(name), error);
+      }
+      ok(creation.join());
+      ok(api.ask(0, "STREAM.DELETE." + name, ""));
+    }
+  }
+
+  @Test
+  void shouldKnowConsumersAtEveryReplica() {
+    ok(api.create(0, "PARCELS", "'num_replicas':3,'retention':'interest'"));
+    ok(api.durable("PARCELS", "C", "'ack_policy':'explicit'"));
+    for (int i = 0; i < 3; i++) {
+      int server = i;
+      Await.until("the consumer is healthy", () -> health(server, "C").text("status").equals("ok"));
+      assertTrue(health(server, "OTHER").text("error").contains("not found"));
+    }
+  }
+
+  private JsonObject health(int server, String consumer) {
+    return api.document(
+        server, "HEALTHZ", "{'account':'$G','stream':'PARCELS','consumer':'" + consumer + "'}");
   }
 }

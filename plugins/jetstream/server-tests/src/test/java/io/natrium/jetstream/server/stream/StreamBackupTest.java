@@ -86,6 +86,7 @@ class StreamBackupTest {
       List<byte[]> backup = backUp(client);
       assertTrue(ask(client, "RESTORE.S", "{\"config\":{\"name\":\"S\"}}").contains("10130"));
       streams.deleteStream("S");
+      Subscription created = client.subscribe("$JS.EVENT.ADVISORY.STREAM.CREATED.S");
       String cut = restore(client, backup.subList(0, 2));
       assertTrue(cut.contains("10062"), cut);
       assertEquals(List.of(), streams.getStreamNames());
@@ -96,6 +97,8 @@ class StreamBackupTest {
       assertEquals(before.getLastTime(), after.getLastTime());
       assertEquals(500, after.getLastSequence());
       assertEquals("message 499", new String(streams.getMessage("S", 500).getData(), UTF_8));
+      assertTrue(new String(created.nextMessage(LIMIT).getData(), UTF_8).contains("\"create\""));
+      assertEquals(0, created.getPendingMessageCount());
       ConsumerInfo consumer = streams.getConsumerInfo("S", "C");
       assertEquals(498, consumer.getNumPending());
       assertEquals(501, client.jetStream().publish("s.1", new byte[0]).getSeqno());
