@@ -25,7 +25,7 @@ record ConfiguredPlacement(Supplier<ConfiguredUsers> accounts, SigningRules rule
   }
 
   @Override
-  public Grant place(Callee callee, UserClaims user, String knownAs, Instant now)
+  public Placed place(Callee callee, UserClaims user, String knownAs, Instant now)
       throws RefusedException {
     checkIssuer(callee, user);
     String target = user.claims().audience();
@@ -41,7 +41,8 @@ record ConfiguredPlacement(Supplier<ConfiguredUsers> accounts, SigningRules rule
                             .formatted(target, callee.account())));
     String shownAs = user.claims().name().isEmpty() ? knownAs : user.claims().name();
     Grant grant = user.on(user.terms().zeroMeansNoLimit()).grant(target, shownAs, now);
-    return grant.withPermissions(grant.permissions().or(spec::defaultPermissions));
+    return new Placed(
+        grant.withPermissions(grant.permissions().or(spec::defaultPermissions)), user.terms());
   }
 
   private void checkIssuer(Callee callee, UserClaims user) throws RefusedException {

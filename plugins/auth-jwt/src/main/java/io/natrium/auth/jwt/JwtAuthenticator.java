@@ -226,12 +226,9 @@ final class JwtAuthenticator implements Authenticator {
       Instant now = clock.instant();
       UserClaims placed = new UserChecks(rules.get()).onItsTerms(user, account, now);
       checkOperator(request, account);
-      UserChecks.checkPeer(placed, request, now);
+      UserChecks.checkPeer(placed, request, proxy, now);
       if (!placed.terms().bearer()) {
         checkSignature(request, placed);
-      }
-      if (placed.terms().proxyRequired() && proxy.isEmpty()) {
-        throw new LoginRefused("proxy connection required", Refusal.PROXY_REQUIRED);
       }
       // A bearer token is enough to connect, and so is not shown to anybody.
       String shown = placed.terms().bearer() ? "" : request.credentials().jwt();

@@ -30,7 +30,7 @@ record OperatorPlacement(
   }
 
   @Override
-  public Grant place(Callee callee, UserClaims user, String knownAs, Instant now)
+  public Placed place(Callee callee, UserClaims user, String knownAs, Instant now)
       throws RefusedException {
     String target = user.account();
     ClaimedAccount asked = accounts.get(callee.account());
@@ -45,8 +45,9 @@ record OperatorPlacement(
       UserClaims placed = new UserChecks(rules.get()).onItsTerms(user, account, now);
       Grant grant = UserChecks.grant(placed, "", account.claims(), "", now);
       String shownAs = user.claims().name().isEmpty() ? knownAs : user.claims().name();
-      return new Grant(
-          grant.account(), shownAs, grant.permissions(), grant.limits(), grant.expires());
+      return new Placed(
+          new Grant(grant.account(), shownAs, grant.permissions(), grant.limits(), grant.expires()),
+          placed.terms());
     } catch (CompletionException missing) {
       throw new RefusedException(
           "no valid account \"%s\" for auth callout response on account \"%s\": %s"

@@ -2,6 +2,7 @@ package io.natrium.auth.jwt;
 
 import io.natrium.shared.jwt.AccountClaims;
 import io.natrium.shared.jwt.BadTokenException;
+import io.natrium.shared.jwt.LoginRestriction;
 import io.natrium.shared.jwt.UserClaims;
 import io.natrium.shared.jwt.UserTerms;
 import io.natrium.shared.trust.SigningRules;
@@ -57,16 +58,18 @@ record UserChecks(SigningRules rules) {
   }
 
   /** Refuses a peer that connects in a way, from a place or at a time that is not allowed. */
-  static void checkPeer(UserClaims user, AuthRequest request, Instant now) throws LoginRefused {
-    UserTerms terms = user.terms();
-    if (!terms.allow(request.connectionType())) {
-      throw new LoginRefused("Connection type not allowed: " + request.connectionType());
-    }
-    if (!terms.networks().contain(request.peer().host())) {
-      throw new LoginRefused("Bad src Ip " + request.peer().host());
-    }
-    if (terms.times().endOf(now).isEmpty()) {
-      throw new LoginRefused("Outside connect times");
+  static void checkPeer(UserClaims user, AuthRequest request, String proxy, Instant now)
+      throws LoginRefused {
+    LoginRestriction unmet = LoginRestriction.unmet(user.terms(), request, proxy, now).orElse(null);
+    if (unmet != null) {
+      String reason =
+          switch (unmet) {
+            case PROXY -> "proxy connection required";
+            case CONNECTION_TYPE -> "Connection type not allowed: " + request.connectionType();
+            case NETWORK -> "Bad src Ip " + request.peer().host();
+            case TIME -> "Outside connect times";
+          };
+      throw new LoginRefused(reason, unmet.refusal());
     }
   }
 

@@ -5,16 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.natrium.shared.jwt.AuthorizationResponse;
 import io.natrium.shared.jwt.BadTokenException;
 import io.natrium.shared.jwt.Ed25519Check;
+import io.natrium.shared.jwt.LoginRestriction;
 import io.natrium.shared.jwt.SignedToken;
 import io.natrium.shared.jwt.UserClaims;
-import io.natrium.spi.auth.ConnectionType;
+import io.natrium.shared.jwt.UserTerms;
 import io.natrium.spi.auth.Grant;
 import io.natrium.spi.auth.Refusal;
 import io.natrium.spi.auth.TrustedProxies;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -51,13 +51,15 @@ public final class AnswerJudge {
     } catch (BadTokenException bad) {
       throw new RefusedException(bad.getMessage());
     }
-    String proxy = proxy(question, user);
+    String proxy = proxy(question);
     List<String> problems = user.problems(now);
     if (!problems.isEmpty()) {
       throw new RefusedException("error validating user JWT: " + problems.get(0));
     }
-    checkUser(question, user, now);
-    return placement.place(question.callee(), user, question.knownAs(), now).through(proxy);
+    checkUser(question, user);
+    Placement.Placed placed = placement.place(question.callee(), user, question.knownAs(), now);
+    checkPeer(question, placed.terms(), proxy, now);
+    return placed.grant().through(proxy);
   }
 
   private static String plain(byte[] answer, Optional<SealedBox> box, String account)
@@ -110,7 +112,7 @@ public final class AnswerJudge {
   }
 
   /** The trusted proxy that the peer comes through, empty for none. */
-  private String proxy(Question question, UserClaims user) throws RefusedException {
+  private String proxy(Question question) throws RefusedException {
     TrustedProxies.Finding found =
         proxies
             .get()
@@ -122,36 +124,36 @@ public final class AnswerJudge {
     if (found instanceof TrustedProxies.Finding.Untrusted) {
       throw new RefusedException("proxy is not trusted", Refusal.PROXY_NOT_TRUSTED);
     }
-    if (user.terms().proxyRequired()) {
-      throw new RefusedException("proxy connection required", Refusal.PROXY_REQUIRED);
-    }
     return "";
   }
 
-  private static void checkUser(Question question, UserClaims user, Instant now)
-      throws RefusedException {
+  private static void checkUser(Question question, UserClaims user) throws RefusedException {
     String account = question.callee().account();
     if (!user.claims().subject().equals(question.userKey())) {
       throw new RefusedException(
           "expected authorized user of \"%s\" but got \"%s\" on account \"%s\""
               .formatted(question.userKey(), user.claims().subject(), account));
     }
-    if (user.terms().times().endOf(now).isEmpty()) {
-      throw new RefusedException(
-          "authorized user on account \"" + account + "\" outside of valid connect times");
-    }
-    Set<ConnectionType> types = user.terms().knownConnectionTypes();
-    if (types.isEmpty() && !user.terms().connectionTypes().isEmpty()) {
-      throw new RefusedException(
-          "authorized user on account \"" + account + "\" using invalid connection type");
-    }
-    if (!types.isEmpty() && !types.contains(question.request().connectionType())) {
-      throw new RefusedException(
-          "authorized user on account \"" + account + "\" may not connect this way");
-    }
-    if (!user.terms().networks().contain(question.request().peer().host())) {
-      throw new RefusedException(
-          "authorized user on account \"" + account + "\" may not connect from this address");
+  }
+
+  private static void checkPeer(Question question, UserTerms terms, String proxy, Instant now)
+      throws RefusedException {
+    LoginRestriction unmet =
+        LoginRestriction.unmet(terms, question.request(), proxy, now).orElse(null);
+    if (unmet != null) {
+      String user = "authorized user on account \"" + question.callee().account() + "\" ";
+      String reason =
+          switch (unmet) {
+            case PROXY -> "proxy connection required";
+            case CONNECTION_TYPE ->
+                user
+                    + (terms.knownConnectionTypes().isEmpty()
+                        ? "using invalid connection type"
+                        : "may not connect this way");
+            case NETWORK -> user + "may not connect from this address";
+            case TIME -> user + "outside of valid connect times";
+          };
+      throw new RefusedException(reason, unmet.refusal());
     }
   }
 }
